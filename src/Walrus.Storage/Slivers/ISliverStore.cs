@@ -3,6 +3,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers;
 
+/// <summary>One of several slivers of a blob that are stored together.</summary>
+/// <param name="Shard">Its shard.</param>
+/// <param name="Axis">Its axis.</param>
+/// <param name="Bcs">Its bytes.</param>
+public readonly record struct SliverPayload(ShardIndex Shard, Axis Axis, ReadOnlyMemory<byte> Bcs);
+
 /// <summary>
 /// Where one storage node keeps its slivers and the metadata of their blobs, as BCS bytes it does not look into.
 /// Every member may be called from several threads at once. A put or delete is visible to reads when its task completes and
@@ -41,6 +47,29 @@ public interface ISliverStore : IAsyncDisposable
     ValueTask<bool> PutSliverAsync(SliverKey key, ReadOnlyMemory<byte> bcs, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Keeps several slivers of one blob, and its metadata. Entries that are held already stay as they are. Not durable before a flush,
+    /// and not atomic: after an error or a crash any of them may be held.
+    /// </summary>
+    /// <param name="blob">The blob.</param>
+    /// <param name="metadata">The metadata, or empty to store slivers only.</param>
+    /// <param name="slivers">The slivers, in any order; unchanged by the caller until the task completes.</param>
+    /// <param name="cancellationToken">Gives up waiting for room in the queue; a write that has started is finished.</param>
+    /// <returns>The number of entries that were not held before, the metadata included.</returns>
+    /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
+    /// <exception cref="ArgumentException">One is longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
+    async ValueTask<int> PutSliversAsync(
+        BlobId blob, ReadOnlyMemory<byte> metadata, IReadOnlyList<SliverPayload> slivers, CancellationToken cancellationToken = default)
+    {
+        int stored = !metadata.IsEmpty && await PutMetadataAsync(blob, metadata, cancellationToken) ? 1 : 0;
+        await Parallel.ForEachAsync(slivers, Overlapping(cancellationToken), async (sliver, token) =>
+        {
+            if (await PutSliverAsync(new SliverKey(blob, sliver.Shard, sliver.Axis), sliver.Bcs, token))
+                Interlocked.Increment(ref stored);
+        });
+        return stored;
+    }
+
+    /// <summary>
     /// Returns when every put and delete that completed before the call is durable; concurrent callers share one sync of the disk.
     /// </summary>
     /// <exception cref="StoreUnwritableException">
@@ -56,6 +85,25 @@ public interface ISliverStore : IAsyncDisposable
     /// <summary>The sliver, verified, in a pooled buffer of exactly its length that the caller disposes; null when not held.</summary>
     /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
     ValueTask<IMemoryOwner<byte>?> ReadSliverAsync(SliverKey key, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Reads several slivers, which is quickest for those that were stored together. All are in memory at once, so the caller limits
+    /// their number, and disposes the result. A damaged sliver is dropped and reported there; the others are still read.
+    /// </summary>
+    async ValueTask<StoredSlivers> ReadSliversAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken = default)
+    {
+        var slivers = new StoredSlivers(keys.Count);
+        try
+        {
+            await Parallel.ForAsync(0, keys.Count, Overlapping(cancellationToken), (i, token) => slivers.ReadOneAsync(this, i, keys[i], token));
+            return slivers;
+        }
+        catch
+        {
+            slivers.Dispose();
+            throw;
+        }
+    }
 
     /// <summary>
     /// Copies pieces of a sliver, one after another. Of long slivers a store may read the pieces alone: these are not verified, because
@@ -128,4 +176,8 @@ public interface ISliverStore : IAsyncDisposable
 
     /// <summary>What the store holds now.</summary>
     SliverStoreStatistics GetStatistics();
+
+    // A remote store needs a round trip for each sliver, so many run at once.
+    private static ParallelOptions Overlapping(CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = 32, CancellationToken = cancellationToken };
 }

@@ -40,6 +40,19 @@ internal sealed class WatchedStore(ISliverStore inner) : ISliverStore
         return await inner.ReadSliverAsync(key, cancellationToken);
     }
 
+    public async ValueTask<int> PutSliversAsync(
+        BlobId blob, ReadOnlyMemory<byte> metadata, IReadOnlyList<SliverPayload> slivers, CancellationToken cancellationToken = default)
+    {
+        await Before(cancellationToken);
+        return await inner.PutSliversAsync(blob, metadata, slivers, cancellationToken);
+    }
+
+    public async ValueTask<StoredSlivers> ReadSliversAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken = default)
+    {
+        await Before(cancellationToken);
+        return await inner.ReadSliversAsync(keys, cancellationToken);
+    }
+
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => inner.FlushAsync(cancellationToken);
 
     public ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) => inner.DeleteBlobAsync(blob, cancellationToken);

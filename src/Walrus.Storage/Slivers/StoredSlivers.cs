@@ -1,0 +1,61 @@
+using System.Buffers;
+
+namespace Walrus.Storage.Slivers;
+
+/// <summary>Slivers that were read together, verified, in the order of their keys. Their bytes are valid until this is disposed.</summary>
+public sealed class StoredSlivers : IDisposable
+{
+    private readonly Lock _gate = new();
+    private readonly ReadOnlyMemory<byte>?[] _slivers;
+    private readonly List<IDisposable> _buffers = [];
+    private readonly List<SliverCorruptedException> _damaged = [];
+
+    internal StoredSlivers(int count) => _slivers = new ReadOnlyMemory<byte>?[count];
+
+    /// <summary>The number of keys that were asked for.</summary>
+    public int Count => _slivers.Length;
+
+    /// <summary>One error for each sliver that was held but is damaged. The store has dropped these.</summary>
+    public IReadOnlyList<SliverCorruptedException> Damaged => _damaged;
+
+    /// <summary>The sliver of the key at <paramref name="index"/>; false when it is not held or is damaged.</summary>
+    public bool TryGet(int index, out ReadOnlyMemory<byte> bcs)
+    {
+        bcs = _slivers[index].GetValueOrDefault();
+        return _slivers[index].HasValue;
+    }
+
+    /// <summary>Returns the buffers to their pool.</summary>
+    public void Dispose()
+    {
+        Array.Clear(_slivers);
+        _buffers.ForEach(static buffer => buffer.Dispose());
+        _buffers.Clear();
+    }
+
+    /// <summary>Takes over a buffer that holds some of the slivers.</summary>
+    internal void Own(IDisposable buffer)
+    {
+        lock (_gate)
+            _buffers.Add(buffer);
+    }
+
+    internal void Set(int index, ReadOnlyMemory<byte> bcs) => _slivers[index] = bcs;
+
+    /// <summary>Reads one sliver on its own. Safe for concurrent calls with different indexes.</summary>
+    internal async ValueTask ReadOneAsync(ISliverStore store, int index, SliverKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await store.ReadSliverAsync(key, cancellationToken) is not IMemoryOwner<byte> sliver)
+                return;
+            Own(sliver);
+            Set(index, sliver.Memory);
+        }
+        catch (SliverCorruptedException damage)
+        {
+            lock (_gate)
+                _damaged.Add(damage);
+        }
+    }
+}
