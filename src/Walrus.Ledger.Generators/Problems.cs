@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Walrus.Ledger.Generators;
 
-/// <summary>What can be wrong with a record, in the words that its author reads.</summary>
+/// <summary>The diagnostics reported for an invalid record.</summary>
 internal static class Problems
 {
     public static readonly DiagnosticDescriptor UnsupportedType = Error(

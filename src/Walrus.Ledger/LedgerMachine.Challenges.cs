@@ -11,7 +11,7 @@ namespace Walrus.Ledger;
 /// <content>The current epoch's storage challenge, as of the head.</content>
 public sealed partial class LedgerMachine
 {
-    /// <summary>What was revealed, opened, committed and disputed in this epoch.</summary>
+    /// <summary>The nonces, openings, commitments and disputes of this epoch.</summary>
     public EpochChallenge Challenge => _state.Challenge.Value;
 
     /// <summary>When the rounds of this epoch begin and end; null while shards are moved, and in an epoch without a challenge.</summary>
@@ -20,13 +20,13 @@ public sealed partial class LedgerMachine
     /// <summary>The round that runs at the time of the last block, or null.</summary>
     public ChallengeRound? RunningRound => ChallengeProgress.Running(_state, Head.Header.TimestampMs);
 
-    /// <summary>When the next block is due for the challenge's sake though nobody sends a transaction; null if none is.</summary>
+    /// <summary>When the challenge needs its next block even without a transaction; null if none is.</summary>
     public ulong? ChallengeBlockDueMs => ChallengeProgress.NextBlockMs(_state, Head.Header.TimestampMs);
 
     /// <summary>M, how many blobs a round may ask for now.</summary>
     public ulong EligibleBlobs => (ulong)_state.Certified.Value.Eligible;
 
-    /// <summary>Whether a round may ask for a blob now; until it is opened, nobody serves such blobs.</summary>
+    /// <summary>Whether a round may ask for a blob now; until it is opened, no node serves such blobs.</summary>
     public bool IsEligible(BlobId blob) => Challenge.IsEligible(FindBlob(blob));
 
     /// <summary>C, the blobs that a round of this epoch asks for, ascending; those included that are gone since. Null if it was not opened.</summary>

@@ -7,10 +7,10 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger;
 
-/// <content>What would follow from a step that nobody has taken. Changes nothing.</content>
+/// <content>Forecasts of hypothetical steps. Changes nothing.</content>
 public sealed partial class LedgerMachine
 {
-    /// <summary>What a stake with a node would change, by the rules that stake and selection go by.</summary>
+    /// <summary>Forecasts the effect of staking with a node, by the rules of staking and selection.</summary>
     /// <param name="node">The node.</param>
     /// <param name="amount">FROST.</param>
     /// <exception cref="LedgerException">The ledger would refuse the stake, or no committee could be chosen.</exception>

@@ -19,6 +19,6 @@ public sealed partial class LedgerMachine
         _ => null,
     };
 
-    /// <summary>What a node said last.</summary>
+    /// <summary>A node's latest attestations.</summary>
     public CapabilityState CapabilityOf(ObjectId node) => _state.Markets.Capabilities.Find(node) ?? CapabilityState.Initial;
 }

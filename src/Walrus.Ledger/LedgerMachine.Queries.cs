@@ -19,7 +19,7 @@ public sealed partial class LedgerMachine
     /// <summary>The current epoch.</summary>
     public Epoch Epoch => _state.Now;
 
-    /// <summary>Where the current epoch stands, and when it goes on.</summary>
+    /// <summary>The phase of the current epoch, and when it advances.</summary>
     public EpochStatus EpochStatus => EpochStatus.Of(_state.Epochs.Value, Genesis.EpochDurationMs);
 
     /// <summary>Committee of the epoch before; null in epoch 1, which has none before it.</summary>
@@ -109,7 +109,7 @@ public sealed partial class LedgerMachine
     /// <summary>Up to <paramref name="limit"/> retained events from <paramref name="position"/> on.</summary>
     public IReadOnlyList<LedgerEvent> Events(ulong position, int limit) => _events.From(position, limit);
 
-    /// <summary>What the ledger knows of a blob id, or null if nothing.</summary>
+    /// <summary>The ledger's record of a blob id, or null.</summary>
     public BlobInfo? FindBlob(BlobId blob) => _state.Blobs.Find(blob);
 
     /// <summary>Whether an object of the blob has not ended, and the id is not invalid.</summary>
@@ -135,7 +135,7 @@ public sealed partial class LedgerMachine
 
     /// <summary>
     /// Up to <paramref name="limit"/> certified blobs in the order of the events that certified them, from
-    /// <paramref name="position"/> on. Go on behind the position of the last.
+    /// <paramref name="position"/> on. Continue after the position of the last.
     /// </summary>
     public IReadOnlyList<CertifiedBlob> CertifiedBlobs(ulong position, int limit) =>
         [.. _indexes.CertifiedFrom(position).Take(limit).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob))];
@@ -147,7 +147,7 @@ public sealed partial class LedgerMachine
     public IReadOnlyList<CertifiedBlob> NewestBlobs(ulong position, int limit) =>
         [.. _indexes.CertifiedBefore(position).Take(limit).Select(static entry => new CertifiedBlob(entry.Position, entry.Blob))];
 
-    /// <summary>What the head's availability root says of a blob, with the path that shows it.</summary>
+    /// <summary>A blob's entry under the head's availability root, with its Merkle path.</summary>
     public AvailabilityEvidence ProveAvailability(BlobId blob) =>
         new(blob, AvailabilityValue.Of(_state, FindBlob(blob)), _availability.Prove(blob.Bytes));
 }

@@ -8,7 +8,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger;
 
-/// <content>Snapshots: taken between two blocks, written while blocks go on, and read back.</content>
+/// <content>Snapshots: taken between two blocks, written while blocks are appended, and read back.</content>
 public sealed partial class LedgerMachine
 {
     // While a snapshot is written, what it shows lies still, and changes go to a layer over it.
@@ -18,7 +18,7 @@ public sealed partial class LedgerMachine
     public bool IsSnapshotOpen => _frozen is not null;
 
     /// <summary>
-    /// The ledger as it is now. Until <see cref="EndSnapshot"/> it stays so, however the machine goes on. No block may be prepared
+    /// The ledger as it is now. Until <see cref="EndSnapshot"/> it stays so, even as blocks are appended. No block may be prepared
     /// and not yet committed.
     /// </summary>
     /// <exception cref="InvalidOperationException">Another snapshot is open.</exception>
@@ -31,7 +31,7 @@ public sealed partial class LedgerMachine
         return new LedgerSnapshot(Head, _frozen, RememberedEffects.Of(_recent));
     }
 
-    /// <summary>The open snapshot is written, or given up. Takes time in proportion to what changed since it was begun.</summary>
+    /// <summary>The open snapshot is written, or given up. Takes time in proportion to what changed since it was started.</summary>
     public void EndSnapshot()
     {
         if (_frozen is null)
@@ -41,14 +41,14 @@ public sealed partial class LedgerMachine
         _frozen = null;
     }
 
-    /// <summary>A machine that goes on where a snapshot was taken.</summary>
+    /// <summary>A machine that resumes where a snapshot was taken.</summary>
     /// <param name="genesis">The network's genesis.</param>
     /// <param name="verifier">Decides what certificates are worth.</param>
     /// <param name="frames">What <see cref="LedgerSnapshot.Write"/> gave.</param>
     /// <param name="header">What the snapshot is of.</param>
     /// <param name="options">How it is run.</param>
     /// <exception cref="InvalidSnapshotException">It is of another network, or not as it was made.</exception>
-    /// <exception cref="BcsException">It is no snapshot.</exception>
+    /// <exception cref="BcsException">It is not a snapshot.</exception>
     public static LedgerMachine Restore(
         Genesis genesis, ICertificateVerifier verifier, IEnumerable<ReadOnlyMemory<byte>> frames, out SnapshotHeader header, LedgerOptions? options = null)
     {

@@ -56,7 +56,7 @@ public sealed partial class LedgerMachine
     /// <summary>The head's state, for checks.</summary>
     internal LedgerState State => _state;
 
-    /// <summary>What the network started with.</summary>
+    /// <summary>The network's genesis.</summary>
     public Genesis Genesis { get; }
 
     /// <summary>The network.</summary>
@@ -93,7 +93,7 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>Appends a block that was prepared on the present head.</summary>
-    /// <exception cref="InvalidOperationException">Another block was appended meanwhile.</exception>
+    /// <exception cref="InvalidOperationException">Another block was appended since this one was prepared.</exception>
     public void Commit(PreparedBlock block)
     {
         ArgumentNullException.ThrowIfNull(block);
@@ -124,7 +124,7 @@ public sealed partial class LedgerMachine
         return [.. draft.Effects];
     }
 
-    /// <summary>What a transaction would do in the next block, whoever signs it and whatever its nonce is. Changes nothing.</summary>
+    /// <summary>Simulates a transaction in the next block, without checking its signature or nonce. Changes nothing.</summary>
     /// <exception cref="LedgerException">It would be refused.</exception>
     public TransactionEffects Simulate(Transaction transaction, ulong nowMs)
     {
@@ -133,7 +133,7 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// What executing a transaction will ask the certificate verifier; nothing when it would be refused before. For a verifier
+    /// The certificate checks that a transaction will need; none if it would be refused earlier. For a verifier
     /// that remembers, to be asked on other threads.
     /// </summary>
     public IReadOnlyList<CertificateCheck> CertificatesToCheck(SignedTransaction signed)

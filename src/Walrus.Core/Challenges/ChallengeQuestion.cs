@@ -4,7 +4,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>What a round of challenges asks of every shard (proof of storage 3). Immutable.</summary>
+/// <summary>The question that a round of challenges asks of every shard (proof of storage 3). Immutable.</summary>
 public sealed class ChallengeQuestion
 {
     /// <summary>The question that a seed asks about some blobs.</summary>
@@ -38,7 +38,7 @@ public sealed class ChallengeQuestion
     /// <summary>Bytes of the values of any two shards.</summary>
     public int ValuesLength { get; }
 
-    /// <summary>What the values of two shards consist of, in order: of each blob the row of the lesser shard first.</summary>
+    /// <summary>The parts of the values of two shards, in order: for each blob, the row of the lower shard first.</summary>
     public IEnumerable<ChallengedCell> CellsOf(ShardIndex one, ShardIndex other)
     {
         (ShardIndex low, ShardIndex high) = one < other ? (one, other) : (other, one);

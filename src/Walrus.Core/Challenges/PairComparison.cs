@@ -4,7 +4,7 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>What follows from the answers of two shards with each other (proof of storage 4).</summary>
+/// <summary>The result of comparing the answers that two shards give for each other (proof of storage 4).</summary>
 public enum PairVerdict
 {
     /// <summary>They are the same, or differ only in blobs that do not count.</summary>
@@ -17,12 +17,12 @@ public enum PairVerdict
     Dispute,
 }
 
-/// <summary>What a shard shows for one of its values.</summary>
+/// <summary>The evidence that a shard gives for one of its values.</summary>
 /// <param name="Symbol">The whole symbol, with a proof along the shard's own sliver.</param>
 /// <param name="Metadata">Metadata of the blob.</param>
 public sealed record CellProof(GeneralRecoverySymbol Symbol, VerifiedBlobMetadata Metadata);
 
-/// <summary>Holds what another shard committed to against what an own shard computed (proof of storage 4). Asks nobody.</summary>
+/// <summary>Compares another shard's commitment with a local shard's result (proof of storage 4), without any request.</summary>
 /// <param name="question">What was asked.</param>
 /// <param name="own">The own shard.</param>
 /// <param name="other">The other shard.</param>

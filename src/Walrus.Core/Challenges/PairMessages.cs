@@ -17,12 +17,12 @@ internal sealed unsafe class PairMessages : IDisposable
     private long _hashed;
     private int _waiting;
 
-    /// <summary>Empty messages, which grow by at most <paramref name="mostAtOnce"/> bytes at a time.</summary>
-    public PairMessages(int count, int mostAtOnce)
+    /// <summary>Empty messages, which grow by at most <paramref name="maxAtOnce"/> bytes at a time.</summary>
+    public PairMessages(int count, int maxAtOnce)
     {
         _count = count;
         // A block waits until more follows, and the last is filled up with zeros. The odd cache line keeps strides apart from powers of two.
-        _stride = (2 * BlockSize + mostAtOnce + BlockSize - 1) / BlockSize * BlockSize + 64;
+        _stride = (2 * BlockSize + maxAtOnce + BlockSize - 1) / BlockSize * BlockSize + 64;
         _memory = NativePool.Rent((long)count * _stride);
         _states = NativePool.Rent(LeafStateLayout.Size(count));
     }

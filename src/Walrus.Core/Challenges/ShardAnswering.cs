@@ -11,8 +11,8 @@ public sealed unsafe class ShardAnswering : IDisposable
     private readonly ChallengeQuestion _question;
     private readonly ShardIndex _shard;
     private readonly IPairValuesSink? _sink;
-    private readonly BlockBatch _rows;
-    private readonly BlockBatch _columns;
+    private readonly ChallengeBlockBatch _rows;
+    private readonly ChallengeBlockBatch _columns;
     private readonly PairMessages _messages;
     private int _added;
     private int _valuesLength;
@@ -20,16 +20,16 @@ public sealed unsafe class ShardAnswering : IDisposable
     /// <summary>Before the first blob.</summary>
     /// <param name="question">What is asked.</param>
     /// <param name="shard">Who answers.</param>
-    /// <param name="sink">Takes the values that are hashed, if anybody wants them.</param>
+    /// <param name="sink">Optionally receives the values that are hashed.</param>
     /// <exception cref="ArgumentOutOfRangeException">There is no such shard.</exception>
     public ShardAnswering(ChallengeQuestion question, ShardIndex shard, IPairValuesSink? sink = null)
     {
         int shards = question.Parameters.Shards;
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(shard.Value, shards, nameof(shard));
         (_question, _shard, _sink) = (question, shard, sink);
-        _rows = new BlockBatch(question.Parameters, Axis.Primary, shard);
-        _columns = new BlockBatch(question.Parameters, Axis.Secondary, shard);
-        _messages = new PairMessages(shards, Math.Max(AnswerFormat.HeaderLength, BlockBatch.MaxValuesLength));
+        _rows = new ChallengeBlockBatch(question.Parameters, Axis.Primary, shard);
+        _columns = new ChallengeBlockBatch(question.Parameters, Axis.Secondary, shard);
+        _messages = new PairMessages(shards, Math.Max(AnswerFormat.HeaderLength, ChallengeBlockBatch.MaxValuesLength));
         for (int other = 0; other < shards; other++)
             AnswerFormat.WriteHeader(question.Seed, shard, new ShardIndex(other), new Span<byte>(_messages.EndOf(other), AnswerFormat.HeaderLength));
         _messages.Append(AnswerFormat.HeaderLength);

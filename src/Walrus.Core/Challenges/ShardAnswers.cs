@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>What a shard answers: one hash with every shard, itself included (proof of storage 3).</summary>
+/// <summary>A shard's answer: one hash with every shard, itself included (proof of storage 3).</summary>
 /// <param name="Shard">s.</param>
 /// <param name="Answers">answer(s, 0) … answer(s, n − 1).</param>
 public sealed record ShardAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers)
@@ -12,7 +12,7 @@ public sealed record ShardAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answ
     /// <summary>The answer with another shard; that one's answer with this shard is the same.</summary>
     public Bytes32 this[ShardIndex other] => Answers[other.Value];
 
-    /// <summary>What the shard commits to on the ledger.</summary>
+    /// <summary>The shard's commitment on the ledger.</summary>
     public Bytes32 ComputeCommitment()
     {
         Blake2b256Hasher hasher = new();

@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>A blob in a file that somebody else opens and closes. Reads by position, never through a mapping.</summary>
+/// <summary>A blob in a file that the caller opens and closes. Reads by position, never through a mapping.</summary>
 public sealed class FileBlobSource : IBlobSource
 {
     private readonly SafeFileHandle _file;

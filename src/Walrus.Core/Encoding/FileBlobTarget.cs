@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>A file that a blob is decoded into; somebody else opens it for reading and writing, and closes it.</summary>
+/// <summary>A file that a blob is decoded into; the caller opens it for reading and writing, and closes it.</summary>
 public sealed class FileBlobTarget : IBlobTarget
 {
     private readonly SafeFileHandle _file;

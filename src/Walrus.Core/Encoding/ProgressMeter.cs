@@ -5,7 +5,7 @@ internal sealed class ProgressMeter(IProgress<long> progress, long length, int u
 {
     private int _done;
 
-    /// <summary>A meter for somebody who wants to know; null, if nobody does.</summary>
+    /// <summary>A meter that reports progress, or null if there is no listener.</summary>
     public static ProgressMeter? For(EncodingOptions options, long length, int units) =>
         options.Progress is { } progress ? new ProgressMeter(progress, length, units) : null;
 

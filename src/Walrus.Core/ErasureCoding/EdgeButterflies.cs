@@ -4,7 +4,7 @@ namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
 /// One, two or three levels of a transform where only the first of each 2, 4 or 8 positions counts: because the others are zero
-/// before, or because nobody asks for them afterwards. Positions are <c>step</c> bytes apart; level 0 joins neighbours, as with
+/// before, or because they are not needed afterwards. Positions are <c>step</c> bytes apart; level 0 joins neighbours, as with
 /// <see cref="Butterflies{TVector, TLane}"/>.
 /// </summary>
 internal static unsafe class EdgeButterflies<TVector, TLane>

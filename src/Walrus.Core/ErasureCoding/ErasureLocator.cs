@@ -13,7 +13,7 @@ internal sealed class ErasureLocator
     /// <summary>For exactly k distinct code indices.</summary>
     public ErasureLocator(CodeShape shape, ReadOnlySpan<int> received)
     {
-        // Parity that nobody received may lie outside the domain; sources must lie within.
+        // Parity that was not received may lie outside the domain; sources must lie within.
         int last = shape.Position(shape.Sources - 1);
         foreach (int index in received)
             last = Math.Max(last, shape.Position(index));

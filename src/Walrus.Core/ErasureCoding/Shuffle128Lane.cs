@@ -29,8 +29,8 @@ internal readonly unsafe struct Shuffle128Lane : ISubfieldLane<Vector128<byte>>
     public static Vector128<byte> AddLow(Vector128<byte> sum, Vector128<byte> low, Vector128<byte> high, byte* table)
     {
         Vector128<byte> mask = Vector128.Create((byte)15);
-        Vector128<byte> lowHalf = Look(table, low & mask) ^ Look(table + 16, UpperNibbles(low) & mask);
-        Vector128<byte> highHalf = Look(table + 32, high & mask) ^ Look(table + 48, UpperNibbles(high) & mask);
+        Vector128<byte> lowHalf = Lookup(table, low & mask) ^ Lookup(table + 16, UpperNibbles(low) & mask);
+        Vector128<byte> highHalf = Lookup(table + 32, high & mask) ^ Lookup(table + 48, UpperNibbles(high) & mask);
         return sum ^ lowHalf ^ highHalf;
     }
 
@@ -42,7 +42,7 @@ internal readonly unsafe struct Shuffle128Lane : ISubfieldLane<Vector128<byte>>
     public static Vector128<byte> AddHighOfSubfield(Vector128<byte> sum, Vector128<byte> high, byte* table)
     {
         Vector128<byte> mask = Vector128.Create((byte)15);
-        return sum ^ Look(table, high & mask) ^ Look(table + 16, UpperNibbles(high) & mask);
+        return sum ^ Lookup(table, high & mask) ^ Lookup(table + 16, UpperNibbles(high) & mask);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -50,6 +50,6 @@ internal readonly unsafe struct Shuffle128Lane : ISubfieldLane<Vector128<byte>>
 
     // Indices are below 16, so the native shuffle gives the same bytes on every processor.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector128<byte> Look(byte* table, Vector128<byte> nibbles) =>
+    private static Vector128<byte> Lookup(byte* table, Vector128<byte> nibbles) =>
         Vector128.ShuffleNative(Vector128.Load(table), nibbles);
 }

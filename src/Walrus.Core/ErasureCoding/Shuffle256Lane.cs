@@ -30,8 +30,8 @@ internal readonly unsafe struct Shuffle256Lane : ISubfieldLane<Vector256<byte>>
     public static Vector256<byte> AddLow(Vector256<byte> sum, Vector256<byte> low, Vector256<byte> high, byte* table)
     {
         Vector256<byte> mask = Vector256.Create((byte)15);
-        Vector256<byte> lowHalf = Look(table, low & mask) ^ Look(table + 16, UpperNibbles(low) & mask);
-        Vector256<byte> highHalf = Look(table + 32, high & mask) ^ Look(table + 48, UpperNibbles(high) & mask);
+        Vector256<byte> lowHalf = Lookup(table, low & mask) ^ Lookup(table + 16, UpperNibbles(low) & mask);
+        Vector256<byte> highHalf = Lookup(table + 32, high & mask) ^ Lookup(table + 48, UpperNibbles(high) & mask);
         return sum ^ lowHalf ^ highHalf;
     }
 
@@ -43,13 +43,13 @@ internal readonly unsafe struct Shuffle256Lane : ISubfieldLane<Vector256<byte>>
     public static Vector256<byte> AddHighOfSubfield(Vector256<byte> sum, Vector256<byte> high, byte* table)
     {
         Vector256<byte> mask = Vector256.Create((byte)15);
-        return sum ^ Look(table, high & mask) ^ Look(table + 16, UpperNibbles(high) & mask);
+        return sum ^ Lookup(table, high & mask) ^ Lookup(table + 16, UpperNibbles(high) & mask);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<byte> UpperNibbles(Vector256<byte> bytes) => Avx2.ShiftRightLogical(bytes.AsUInt16(), 4).AsByte();
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector256<byte> Look(byte* table, Vector256<byte> nibbles) =>
+    private static Vector256<byte> Lookup(byte* table, Vector256<byte> nibbles) =>
         Avx2.Shuffle(Avx2.BroadcastVector128ToVector256(table), nibbles);
 }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// What is kept of one group of messages between slices: eight chaining words, and the byte of each message that
+/// The state of one group of messages between slices: eight chaining words, and the byte of each message that
 /// begins its next block. The words of all groups come first, then the bytes.
 /// </summary>
 internal readonly unsafe struct LeafStateGroup<TWord, TLanes>

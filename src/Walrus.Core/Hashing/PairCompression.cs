@@ -5,7 +5,7 @@ namespace Walrus.Core.Hashing;
 
 /// <summary>
 /// The compression of two groups of messages at once. Each step of a group waits for the step before it; with a second
-/// group the processor has something to do meanwhile.
+/// group the processor has something to do while it waits.
 /// </summary>
 internal static unsafe class PairCompression<TWord, TLanes>
     where TWord : unmanaged

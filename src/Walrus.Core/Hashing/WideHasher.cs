@@ -11,7 +11,7 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
 {
-    private static int MostGroups => TLanes.GainsFromPairs ? 2 : 1;
+    private static int MaxGroups => TLanes.GainsFromPairs ? 2 : 1;
 
     /// <inheritdoc/>
     public override string Name => name;
@@ -134,7 +134,7 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static int GroupsFor(int messages) => messages > TLanes.Count ? MostGroups : 1;
+    private static int GroupsFor(int messages) => messages > TLanes.Count ? MaxGroups : 1;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void AimAtSymbols(in Workspace<TWord> work, int groups, in SymbolBatch symbols, int first) =>
@@ -152,7 +152,7 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
         if (first > 0 && end <= count)
         {
             // Behind full groups and full itself: every pointer moves on alike, and pointers are as wide as words.
-            TWord step = TLanes.Broadcast((ulong)(MostGroups * TLanes.Count * stride));
+            TWord step = TLanes.Broadcast((ulong)(MaxGroups * TLanes.Count * stride));
             for (int group = 0; group < groups; group++)
                 ((TWord*)lanes)[group] = TLanes.Add(((TWord*)lanes)[group], step);
             return;
@@ -186,5 +186,37 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
         Bytes32 digest = ((Bytes32*)digests)[first - 1];
         for (int lane = 0; lane < groups * TLanes.Count; lane++)
             *(Bytes32*)work.Targets[lane] = digest;
+    }
+}
+
+/// <summary>Reads the blocks of messages that have no prefix and stand in memory in whole blocks.</summary>
+internal static unsafe class PlainBlocks<TWord, TLanes>
+    where TWord : unmanaged
+    where TLanes : struct, ILanes<TWord>
+{
+    private const int BlockSize = Blake2bConstants.BlockSize;
+    private const int QuadSize = 32;
+
+    /// <summary>Works the blocks that the left lanes of <paramref name="work"/> point at into its state.</summary>
+    /// <param name="work">Lanes and state.</param>
+    /// <param name="groups">One or two.</param>
+    /// <param name="size">Bytes of every message: a multiple of a block, unless it ends here.</param>
+    /// <param name="offset">Bytes of every message before them.</param>
+    /// <param name="isFinal">Whether the messages end here; zeros then follow up to the end of the block.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Absorb(in Workspace<TWord> work, int groups, int size, ulong offset, bool isFinal)
+    {
+        for (int start = 0; start < size; start += BlockSize)
+        {
+            for (int group = 0; group < groups; group++)
+            {
+                TWord* message = work.Message + group * Compression<TWord, TLanes>.MessageWords;
+                for (int quad = 0; quad < BlockSize / QuadSize; quad++)
+                    TLanes.Load(work.Lefts + group * TLanes.Count, start + quad * QuadSize, message + quad * 4);
+            }
+
+            int end = Math.Min(start + BlockSize, size);
+            Compression<TWord, TLanes>.Compress(groups, work.State, work.Message, offset + (ulong)end, isFinal && end == size);
+        }
     }
 }

@@ -36,7 +36,7 @@ public readonly unsafe ref struct LeafStates
     /// <param name="slices">Slice i starts at byte i · <paramref name="stride"/>.</param>
     /// <param name="sliceSize">Bytes of one slice: a multiple of <see cref="SliceUnit"/>, not 0.</param>
     /// <param name="stride">Bytes from the start of one slice to the next.</param>
-    /// <param name="offset">Bytes of each symbol before its slice; 0 begins anew.</param>
+    /// <param name="offset">Bytes of each symbol before its slice; 0 starts over.</param>
     public void Absorb(ReadOnlySpan<byte> slices, int sliceSize, int stride, long offset)
     {
         RequireSlices(slices, sliceSize, stride, offset);

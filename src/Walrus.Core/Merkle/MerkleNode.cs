@@ -22,7 +22,7 @@ public readonly record struct MerkleNode : IBcs<MerkleNode>
     /// <summary>Whether the node holds a digest, and so is not empty.</summary>
     public bool IsDigest { get; }
 
-    /// <summary>What is hashed: the digest, or 32 zero bytes.</summary>
+    /// <summary>The bytes to hash: the digest, or 32 zero bytes.</summary>
     public Bytes32 Bytes { get; }
 
     /// <inheritdoc/>

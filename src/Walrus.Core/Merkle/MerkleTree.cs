@@ -34,7 +34,7 @@ public sealed class MerkleTree
     public Bytes32 Root => LeafCount == 0 ? default : Node(_levels[^1]);
 
     /// <summary>Tree over leaves of one size, one after another.</summary>
-    /// <exception cref="ArgumentException"><paramref name="leaves"/> is no whole number of leaves.</exception>
+    /// <exception cref="ArgumentException"><paramref name="leaves"/> is not a whole number of leaves.</exception>
     public static MerkleTree FromLeaves(ReadOnlySpan<byte> leaves, int leafSize)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(leafSize);
@@ -47,7 +47,7 @@ public sealed class MerkleTree
     }
 
     /// <summary>Tree over leaf digests, 32 bytes each.</summary>
-    /// <exception cref="ArgumentException"><paramref name="leafDigests"/> is no whole number of digests.</exception>
+    /// <exception cref="ArgumentException"><paramref name="leafDigests"/> is not a whole number of digests.</exception>
     public static MerkleTree FromDigests(ReadOnlySpan<byte> leafDigests)
     {
         MerkleTree tree = new(MerkleArguments.RequireNodes(leafDigests));

@@ -15,7 +15,7 @@ public enum CertificateStrength
 /// <summary>Operations on <see cref="CertificateStrength"/>.</summary>
 public static class CertificateStrengths
 {
-    /// <summary>What a certificate of a message of this type needs.</summary>
+    /// <summary>The weight that a certificate of a message of this type needs.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Messages of this type are not certified by the committee.</exception>
     public static CertificateStrength RequiredStrength(this IntentType type) => type switch
     {

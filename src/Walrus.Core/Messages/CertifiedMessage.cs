@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>What a valid certificate says.</summary>
+/// <summary>The content of a valid certificate.</summary>
 /// <param name="Message">The message.</param>
 /// <param name="Signers">Positions of the signers in the committee.</param>
 /// <param name="Weight">Their shards.</param>

@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// What a member signs when the reads have stopped in a storage challenge. A key has only one signature for a message, so the
-/// signature is a nonce that nobody can choose (proof of storage 2).
+/// The message that a member signs when the reads have stopped in a storage challenge. A key has only one signature for a message, so the
+/// signature is a nonce that the signer cannot choose (proof of storage 2).
 /// </summary>
 /// <param name="Network">Id of the network.</param>
 /// <param name="Round">Round of the epoch's challenge, from 0.</param>

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Messages;
 
-/// <summary>What a signed message says; the numbers are its first byte (data plane 8.1, ledger format 5).</summary>
+/// <summary>The type of a signed message; the numbers are its first byte (data plane 8.1, ledger format 5).</summary>
 public enum IntentType : byte
 {
     /// <summary>A node proves that it has the key it registers.</summary>

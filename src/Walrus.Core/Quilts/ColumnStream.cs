@@ -2,7 +2,7 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>What fills some neighbouring columns: bytes in memory, the bytes of a file, and zeros to the end of the last column.</summary>
+/// <summary>The content of adjacent columns: bytes in memory, the bytes of a file, and zeros to the end of the last column.</summary>
 /// <param name="prefix">The first bytes.</param>
 /// <param name="contents">What follows them, if anything.</param>
 internal sealed class ColumnStream(byte[] prefix, IBlobSource? contents)

@@ -35,7 +35,7 @@ internal static class QuiltIndexFormat
     }
 
     /// <summary>Bytes of the whole stream, from its beginning.</summary>
-    /// <exception cref="InvalidQuiltException">This is no quilt of version 1, or its index is longer than an index may be.</exception>
+    /// <exception cref="InvalidQuiltException">This is not a quilt of version 1, or its index is longer than an index may be.</exception>
     public static int SizeFrom(ReadOnlySpan<byte> start, QuiltGeometry geometry)
     {
         if (start.Length < PrefixSize)

@@ -40,7 +40,7 @@ internal static class QuiltPatchFormat
         return new QuiltPatchData(head.Identifier, head.Tags, new BlobSlice(stream, head.Start, head.Length));
     }
 
-    /// <summary>What stands before the contents of the patch that a stream begins with.</summary>
+    /// <summary>Reads the header of the patch that a stream begins with.</summary>
     /// <param name="stream">The stream, or as much of it as a head can take.</param>
     /// <param name="length">Bytes of the whole stream.</param>
     /// <exception cref="InvalidQuiltException">The stream holds no patch of version 1.</exception>
@@ -120,5 +120,19 @@ internal static class QuiltPatchFormat
         {
             throw new InvalidQuiltException($"The patch is damaged: {exception.Message}", exception);
         }
+    }
+}
+
+/// <summary>Neighbouring bytes of another source.</summary>
+internal sealed class BlobSlice(IBlobSource source, long start, long length) : IBlobSource
+{
+    /// <inheritdoc/>
+    public long Length => length;
+
+    /// <inheritdoc/>
+    public void Read(long offset, Span<byte> destination)
+    {
+        BlobRange.Require(offset, destination.Length, length);
+        source.Read(start + offset, destination);
     }
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Quilts;
 
-/// <summary>What stands before the contents of a patch, and where these lie in its columns.</summary>
+/// <summary>The header of a patch, and where its contents lie in its columns.</summary>
 /// <param name="Identifier">Its name in the quilt; any text, as not every packer keeps to the rules.</param>
 /// <param name="Tags">What else is said of it.</param>
 /// <param name="Start">Position of the first byte of the file in the patch's columns, which follow one another.</param>

@@ -7,7 +7,7 @@ namespace Walrus.Core.Quilts;
 
 /// <summary>
 /// Reads the index and single patches of a quilt from the columns that hold them, which are secondary slivers, without the rest
-/// (data plane 12). Whoever brings slivers has verified them. Memory is bounded by what is brought. Immutable.
+/// (data plane 12). The caller supplies verified slivers, whose size bounds the memory used. Immutable.
 /// </summary>
 public sealed class QuiltReader
 {
@@ -27,7 +27,7 @@ public sealed class QuiltReader
     /// <summary>How many columns the index takes, beginning with the first, which says so.</summary>
     /// <param name="first">Secondary sliver 0.</param>
     /// <exception cref="ArgumentException">This is another sliver.</exception>
-    /// <exception cref="InvalidQuiltException">The blob is no quilt of version 1.</exception>
+    /// <exception cref="InvalidQuiltException">The blob is not a quilt of version 1.</exception>
     public int CountIndexColumns(Sliver first)
     {
         RequireColumn(first, 0);
@@ -37,7 +37,7 @@ public sealed class QuiltReader
     /// <summary>Reads the index.</summary>
     /// <param name="columns">Secondary slivers from 0 on, as many as <see cref="CountIndexColumns"/> says or more.</param>
     /// <exception cref="ArgumentException">These are other slivers, or too few.</exception>
-    /// <exception cref="InvalidQuiltException">The blob is no quilt of version 1, or its index is damaged.</exception>
+    /// <exception cref="InvalidQuiltException">The blob is not a quilt of version 1, or its index is damaged.</exception>
     public QuiltIndex ReadIndex(IReadOnlyList<Sliver> columns)
     {
         SliverStream stream = Join(columns, 0);
@@ -122,5 +122,26 @@ public sealed class QuiltReader
     {
         if (sliver.Axis != Axis.Secondary || sliver.Index.Value != column || sliver.Data.Length != _geometry.ColumnSize)
             throw new ArgumentException($"Secondary sliver {column} is expected, not {sliver.Axis} sliver {sliver.Index} of {sliver.Data.Length} bytes.");
+    }
+}
+
+/// <summary>The data of slivers of one length, one after another.</summary>
+internal sealed class SliverStream(Sliver[] slivers, int sliverLength) : IBlobSource
+{
+    /// <inheritdoc/>
+    public long Length => (long)slivers.Length * sliverLength;
+
+    /// <inheritdoc/>
+    public void Read(long offset, Span<byte> destination)
+    {
+        BlobRange.Require(offset, destination.Length, Length);
+        while (!destination.IsEmpty)
+        {
+            ReadOnlySpan<byte> rest = slivers[offset / sliverLength].Data.Span[(int)(offset % sliverLength)..];
+            int count = Math.Min(rest.Length, destination.Length);
+            rest[..count].CopyTo(destination);
+            destination = destination[count..];
+            offset += count;
+        }
     }
 }

@@ -9,7 +9,7 @@ public enum QuiltRefusal
     /// <summary>Two patches have the same identifier.</summary>
     DuplicateIdentifier,
 
-    /// <summary>An identifier is empty, too long, ends in white space, has control characters or is no Unicode.</summary>
+    /// <summary>An identifier is empty, too long, ends in white space, has control characters or is not valid Unicode.</summary>
     InvalidIdentifier,
 
     /// <summary>Tags are too long, are no Unicode, or name a key twice.</summary>

@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>What is said of a patch besides its identifier: texts by key, in the order of their BCS form (data plane 0, 12.2). Immutable.</summary>
+/// <summary>The tags of a patch: strings by key, in the order of their BCS form (data plane 0, 12.2). Immutable.</summary>
 public sealed class QuiltTags : IBcs<QuiltTags>, IEquatable<QuiltTags>
 {
     /// <summary>Most bytes of the BCS form of the tags of one patch.</summary>
@@ -14,7 +14,7 @@ public sealed class QuiltTags : IBcs<QuiltTags>, IEquatable<QuiltTags>
     private readonly KeyValuePair<string, string>[] _tags;
 
     /// <summary>Tags in any order.</summary>
-    /// <exception cref="QuiltRefusedException">A key comes twice, a text is no Unicode, or together they are too long.</exception>
+    /// <exception cref="QuiltRefusedException">A key comes twice, a text is not valid Unicode, or together they are too long.</exception>
     public QuiltTags(IEnumerable<KeyValuePair<string, string>> tags)
     {
         _tags = [.. tags];

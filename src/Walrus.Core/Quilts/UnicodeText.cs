@@ -7,7 +7,7 @@ internal static class UnicodeText
 {
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>The bytes, or null if the text is no Unicode.</summary>
+    /// <summary>The bytes, or null if the text is not valid Unicode.</summary>
     public static byte[]? TryGetBytes(string text)
     {
         try

@@ -103,3 +103,10 @@ public sealed class InconsistencyProof
         return proof;
     }
 }
+
+/// <summary>A proof of inconsistency does not convince (data plane 11.3).</summary>
+public sealed class InvalidInconsistencyProofException : ProtocolException
+{
+    /// <summary>With a message that says why.</summary>
+    public InvalidInconsistencyProofException(string message) : base(message) { }
+}

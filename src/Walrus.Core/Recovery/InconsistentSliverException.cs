@@ -10,6 +10,6 @@ public sealed class InconsistentSliverException : ProtocolException
     public InconsistentSliverException(InconsistencyProof proof)
         : base($"The blob is inconsistent: {proof.Axis} sliver {proof.Target} decodes to other data than its metadata says.") => Proof = proof;
 
-    /// <summary>What convinces anybody who holds the metadata.</summary>
+    /// <summary>The proof, which can be verified with the metadata alone.</summary>
     public InconsistencyProof Proof { get; }
 }

@@ -43,7 +43,7 @@ public sealed class BlsSignature : IEquatable<BlsSignature>, IBcs<BlsSignature>
         return signature is not null;
     }
 
-    /// <summary>One signature in place of several.</summary>
+    /// <summary>Aggregates several signatures into one.</summary>
     /// <exception cref="InvalidSignatureException">There is none, or they cancel out, which honest ones do not.</exception>
     public static BlsSignature Aggregate(IEnumerable<BlsSignature> signatures)
     {

@@ -21,7 +21,7 @@ public static partial class BlsVerifier
     /// </summary>
     /// <param name="batch">Signatures with their messages and keys.</param>
     /// <param name="randomness">
-    /// 16 bytes a signature that nobody who made one could foresee; then a batch with an invalid one passes with probability 2^-128.
+    /// 16 bytes per signature that no signer could predict; then a batch with an invalid one passes with probability 2^-128.
     /// </param>
     /// <exception cref="ArgumentException">There is too little randomness, or 16 bytes of it are all zero.</exception>
     public static bool VerifyBatch(ReadOnlySpan<SignedBytes> batch, ReadOnlySpan<byte> randomness)

@@ -58,7 +58,7 @@ public sealed class Ed25519Account : IDisposable
 
     internal byte[] SignBytes(ReadOnlySpan<byte> bytes) => SignatureAlgorithm.Ed25519.Sign(_key, bytes);
 
-    /// <summary>Whether a key signed some bytes; no, when it is no key.</summary>
+    /// <summary>Whether a key signed some bytes; false for an invalid key.</summary>
     internal static bool IsSigned(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> signature) =>
         NSec.Cryptography.PublicKey.TryImport(SignatureAlgorithm.Ed25519, publicKey, KeyBlobFormat.RawPublicKey, out PublicKey? key)
         && key is not null

@@ -27,7 +27,7 @@ public sealed partial record AvailabilityValue(bool Invalid, Epoch? PermanentEnd
     /// <summary>Hash of the canonical bytes, which the map's leaf holds.</summary>
     public Bytes32 ComputeHash() => LedgerHash.Of(BcsFormat.ToBytes(this));
 
-    /// <summary>What the map says of a blob; null when it says nothing.</summary>
+    /// <summary>A blob's value in the map, or null if it has none.</summary>
     internal static AvailabilityValue? Of(LedgerState state, BlobInfo? info)
     {
         if (info?.Invalid is not null)

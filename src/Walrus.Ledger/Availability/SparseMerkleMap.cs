@@ -5,7 +5,7 @@ namespace Walrus.Ledger.Availability;
 
 /// <summary>
 /// The availability map: a binary tree over the 256 bits of a key in which a subtree with a single leaf is that leaf
-/// (ledger format 4). Immutable: changes make the nodes on their paths anew, each once, and share the rest.
+/// (ledger format 4). Immutable: changes rebuild the nodes on their paths, each once, and share the rest.
 /// </summary>
 internal sealed class SparseMerkleMap
 {
@@ -31,7 +31,7 @@ internal sealed class SparseMerkleMap
         return ReferenceEquals(root, _root) ? this : new SparseMerkleMap(root);
     }
 
-    /// <summary>What shows that <paramref name="key"/> has its value, or none.</summary>
+    /// <summary>The proof that <paramref name="key"/> has its value, or none.</summary>
     public SparseMerklePath Prove(Bytes32 key)
     {
         List<Bytes32> siblings = [];

@@ -2,7 +2,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>What the attribute operations do with a map that may be absent (control plane 1.6).</summary>
+/// <summary>The attribute operations on a map that may be absent (control plane 1.6).</summary>
 internal static class AttributeChanges
 {
     public static Func<BlobAttributes?, BlobAttributes?> Add(BlobAttributes attributes) => present =>

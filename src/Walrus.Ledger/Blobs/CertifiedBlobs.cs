@@ -37,7 +37,7 @@ internal sealed record CertifiedBlobs(long Count, long Eligible)
         return new CertifiedBlobs(count, eligible);
     }
 
-    /// <summary>What is certified at the selection is eligible; from then on only less of it.</summary>
+    /// <summary>Blobs that are certified at the selection are eligible; after that the set only shrinks.</summary>
     public CertifiedBlobs Selected() => this with { Eligible = Count };
 
     /// <summary>Nothing is eligible before the selection.</summary>

@@ -4,7 +4,9 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>What nodes keep of one pooled blob until its pool ends or it is deleted; the pool knows the end (control plane 5.6).</summary>
+/// <summary>
+/// The record that nodes keep of one pooled blob until its pool ends or it is deleted; the pool knows the end (control plane 5.6).
+/// </summary>
 /// <param name="Id">The pooled blob.</param>
 /// <param name="Pool">The pool that holds it.</param>
 /// <param name="RegisteredEpoch">When it was registered.</param>

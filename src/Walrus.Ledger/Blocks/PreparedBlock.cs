@@ -5,7 +5,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Blocks;
 
 /// <summary>
-/// A block that was executed and is not yet part of the ledger: whoever makes blocks writes it to the journal first, and
+/// A block that was executed and is not yet part of the ledger: the orderer writes it to the journal first, and
 /// commits it when it is durable. Dropping it leaves no trace.
 /// </summary>
 public sealed class PreparedBlock

@@ -6,7 +6,7 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>
-/// The hash chain whose elements open storage challenges, from its end backwards: three for every epoch (proof of storage 2). Whoever
+/// The hash chain whose elements open storage challenges, from its end backwards: three for every epoch (proof of storage 2). Anyone who
 /// knows an element knows those before it and none after it. Some are remembered on the way, so that each is a few hashes away.
 /// </summary>
 public sealed class ChallengeChain
@@ -20,7 +20,7 @@ public sealed class ChallengeChain
     private readonly long _length;
 
     /// <summary>The chain that begins with <paramref name="secret"/>.</summary>
-    /// <param name="secret">What nobody else may know.</param>
+    /// <param name="secret">The secret from which the chain is derived.</param>
     /// <param name="epochs">For how many epochs it lasts.</param>
     public ChallengeChain(Bytes32 secret, int epochs = DefaultEpochs)
     {
@@ -33,10 +33,10 @@ public sealed class ChallengeChain
         End = Hash(_remembered[^1], _length % Stride);
     }
 
-    /// <summary>What the genesis says of the chain.</summary>
+    /// <summary>The commitment to the chain that the genesis holds.</summary>
     public Bytes32 End { get; }
 
-    /// <summary>The chain of an account in the network of this name: whoever has the account's key can make it again.</summary>
+    /// <summary>The chain of an account in the network of this name: it can be derived again from the account's key.</summary>
     public static ChallengeChain Of(Ed25519Account account, string network)
     {
         ArgumentNullException.ThrowIfNull(account);

@@ -10,8 +10,8 @@ namespace Walrus.Ledger.Challenges;
 internal readonly record struct ProvenShare(RewardShare Share, int Proven);
 
 /// <summary>
-/// What becomes of a bucket when shards stay unproven (proof of storage 5): their part is burned beside what is burned anyway, so that
-/// nobody gains by the failure of others. In FROST: <c>bucket = Burned + Σ Paid + Forfeited + Carried</c>.
+/// The split of a bucket when shards stay unproven (proof of storage 5): their part is burned beside what is burned anyway, so that
+/// no member gains from the failure of others. In FROST: <c>bucket = Burned + Σ Paid + Forfeited + Carried</c>.
 /// </summary>
 /// <param name="Burned">Burned of every bucket.</param>
 /// <param name="Paid">To each member, for its proven shards.</param>

@@ -5,7 +5,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>What a round asks since it was opened. Immutable.</summary>
+/// <summary>The question of an opened round. Immutable.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="AtMs">When it was opened, in milliseconds since 1970.</param>
 /// <param name="Seed">R.</param>

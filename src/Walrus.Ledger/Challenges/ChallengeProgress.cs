@@ -8,8 +8,8 @@ namespace Walrus.Ledger.Challenges;
 /// <summary>Where an epoch's challenge stands at a time of the network (proof of storage 1).</summary>
 internal static class ChallengeProgress
 {
-    // Whoever hears of the opening late still reveals its nonce, and is then waited for.
-    private const ulong LeastAnswerMs = 1000;
+    // A member that hears of the opening late still reveals its nonce, and is then waited for.
+    private const ulong MinAnswerMs = 1000;
 
     // How often the nodes are told where a round stands.
     private const ulong BlockEveryMs = 1000;
@@ -55,7 +55,7 @@ internal static class ChallengeProgress
     private static bool IsAnswered(LedgerState state, ChallengeRound round, ulong nowMs)
     {
         Committee committee = state.Epochs.Value.Current;
-        bool isComplete = round.Nonces.Count == committee.Members.Count || nowMs - round.Opening!.AtMs >= LeastAnswerMs;
+        bool isComplete = round.Nonces.Count == committee.Members.Count || nowMs - round.Opening!.AtMs >= MinAnswerMs;
         return isComplete && round.Nonces.Keys.All(state.Challenge.Value.Answered.ContainsKey);
     }
 }

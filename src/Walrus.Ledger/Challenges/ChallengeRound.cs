@@ -14,7 +14,7 @@ public sealed record ChallengeRound(byte Number)
     public ImmutableSortedDictionary<ObjectId, ReadOnlyMemory<byte>> Nonces { get; internal init; } =
         ImmutableSortedDictionary<ObjectId, ReadOnlyMemory<byte>>.Empty;
 
-    /// <summary>What it asks; null before it is opened.</summary>
+    /// <summary>The round's question; null before it is opened.</summary>
     public ChallengeOpening? Opening { get; internal init; }
 
     internal void Write(BcsWriter writer)

@@ -15,7 +15,7 @@ namespace Walrus.Ledger.Challenges;
 /// <summary>The commands of a storage challenge (proof of storage 2).</summary>
 internal static class ChallengeRules
 {
-    private const int RoundOfAnybody = ChallengeSchedule.MostRounds - 1;
+    private const int LastRound = ChallengeSchedule.MostRounds - 1;
 
     /// <summary>The next committee was selected: blobs that are certified now may be asked for in this epoch.</summary>
     /// <param name="state">The state after the selection.</param>
@@ -110,11 +110,11 @@ internal static class ChallengeRules
     private static ChainElement? RequireElement(TransactionContext context, OpenChallenge command, ChallengeSchedule schedule)
     {
         Bytes32 end = context.Rules.ChallengeChainEnd;
-        bool anybody = end == default || (command.Round == RoundOfAnybody && context.TimestampMs >= schedule.AnybodyMs);
-        if (command.Preimage == default && anybody)
+        bool openToAll = end == default || (command.Round == LastRound && context.TimestampMs >= schedule.AnybodyMs);
+        if (command.Preimage == default && openToAll)
             return null;
         LedgerException.Require(end != default, Reason.EInvalidPreimage);
-        // Whoever has hashed a later element before needs not go back to the end.
+        // A caller that has already hashed a later element need not go back to the end.
         ChainElement known = Of(context).Chain ?? new ChainElement(0, end);
         ChainElement element = new(ChallengeChain.ElementOf(command.Epoch, command.Round), command.Preimage);
         LedgerException.Require(ChallengeChain.Hash(element.Value, element.Index - known.Index) == known.Value, Reason.EInvalidPreimage);

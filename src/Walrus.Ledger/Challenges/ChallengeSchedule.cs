@@ -15,12 +15,12 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     public const int FewestWindows = 16;
 
     private const ulong RoundPermille = 50;
-    private const ulong LeastSkewsPerEpoch = 600;
-    private const ulong LongestGatheringMs = 10_000;
+    private const ulong MinSkewsPerEpoch = 600;
+    private const ulong MaxGatheringMs = 10_000;
     private const ulong AnswerMs = 5000;
 
     /// <summary>How many rounds there may be; 0 when the epoch has no challenge.</summary>
-    public int Rounds => MostWindows < FewestWindows || Settings.EpochDurationMs / LeastSkewsPerEpoch < Settings.SkewMs
+    public int Rounds => MostWindows < FewestWindows || Settings.EpochDurationMs / MinSkewsPerEpoch < Settings.SkewMs
         ? 0
         : Math.Min(Settings.Rounds, RoundsThatFit);
 
@@ -47,7 +47,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     /// <summary>When the nodes stop serving eligible blobs.</summary>
     public ulong PauseMs(int round) => Later(EpochStartMs, Part(StartPermille(Existing(round)), 1000));
 
-    /// <summary>The last round that has begun; null before the first.</summary>
+    /// <summary>The last round that has started; null before the first.</summary>
     public int? RoundAt(ulong nowMs)
     {
         for (int round = Rounds - 1; round >= 0; round--)
@@ -59,10 +59,13 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
         return null;
     }
 
-    /// <summary>When the pause has begun on every correct clock, and members reveal their nonces.</summary>
+    /// <summary>When the pause has started on every correct clock, and members reveal their nonces.</summary>
     public ulong RevealMs(int round) => Later(PauseMs(round), 2 * Settings.SkewMs);
 
-    /// <summary>From when on anybody may open the last round without a preimage, so that the loss of the chain does not end the challenges.</summary>
+    /// <summary>
+    /// The time from which any account may open the last round without a preimage, so that the loss of the chain does not end the
+    /// challenges.
+    /// </summary>
     public ulong AnybodyMs => Later(RevealMs(MostRounds - 1), GatheringMs / 2);
 
     /// <summary>When a round is over that was not opened.</summary>
@@ -82,7 +85,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
 
     private int RoundsThatFit => Enumerable.Range(0, MostRounds).Count(round => StartPermille(round) + 2 * RoundPermille <= Settings.EndPermille);
 
-    private ulong GatheringMs => Math.Min(LongestGatheringMs, Settings.EpochDurationMs / 100);
+    private ulong GatheringMs => Math.Min(MaxGatheringMs, Settings.EpochDurationMs / 100);
 
     private ulong StartPermille(int round) => Settings.StartPermille + RoundPermille * (ulong)round;
 

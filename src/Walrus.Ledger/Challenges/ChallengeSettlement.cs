@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Challenges;
 internal static class ChallengeSettlement
 {
     /// <summary>Burns the penalties, which the pools pay as they take up the next epoch, and closes the epoch's challenge.</summary>
-    /// <param name="state">The state before the pools go on.</param>
+    /// <param name="state">The state before the pools advance.</param>
     /// <param name="verdict">What the members proved; null if there was no round.</param>
     /// <param name="split">What they earned by it.</param>
     public static ChallengeSettled? Settle(LedgerState state, ChallengeVerdict? verdict, ChallengeForfeiture split)
@@ -26,7 +26,7 @@ internal static class ChallengeSettlement
         return settled;
     }
 
-    /// <summary>Says who was settled how, and who is no candidate any more.</summary>
+    /// <summary>Reports how each member was settled, and which ones are no longer candidates.</summary>
     public static void Report(LedgerState state, ChallengeSettled? settled, Action<EventBody> emit)
     {
         if (settled is null)

@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>What a challenge proves, and whom it finds out (proof of storage 5, 6). All weights are shards.</summary>
+/// <summary>The guarantees of a challenge, and which cheaters it detects (proof of storage 5, 6). All weights are shards.</summary>
 /// <param name="FreezeWeight">Weight of acknowledgements before the seed may be published.</param>
 /// <param name="CertificateWeight">Weight of verdicts that proves a shard.</param>
 /// <param name="SymbolsToRebuild">Symbols from which a primary sliver that was thrown away can be rebuilt.</param>

@@ -6,13 +6,13 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>What a member did not prove.</summary>
+/// <summary>The part that a member left unproven.</summary>
 internal sealed record MemberVerdict(CommitteeMember Member, ImmutableArray<UnprovenShard> Unproven)
 {
     public int Proven => Member.Weight - Unproven.Length;
 }
 
-/// <summary>What the members proved in an epoch that ends (proof of storage 5).</summary>
+/// <summary>The members' challenge results in an epoch that ends (proof of storage 5).</summary>
 /// <param name="Applies">Whether it has consequences.</param>
 /// <param name="Members">In certificate order.</param>
 internal sealed record ChallengeVerdict(bool Applies, ImmutableArray<MemberVerdict> Members)

@@ -33,7 +33,7 @@ public readonly record struct ChallengeWindow(Bytes32 First, Bytes32 Last)
     /// <summary>Whether an id lies in the window.</summary>
     public bool Contains(Bytes32 id) => RunsOver ? id >= First || id <= Last : id >= First && id <= Last;
 
-    /// <summary>Whether it goes on at zero behind the greatest id.</summary>
+    /// <summary>Whether it wraps around to zero after the greatest id.</summary>
     public bool RunsOver => Last < First;
 
     private static BigInteger ToNumber(Bytes32 bytes) => new(bytes.ToArray(), isUnsigned: true, isBigEndian: true);

@@ -5,7 +5,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>What the ledger knows of the current epoch's storage challenge (proof of storage 2). Immutable.</summary>
+/// <summary>The ledger's record of the current epoch's storage challenge (proof of storage 2). Immutable.</summary>
 public sealed partial record EpochChallenge
 {
     internal static readonly EpochChallenge None = new();
@@ -15,7 +15,7 @@ public sealed partial record EpochChallenge
     /// <summary>Position of this epoch's selection: blobs certified since before are eligible. Null before it, and without challenges.</summary>
     public ulong? SelectionPosition { get; private init; }
 
-    /// <summary>The rounds in which somebody revealed a nonce, in their order.</summary>
+    /// <summary>The rounds in which a member revealed a nonce, in their order.</summary>
     public ImmutableArray<ChallengeRound> Rounds { get; private init; } = [];
 
     /// <summary>The members that committed to answers, each with the round in which it did.</summary>
@@ -43,7 +43,7 @@ public sealed partial record EpochChallenge
     /// <summary>Whether there is nothing to remember, as in a network without challenges.</summary>
     internal bool IsNone => SelectionPosition is null && Rounds.IsEmpty && Failing.IsEmpty && Suspended.IsEmpty && Chain is null;
 
-    /// <summary>The round with this number; null while nobody has revealed a nonce in it.</summary>
+    /// <summary>The round with this number; null until a member has revealed a nonce in it.</summary>
     public ChallengeRound? FindRound(int number) => Rounds.FirstOrDefault(round => round.Number == number);
 
     /// <summary>Whether a blob has been certified without a gap since before this epoch's selection.</summary>
@@ -95,7 +95,7 @@ public sealed partial record EpochChallenge
         Rounds = [.. Rounds.Select(round => round.Opening is { } opening ? round with { Opening = opening.Without(blob) } : round)],
     };
 
-    /// <summary>What the next epoch knows of this one.</summary>
+    /// <summary>The state that is carried into the next epoch.</summary>
     internal EpochChallenge Ended(IEnumerable<ObjectId> failing)
     {
         ImmutableSortedSet<ObjectId> now = [.. failing];

@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Checkpoints;
 [BcsRecord]
 public sealed partial record Checkpoint(BlockHeader Header, Certificate Certificate) : IBcs<Checkpoint>
 {
-    /// <summary>What the members of the committee of the header's epoch sign.</summary>
+    /// <summary>The message signed by the committee of the header's epoch.</summary>
     public static ProtocolMessage MessageOf(BlockHeader header)
     {
         ArgumentNullException.ThrowIfNull(header);

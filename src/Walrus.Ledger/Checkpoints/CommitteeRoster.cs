@@ -17,7 +17,7 @@ namespace Walrus.Ledger.Checkpoints;
 public readonly partial record struct RosterMember(ObjectId Node, BlsPublicKey Key, ushort Weight) : IBcs<RosterMember>;
 
 /// <summary>
-/// What a verifier of checkpoints must know of a committee: who is in it, with which key and weight. Block headers carry the hash of
+/// A committee as a verifier of checkpoints needs it: its members, with their keys and weights. Block headers carry the hash of
 /// its members (ledger format 5). BCS: <c>epoch u32 ‖ members</c>. Immutable.
 /// </summary>
 public sealed class CommitteeRoster : IBcs<CommitteeRoster>
@@ -54,7 +54,7 @@ public sealed class CommitteeRoster : IBcs<CommitteeRoster>
     public CertifyingCommittee Certifying => _certifying.Value;
 
     /// <summary>The roster of a committee of the ledger.</summary>
-    /// <exception cref="ArgumentException">It has no members: nobody certifies in epoch 0.</exception>
+    /// <exception cref="ArgumentException">It has no members: nothing is certified in epoch 0.</exception>
     public static CommitteeRoster Of(Committee committee)
     {
         ArgumentNullException.ThrowIfNull(committee);

@@ -13,7 +13,7 @@ public sealed partial record AddAttributes(ObjectArgument Blob, BlobAttributes A
     internal override void Execute(TransactionContext context) => AttributeRules.Add(context, this);
 }
 
-/// <summary>Attaches attributes to a blob in place of those it has (control plane 1.6).</summary>
+/// <summary>Replaces the attributes of a blob (control plane 1.6).</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Attributes">The pairs.</param>
 [Command(27)]

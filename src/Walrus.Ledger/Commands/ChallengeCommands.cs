@@ -17,7 +17,7 @@ public sealed partial record RevealNonce(ObjectId Node, Epoch Epoch, byte Round,
     internal override void Execute(TransactionContext context) => ChallengeRules.Reveal(context, this);
 }
 
-/// <summary>Opens a round: from here on everybody knows what is asked (proof of storage 2).</summary>
+/// <summary>Opens a round, which makes its question public (proof of storage 2).</summary>
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="Round">The round that runs.</param>
 /// <param name="Preimage">The next element of the hash chain, backwards.</param>

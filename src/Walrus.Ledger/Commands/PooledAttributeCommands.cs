@@ -27,7 +27,7 @@ public sealed partial record AddPooledAttributes(ObjectArgument Pool, BlobId Blo
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Add(Attributes);
 }
 
-/// <summary>Attaches attributes to a pooled blob in place of those it has (control plane 1.6).</summary>
+/// <summary>Replaces the attributes of a pooled blob (control plane 1.6).</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 /// <param name="Attributes">The pairs.</param>

@@ -22,7 +22,7 @@ public sealed partial record RegisterPooledBlob(
     internal override void Execute(TransactionContext context) => PooledBlobRules.Register(context, this);
 }
 
-/// <summary>Certifies a blob in a pool; in a bucket anybody may (control plane 1.7, 1.8).</summary>
+/// <summary>Certifies a blob in a pool; in a bucket any account may (control plane 1.7, 1.8).</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="BlobId">The blob inside.</param>
 /// <param name="Certificate">Signed by the committee of the current epoch.</param>

@@ -24,7 +24,7 @@ internal sealed record ActiveSet(ImmutableArray<ActiveSetEntry> Entries)
     public bool Contains(ObjectId node) => IndexOf(node) >= 0;
 
     /// <summary>
-    /// With a node's stake of the coming epoch: updated in place, appended, in place of the lowest that has strictly less,
+    /// With a node's stake of the coming epoch: updated in place, appended, replacing the lowest that has strictly less,
     /// or not at all; removed when it has none or less than <paramref name="minStake"/>.
     /// </summary>
     public ActiveSet With(ObjectId node, ulong stake, ulong minStake = 0, int maxSize = MaxSize)
@@ -41,7 +41,7 @@ internal sealed record ActiveSet(ImmutableArray<ActiveSetEntry> Entries)
         return Entries[lowest].Stake < stake ? new ActiveSet(Entries.SetItem(lowest, entry)) : this;
     }
 
-    /// <summary>FROST that counts for a node; 0 if it is no candidate.</summary>
+    /// <summary>FROST that counts for a node; 0 if it is not a candidate.</summary>
     public ulong StakeOf(ObjectId node) => Entries.FirstOrDefault(entry => entry.Node == node).Stake;
 
     public void Write(BcsWriter writer) => writer.Vector(Entries, static (w, entry) =>

@@ -20,7 +20,7 @@ internal static class Apportionment
             total += stake;
         LedgerException.Require(total > 0, Reason.ENoStake);
         int cap = Cap(stakes.Count, shards);
-        // The Hagenbach-Bischoff quota: nobody ends with fewer shards than this.
+        // The Hagenbach-Bischoff quota: no node ends up with fewer shards than this.
         UInt128 quota = total / (UInt128)(shards + 1) + 1;
         int[] counts = [.. stakes.Select(stake => (int)UInt128.Min(stake / quota, (UInt128)cap))];
         DistributeRest(stakes, counts, cap, shards - counts.Sum());

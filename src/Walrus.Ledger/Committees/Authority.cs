@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Who may do something for a node: an account, or whoever owns an object (control plane 3.1).</summary>
+/// <summary>The party that may act for a node: an account, or the owner of an object (control plane 3.1).</summary>
 public readonly record struct Authority : IBcs<Authority>
 {
     private readonly Bytes32 _id;
@@ -24,7 +24,7 @@ public readonly record struct Authority : IBcs<Authority>
     /// <summary>The account itself.</summary>
     public static Authority Of(Address account) => new(account.Bytes, isObject: false);
 
-    /// <summary>Whoever owns the object.</summary>
+    /// <summary>The owner of the object.</summary>
     public static Authority Of(ObjectId item) => new(item.Bytes, isObject: true);
 
     /// <inheritdoc/>

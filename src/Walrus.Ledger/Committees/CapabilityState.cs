@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>What a node said last, so that it cannot say it again (control plane 3.1: the state of its capability).</summary>
+/// <summary>A node's latest attestations, kept so that it cannot repeat them (control plane 3.1: the state of its capability).</summary>
 /// <param name="DenyListRoot">Root of its certified deny list; zero at first.</param>
 /// <param name="DenyListSequence">Number of that list; zero at first.</param>
 /// <param name="DenyListSize">Encoded bytes of the blobs in it.</param>

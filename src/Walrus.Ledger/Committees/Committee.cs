@@ -39,7 +39,7 @@ public sealed class Committee
     public Bytes32 Hash { get; }
 
     /// <summary>The committee as certificates are checked against it.</summary>
-    /// <exception cref="ArgumentException">It has no members: nobody certifies in epoch 0.</exception>
+    /// <exception cref="ArgumentException">It has no members: nothing is certified in epoch 0.</exception>
     public CertifyingCommittee Certifying => _certifying.Value;
 
     /// <summary>The member with this id, or null.</summary>
@@ -52,7 +52,7 @@ public sealed class Committee
     public IEnumerable<ObjectId> Except(Committee other) =>
         _members.Select(static member => member.Node).Where(node => other.Find(node) is null);
 
-    /// <summary>The committee of an epoch in which nobody holds anything.</summary>
+    /// <summary>The committee of an epoch in which no node holds a shard.</summary>
     internal static Committee Empty(Epoch epoch) => new(epoch, []);
 
     internal void Write(BcsWriter writer)

@@ -58,7 +58,9 @@ internal static class CommitteeTransition
         return [.. next.Select(static member => new ShardAssignment(member.Key, [.. member.Value]))];
     }
 
-    /// <summary>What stays of a member's shards; the rest goes on the stack: all from the front, or the surplus from the back.</summary>
+    /// <summary>
+    /// The shards that a member keeps; the rest is pushed onto the stack: all from the front, or the surplus from the back.
+    /// </summary>
     private static List<ShardIndex> Release(ImmutableArray<ShardIndex> shards, int wanted, Stack<ShardIndex> free)
     {
         if (wanted == 0)

@@ -3,7 +3,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>What a node is called, where it is reached and what it tells of itself (control plane 3.1); changes at once.</summary>
+/// <summary>A node's name, address and description (control plane 3.1); changes at once.</summary>
 /// <param name="Name">Its operator's name for it, unique on the ledger.</param>
 /// <param name="Url">Where it is reached, beginning with <c>http://</c> or <c>https://</c>.</param>
 /// <param name="NetworkKey">The public key of its transport.</param>
@@ -31,7 +31,7 @@ public sealed partial record NodeProfile(string Name, string Url, ReadOnlyMemory
         && NetworkKey.Length <= MaxNetworkKeyLength
         && BcsFormat.ToBytes(Metadata).Length <= MaxMetadataLength;
 
-    // Printable ASCII only; what else a URL may be is for whoever connects to find out.
+    // Printable ASCII only; clients validate the rest of the URL when they connect.
     private static bool IsAddress(string url) =>
         (url.StartsWith("http://", StringComparison.Ordinal) || url.StartsWith("https://", StringComparison.Ordinal))
         && url.All(static letter => letter is > ' ' and <= '~');

@@ -4,7 +4,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>What the ledger knows of a storage node, but for its stake (control plane 3.1).</summary>
+/// <summary>The ledger's record of a storage node, apart from its stake (control plane 3.1).</summary>
 /// <param name="Id">Its id, which is its pool's.</param>
 /// <param name="Account">The account that registered it and acts for it: what the protocol calls its capability.</param>
 /// <param name="Profile">What it is called and where it is reached.</param>
@@ -24,10 +24,10 @@ public sealed record StorageNode(ObjectId Id, Address Account, NodeProfile Profi
     /// <summary>The key it will sign with from the next committee on that is chosen with it, if it announced one.</summary>
     public BlsPublicKey? NextBlsKey { get; init; }
 
-    /// <summary>Who collects its commission.</summary>
+    /// <summary>The authority that collects its commission.</summary>
     public Authority CommissionReceiver { get; init; } = Authority.Of(Account);
 
-    /// <summary>Who votes for it on upgrades and slashing.</summary>
+    /// <summary>The authority that votes for it on upgrades and slashing.</summary>
     public Authority GovernanceAuthority { get; init; } = Authority.Of(Account);
 
     /// <summary>Whether it takes no new stake.</summary>

@@ -10,7 +10,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.DenyLists;
 
-/// <summary>What nodes refuse to store, and what the network gives up (control plane 1.10); certified versions (6.1).</summary>
+/// <summary>Blobs that nodes refuse to store or that the network drops (control plane 1.10); certified versions (6.1).</summary>
 internal static class DenyListRules
 {
     public static void Announce(TransactionContext context, AnnounceDenyList command)

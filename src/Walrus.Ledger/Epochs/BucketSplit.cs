@@ -7,11 +7,11 @@ namespace Walrus.Ledger.Epochs;
 /// <summary>A member's part in the epoch that ends.</summary>
 internal readonly record struct RewardShare(ObjectId Node, int Weight, ulong DenyListSize)
 {
-    /// <summary>What its reward is in proportion to: its shards times the bytes it does not deny.</summary>
+    /// <summary>The weight of its reward: its shards times the bytes it does not deny.</summary>
     public BigInteger Value(ulong usedCapacity) => new BigInteger(usedCapacity - Math.Min(DenyListSize, usedCapacity)) * Weight;
 }
 
-/// <summary>What becomes of a bucket (control plane 2.6, 7.1), in FROST: <c>bucket = Burned + Σ Rewards + Carried</c>.</summary>
+/// <summary>The split of a bucket (control plane 2.6, 7.1), in FROST: <c>bucket = Burned + Σ Rewards + Carried</c>.</summary>
 internal sealed record BucketSplit(ulong Burned, ImmutableArray<ulong> Rewards, ulong Carried)
 {
     private const uint BurnPercent = 3;

@@ -52,7 +52,7 @@ internal static class EventBlobRules
     {
         LedgerState state = context.State;
         Epoch end = context.Now.Plus(context.Rules.MaxEpochsAhead);
-        // Nobody pays, and the capacity does not bind: the network must be able to tell its own history.
+        // Free, and exempt from the capacity limit: the network must be able to tell its own history.
         state.System.Value = state.System.Value with { Ring = state.System.Value.Ring.Add(context.Now, end, encodedSize, 0) };
         context.Emit(new StorageReserved(context.Now, id, context.Now, end, encodedSize, Cost: 0));
         EventPlace registered = context.Emit(new BlobRegistered(

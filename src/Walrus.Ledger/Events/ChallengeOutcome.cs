@@ -33,7 +33,7 @@ public readonly record struct UnprovenShard(ShardIndex Shard, UnprovenReason Rea
         number <= (byte)UnprovenReason.Refuted ? (UnprovenReason)number : throw new BcsException($"{number} is not a reason why a shard is unproven.");
 }
 
-/// <summary>What a storage challenge found of a member, and took from it.</summary>
+/// <summary>A member's result in a storage challenge, and its penalty.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Proven">How many of its shards are proven.</param>
 /// <param name="Unproven">The others, ascending.</param>

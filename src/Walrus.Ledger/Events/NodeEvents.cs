@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Events;
 [Event(78)]
 public sealed partial record NodeRegistered(Epoch Epoch, ObjectId Node, Address Account, string Name, ushort CommissionBp) : EventBody;
 
-/// <summary>What is known of a node changed.</summary>
+/// <summary>The details of a node changed.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
 /// <param name="Node">The node.</param>
 /// <param name="Name">What it is called.</param>
@@ -35,14 +35,14 @@ public sealed partial record NodeVotesSet(Epoch Epoch, ObjectId Node, NodeVotes 
 [Event(81)]
 public sealed partial record NextBlsKeySet(Epoch Epoch, ObjectId Node, BlsPublicKey BlsKey) : EventBody;
 
-/// <summary>The commission of a node is collected by somebody else.</summary>
+/// <summary>The commission of a node is collected by another authority.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
 /// <param name="Node">The node.</param>
 /// <param name="Receiver">By whom.</param>
 [Event(83)]
 public sealed partial record CommissionReceiverSet(Epoch Epoch, ObjectId Node, Authority Receiver) : EventBody;
 
-/// <summary>Somebody else votes for a node.</summary>
+/// <summary>Another authority votes for a node.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
 /// <param name="Node">The node.</param>
 /// <param name="Authority">Who.</param>
@@ -58,6 +58,6 @@ public sealed partial record NodeRetired(Epoch Epoch, ObjectId Node) : EventBody
 /// <summary>A node asked to be a candidate.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
 /// <param name="Node">The node.</param>
-/// <param name="Stake">FROST that count for it; 0 if it is no candidate.</param>
+/// <param name="Stake">FROST that count for it; 0 if it is not a candidate.</param>
 [Event(93)]
 public sealed partial record ActiveSetUpdated(Epoch Epoch, ObjectId Node, ulong Stake) : EventBody;

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>What a node got of an epoch's bucket.</summary>
+/// <summary>A node's share of an epoch's bucket.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Amount">FROST.</param>
 [BcsRecord]

@@ -68,7 +68,7 @@ internal sealed class BlockDraft
         return TransactionOutcome.Included(effects);
     }
 
-    /// <summary>Runs a transaction whoever signed it and whatever its nonce is.</summary>
+    /// <summary>Runs a transaction without checking its signature or nonce.</summary>
     public TransactionEffects Simulate(Transaction transaction)
     {
         if (TransactionGate.RefuseUnsigned(State, _network, transaction) is { } reason)

@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Execution;
 
-/// <summary>What a payment is for, as effects report it (ledger format 2).</summary>
+/// <summary>The purpose of a payment, as effects report it (ledger format 2).</summary>
 internal enum CostKind
 {
     Storage,

@@ -5,8 +5,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Execution;
 
 /// <summary>
-/// Effects of many transactions as bytes, one behind the other, found by digest. Only ever added to: whoever took a
-/// <see cref="View"/> can go on reading it on another thread.
+/// Effects of many transactions as bytes, one behind the other, found by digest. Append-only: a caller that took a
+/// <see cref="View"/> can keep reading it on another thread.
 /// </summary>
 internal sealed class EffectsArchive
 {
@@ -57,7 +57,7 @@ internal sealed class EffectsArchive
     public ReadOnlySpan<byte> Find(TransactionDigest digest) =>
         _shards[ShardOf(digest)] is { } shard && shard.TryGetValue(digest, out Place place) ? Bytes(_chunks[place.Chunk], place.Offset) : [];
 
-    /// <summary>What it holds now, in the order in which it was added.</summary>
+    /// <summary>The current contents, in insertion order.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> View()
     {
         byte[][] chunks = [.. _chunks];

@@ -10,7 +10,7 @@ internal sealed class RecentTransactions
     // A transaction expires with this epoch or the next: there are two archives, three while epochs change.
     private readonly SortedList<Epoch, EffectsArchive> _byExpiry = [];
 
-    /// <summary>What is remembered, by the epoch in which it expires.</summary>
+    /// <summary>The remembered transactions, by the epoch in which they expire.</summary>
     public IReadOnlyDictionary<Epoch, EffectsArchive> ByExpiry => _byExpiry;
 
     /// <summary>The canonical bytes of a transaction's effects, or none.</summary>

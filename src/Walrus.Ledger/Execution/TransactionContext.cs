@@ -13,7 +13,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Execution;
 
 /// <summary>
-/// What the commands of one transaction see and leave behind. Everything hangs on one layer of the state. One object serves one
+/// The inputs and results of one transaction's commands. All changes go to one layer of the state. One object serves one
 /// transaction after the other.
 /// </summary>
 internal sealed class TransactionContext
@@ -58,7 +58,7 @@ internal sealed class TransactionContext
 
     public TransactionCost Cost => new(_costs[(int)CostKind.Storage], _costs[(int)CostKind.Write], _costs[(int)CostKind.Other]);
 
-    private Transaction Transaction => _transaction ?? throw new InvalidOperationException("No transaction has begun.");
+    private Transaction Transaction => _transaction ?? throw new InvalidOperationException("No transaction has started.");
 
     /// <summary>Forgets the transaction before, whose changes are kept or undone, and begins with another.</summary>
     public void Begin(Transaction transaction)
@@ -108,12 +108,12 @@ internal sealed class TransactionContext
             _touched.Add(id);
     }
 
-    /// <summary>What a certificate of the current committee says.</summary>
-    /// <exception cref="InvalidCertificateException">It says nothing.</exception>
+    /// <summary>Verifies a certificate of the current committee and returns its content.</summary>
+    /// <exception cref="InvalidCertificateException">The certificate is invalid.</exception>
     public T Certified<T>(Certificate certificate, IntentType type) where T : MessageBody =>
         (T)_verifiers.Certificates.Verify(certificate, State.Epochs.Value.Current.Certifying, type).Message.Body;
 
-    /// <summary>Whether a proof shows, in the current epoch, that somebody has a key.</summary>
+    /// <summary>Whether a proof of possession is valid in the current epoch.</summary>
     public bool IsProven(ProofOfPossession claim, ReadOnlySpan<byte> proof) => _verifiers.Possession.IsProven(claim, Now, proof);
 
     /// <summary>Whether a member of the current committee signed a message.</summary>
@@ -123,7 +123,7 @@ internal sealed class TransactionContext
         return _verifiers.Certificates.IsSignedBy(committee.Certifying, committee.IndexOf(member), message.ToBytes(), signature);
     }
 
-    /// <summary>Takes FROST from the sender. Whoever calls has put it, or puts it, somewhere else.</summary>
+    /// <summary>Takes FROST from the sender. The caller must credit it elsewhere.</summary>
     public void Pay(ulong amount, CostKind kind)
     {
         WalRules.Debit(State, Sender, amount);

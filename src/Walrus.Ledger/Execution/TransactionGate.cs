@@ -19,7 +19,7 @@ internal static class TransactionGate
         return state.Accounts.Find(transaction.Sender)!.Nonce == transaction.Nonce ? null : Reason.EWrongNonce;
     }
 
-    /// <summary>The reason to refuse whoever signed it, and whatever its nonce is; or null.</summary>
+    /// <summary>The reason to refuse it, signature and nonce aside, or null.</summary>
     public static string? RefuseUnsigned(LedgerState state, NetworkId network, Transaction transaction)
     {
         if (transaction.Bytes.Length > TransactionLimits.MaxBytes || transaction.Commands.Length > TransactionLimits.MaxCommands)

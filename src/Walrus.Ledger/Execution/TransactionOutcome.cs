@@ -2,7 +2,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Execution;
 
-/// <summary>What became of a transaction that was handed in.</summary>
+/// <summary>The outcome of a submitted transaction.</summary>
 public enum OutcomeKind
 {
     /// <summary>It is in the block, whether or not it took effect.</summary>
@@ -15,7 +15,7 @@ public enum OutcomeKind
     Refused,
 }
 
-/// <summary>What became of a transaction that was handed in.</summary>
+/// <summary>The outcome of a submitted transaction.</summary>
 /// <param name="Digest">The transaction.</param>
 /// <param name="Kind">What became of it.</param>
 /// <param name="Effects">What it did; null when it was refused.</param>

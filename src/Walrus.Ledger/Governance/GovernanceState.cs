@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Governance;
 /// <param name="Change">What it changes.</param>
 public sealed record ScheduledChange(Epoch Effect, ObjectId Proposal, GovernedChange Change);
 
-/// <summary>What governance has decided, and is deciding (control plane 8). Immutable.</summary>
+/// <summary>The decisions and open votes of governance (control plane 8). Immutable.</summary>
 /// <param name="Parameters">Governed parameters that differ from their defaults.</param>
 /// <param name="Features">Features that are switched on, with the epoch since when.</param>
 /// <param name="Code">Which code the network has agreed on.</param>

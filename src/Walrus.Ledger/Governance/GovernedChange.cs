@@ -3,7 +3,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>What a proposal would change. The hierarchy is closed; each kind has one number and one layout.</summary>
+/// <summary>The change that a proposal asks for. The hierarchy is closed; each kind has one number and one layout.</summary>
 public abstract record GovernedChange : IBcs<GovernedChange>
 {
     private protected GovernedChange() { }

@@ -52,7 +52,7 @@ internal static class UpgradeRules
     {
         GovernanceState governance = context.State.Markets.Governance.Value;
         LedgerException.Require(governance.Code.Authorized == command.Digest, Reason.EInvalidPackageDigest);
-        // Whoever commits, the same code gets the same id.
+        // The same code gets the same id, regardless of the sender.
         ObjectId package = ObjectIds.Derive(command.Digest, governance.Code.Version);
         Save(context, governance with { Code = governance.Code with { Authorized = null, Package = package } });
         context.Emit(new UpgradeCommitted(context.Now, command.Digest, package, governance.Code.Version));

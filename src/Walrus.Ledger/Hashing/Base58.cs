@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Hashing;
 internal static class Base58
 {
     private const string Alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
-    private const int LongestText = 44;
+    private const int MaxTextLength = 44;
 
     public static string Format(Bytes32 value)
     {
@@ -30,7 +30,7 @@ internal static class Base58
     public static bool TryParse([NotNullWhen(true)] string? text, out Bytes32 value)
     {
         value = default;
-        if (string.IsNullOrEmpty(text) || text.Length > LongestText)
+        if (string.IsNullOrEmpty(text) || text.Length > MaxTextLength)
             return false;
         BigInteger number = BigInteger.Zero;
         foreach (char c in text)

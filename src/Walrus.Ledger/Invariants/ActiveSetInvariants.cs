@@ -4,7 +4,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>What must hold of the candidates: K6 of control plane 9.1.</summary>
+/// <summary>Invariants of the candidates: K6 of control plane 9.1.</summary>
 internal static class ActiveSetInvariants
 {
     /// <summary>A sentence for every violation.</summary>

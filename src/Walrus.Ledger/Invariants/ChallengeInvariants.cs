@@ -6,7 +6,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>What must hold of the epoch's storage challenge (proof of storage 2).</summary>
+/// <summary>Invariants of the epoch's storage challenge (proof of storage 2).</summary>
 internal static class ChallengeInvariants
 {
     /// <summary>A sentence for every violation.</summary>

@@ -5,7 +5,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>What must hold of committees, each alone and one after another: C1 to C5 of control plane 9.1.</summary>
+/// <summary>Invariants of committees, each alone and one after another: C1 to C5 of control plane 9.1.</summary>
 internal static class CommitteeInvariants
 {
     /// <summary>A sentence for every violation of C1, C3 and C5.</summary>
@@ -56,7 +56,7 @@ internal static class CommitteeInvariants
         }
     }
 
-    // C4: nobody below the cap has a better claim to somebody else's last shard.
+    // C4: no node below the cap has a better claim to another node's last shard.
     private static IEnumerable<string> Divisors(ActiveSet candidates, Committee next, int cap)
     {
         foreach (ActiveSetEntry claimant in candidates.Entries)

@@ -4,7 +4,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>What must hold of single transactions, from their effects: K2 and T2 to T4 of control plane 9.1.</summary>
+/// <summary>Invariants of single transactions, from their effects: K2 and T2 to T4 of control plane 9.1.</summary>
 internal static class EffectInvariants
 {
     /// <summary>A sentence for every violation of K2 and T3.</summary>
@@ -40,7 +40,7 @@ internal static class EffectInvariants
     private static bool Differs(EpochRewardsPaid paid)
     {
         UInt128 rewards = paid.Rewards.Aggregate(UInt128.Zero, static (sum, reward) => sum + reward.Amount);
-        // The remainder of the division is below the number of members, unless nobody earned anything.
+        // The remainder of the division is below the number of members, unless no member earned anything.
         bool carriesTooMuch = rewards > 0 && paid.Carried >= (ulong)paid.Rewards.Length;
         return carriesTooMuch || paid.Burned + rewards + paid.Carried != paid.Bucket;
     }

@@ -24,7 +24,7 @@ internal sealed record PoolCheck(StakingPool Pool, IReadOnlyList<StakedWal> Posi
             return null;
         ExchangeRate before = Pool.Rates.All[^2].Rate;
         ExchangeRate after = Pool.Rates.All[^1].Rate;
-        // A flat rate is that of a pool without shares, which begins anew.
+        // A flat rate is that of a pool without shares, which starts over.
         return before.IsFlat || after.IsFlat || (UInt128)after.Wal * before.Shares >= (UInt128)before.Wal * after.Shares
             ? null
             : $"K1: the rate fell from {before.Wal}:{before.Shares} to {after.Wal}:{after.Shares}";
@@ -69,7 +69,7 @@ internal sealed record PoolCheck(StakingPool Pool, IReadOnlyList<StakedWal> Posi
 
     private UInt128? BalanceAt(Epoch epoch) => TryBalanceAt(Pool, epoch);
 
-    /// <summary>What a pool will hold; null if its numbers are so wrong that it cannot be computed.</summary>
+    /// <summary>A pool's future balance; null if its numbers are so wrong that it cannot be computed.</summary>
     public static ulong? TryBalanceAt(StakingPool pool, Epoch epoch)
     {
         try

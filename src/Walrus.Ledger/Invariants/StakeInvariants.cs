@@ -5,7 +5,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
 
-/// <summary>What must hold of pools and the positions behind them: K1, K3 to K5, K7 and K8 of control plane 9.1.</summary>
+/// <summary>Invariants of pools and the positions behind them: K1, K3 to K5, K7 and K8 of control plane 9.1.</summary>
 internal static class StakeInvariants
 {
     /// <summary>A sentence for every violation.</summary>

@@ -15,7 +15,7 @@ public abstract record JournalEntry : IBcs<JournalEntry>
     /// <summary>The network this journal belongs to; at position 0 only.</summary>
     public sealed record Founding(Genesis Genesis) : JournalEntry;
 
-    /// <summary>A block, to be executed again by whoever follows.</summary>
+    /// <summary>A block, which followers execute again.</summary>
     public sealed record Appended(Block Block) : JournalEntry;
 
     /// <summary>The network's clock stands this far ahead of real time from here on.</summary>

@@ -7,7 +7,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>
-/// What a network starts with, and what never changes about it (ledger format 6). Its hash is the network's id.
+/// The initial state and the fixed rules of a network (ledger format 6). Its hash is the network's id.
 /// Prices and capacity are those of epoch 0; from epoch 1, which block 0 opens, the nodes' votes decide.
 /// </summary>
 public sealed record Genesis : IBcs<Genesis>
@@ -45,7 +45,7 @@ public sealed record Genesis : IBcs<Genesis>
     /// <summary>End of the hash chain that opens storage challenges (proof of storage 2); zero for none.</summary>
     public Bytes32 ChallengeChainEnd { get; init; }
 
-    /// <summary>The account that starts with the capabilities for subsidies and emergencies; none if nobody has them.</summary>
+    /// <summary>The account that starts with the capabilities for subsidies and emergencies; none if no account has them.</summary>
     public Address? Foundation { get; init; }
 
     /// <summary>Id of node number <paramref name="index"/> in the network with this id.</summary>

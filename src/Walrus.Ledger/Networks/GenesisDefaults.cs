@@ -22,7 +22,7 @@ public sealed record NodeIdentity(
     string Url,
     ulong CapacityBytes);
 
-/// <summary>What a genesis holds when nobody says otherwise.</summary>
+/// <summary>The default values of a genesis.</summary>
 public static class GenesisDefaults
 {
     /// <summary>FROST per unit and epoch.</summary>

@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Ledger.Networks;
 
-/// <summary>What is fixed for the life of a network (control plane 0.2).</summary>
+/// <summary>The rules that are fixed for the life of a network (control plane 0.2).</summary>
 /// <param name="Shards">n, the number of shards.</param>
 /// <param name="EpochDurationMs">Time from the sync quorum of an epoch to the earliest change, in milliseconds.</param>
 /// <param name="MaxEpochsAhead">Longest period that can be bought, in epochs, the current one included.</param>

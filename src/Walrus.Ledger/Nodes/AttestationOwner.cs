@@ -3,16 +3,16 @@ namespace Walrus.Ledger.Nodes;
 /// <summary>The one part of a node that may attest that its shards are there in an epoch (control plane 5.4).</summary>
 public enum AttestationOwner
 {
-    /// <summary>Nobody: the node is not a member, or does not know yet what it holds.</summary>
+    /// <summary>None: the node is not a member, or does not know yet what it holds.</summary>
     None,
 
-    /// <summary>What handles the start of the epoch: nothing has to be filled.</summary>
+    /// <summary>The handler of the epoch's start: nothing has to be filled.</summary>
     EpochChangeFinisher,
 
-    /// <summary>What fills gained shards, when the last is there.</summary>
+    /// <summary>The task that fills gained shards, when the last is there.</summary>
     ShardSync,
 
-    /// <summary>What repairs the node blob by blob.</summary>
+    /// <summary>The task that repairs the node blob by blob.</summary>
     RecoveryTask,
 }
 

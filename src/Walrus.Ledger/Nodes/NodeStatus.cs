@@ -1,9 +1,10 @@
+using Walrus.Core;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Nodes;
 
-/// <summary>What a storage node is about (control plane 5.5). Immutable.</summary>
+/// <summary>The status of a storage node (control plane 5.5). Immutable.</summary>
 public sealed record NodeStatus
 {
     private NodeStatus(NodeStatusKind kind, Epoch? target = null)
@@ -36,7 +37,7 @@ public sealed record NodeStatus
     /// <summary>A continuing member that missed epochs, and repairs what was certified before <paramref name="target"/> blob by blob.</summary>
     public static NodeStatus RecoveryInProgress(Epoch target) => new(NodeStatusKind.RecoveryInProgress, target);
 
-    /// <summary>What follows when a node has caught up with the ledger.</summary>
+    /// <summary>The next status once a node has caught up with the ledger.</summary>
     /// <param name="node">Its id.</param>
     /// <param name="previous">The committee of the epoch before; null before the first.</param>
     /// <param name="current">The committee of the current epoch.</param>
@@ -55,4 +56,15 @@ public sealed record NodeStatus
         ArgumentNullException.ThrowIfNull(next);
         return Kind.MayBecome(next.Kind) ? next : throw new IllegalNodeStatusException(Kind, next.Kind);
     }
+}
+
+/// <summary>A node's status cannot follow the one before it (control plane 5.5).</summary>
+public sealed class IllegalNodeStatusException(NodeStatusKind from, NodeStatusKind to)
+    : ProtocolException($"A node cannot go from {from} to {to}.")
+{
+    /// <summary>The status it has.</summary>
+    public NodeStatusKind From { get; } = from;
+
+    /// <summary>The status it was to take.</summary>
+    public NodeStatusKind To { get; } = to;
 }

@@ -4,7 +4,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Nodes;
 
-/// <summary>What the start of an epoch asks of the shards of one node (control plane 5.3). Every set ascends. Immutable.</summary>
+/// <summary>The changes to one node's shards at the start of an epoch (control plane 5.3). Every set ascends. Immutable.</summary>
 public sealed class ShardPlan
 {
     private ShardPlan(ImmutableSortedSet<ShardIndex> previous, ImmutableSortedSet<ShardIndex> current, ImmutableSortedSet<ShardIndex> stored)

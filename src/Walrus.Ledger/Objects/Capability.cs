@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>What a capability allows.</summary>
+/// <summary>The permission that a capability grants.</summary>
 public enum CapabilityRole : byte
 {
     /// <summary>To set the rates of subsidies (control plane 2.9).</summary>

@@ -6,7 +6,7 @@ namespace Walrus.Ledger.Objects;
 
 /// <summary>
 /// Something with an id on the ledger (control plane 1.1): owned by an account, whose possession is the authorisation,
-/// or shared, for anybody to use.
+/// or shared, for any account to use.
 /// </summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Owner">The account that owns it; null when it is shared.</param>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Pools;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>Who may use an object, and how it changes hands (control plane 1.1).</summary>
+/// <summary>The rules for using and transferring objects (control plane 1.1).</summary>
 internal static class OwnershipRules
 {
     public static void Transfer(TransactionContext context, TransferObject command)

@@ -4,9 +4,9 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>A pool as a public service: anybody certifies, whoever holds the capability does the rest (control plane 1.8).</summary>
+/// <summary>A pool as a public service: any account certifies, the capability's holder does the rest (control plane 1.8).</summary>
 /// <param name="Id">Its id.</param>
-/// <param name="Pool">The pool, which nobody owns any more.</param>
+/// <param name="Pool">The pool, which no longer has an owner.</param>
 public sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, null)
 {
     internal override byte KindNumber => 5;

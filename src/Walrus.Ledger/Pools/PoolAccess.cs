@@ -4,7 +4,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>Who may act on a pool (control plane 1.7, 1.8).</summary>
+/// <summary>Access control for pools (control plane 1.7, 1.8).</summary>
 internal static class PoolAccess
 {
     /// <summary>The pool, which the sender must own, or hold the capability of its bucket for.</summary>

@@ -6,7 +6,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Pools;
 
 /// <summary>
-/// How pooled blobs show in the availability map: like any other object, with the end of their pool. So whoever checks a
+/// How pooled blobs show in the availability map: like any other object, with the end of their pool. So a client that checks a
 /// proof needs to know nothing of pools.
 /// </summary>
 internal static class PoolAvailability
@@ -24,7 +24,7 @@ internal static class PoolAvailability
         return touched.Order();
     }
 
-    /// <summary>The latest of <paramref name="end"/> and the ends of certified pooled objects that nobody can delete.</summary>
+    /// <summary>The latest of <paramref name="end"/> and the ends of certified pooled objects that cannot be deleted.</summary>
     public static Epoch? LaterEnd(LedgerState state, BlobInfo info, Epoch? end)
     {
         foreach (PooledObjectInfo item in info.Pooled.Values.Where(static item => !item.Deletable && item.CertifiedEpoch is not null))

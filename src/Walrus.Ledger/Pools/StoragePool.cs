@@ -44,7 +44,7 @@ public sealed record StoragePool(
         writer.Vector(Blobs, static (w, entry) => entry.Value.Write(w));
     }
 
-    // The reservation belongs to whoever the pool belongs to.
+    // The reservation belongs to the pool's owner.
     internal static StoragePool ReadFields(ObjectId id, Address? owner, ref BcsReader reader) => new(
         id,
         owner,

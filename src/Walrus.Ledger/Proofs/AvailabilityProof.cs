@@ -6,7 +6,7 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Ledger.Proofs;
 
 /// <summary>
-/// Everything that shows, to somebody who trusts one committee of the network, what the ledger says of a blob (ledger format 5):
+/// Proves, to a client that trusts one committee of the network, what the ledger says of a blob (ledger format 5):
 /// <c>version u8 ‖ header ‖ certificate ‖ blob id ‖ option(value) ‖ path ‖ hand-overs</c>.
 /// </summary>
 /// <param name="Checkpoint">A header, and the certificate of its committee.</param>
@@ -18,7 +18,7 @@ public sealed record AvailabilityProof(Checkpoint Checkpoint, AvailabilityEviden
     /// <summary>Version of the layout.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>What it claims. Only what <see cref="AvailabilityVerifier"/> returns is shown.</summary>
+    /// <summary>The unverified claim. Only the result of <see cref="AvailabilityVerifier"/> is proven.</summary>
     public AvailabilityStatement Statement => AvailabilityStatement.Of(Evidence.BlobId, Evidence.Value, Checkpoint.Header);
 
     /// <inheritdoc/>

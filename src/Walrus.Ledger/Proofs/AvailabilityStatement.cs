@@ -4,7 +4,7 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Ledger.Proofs;
 
-/// <summary>What the ledger says of a blob.</summary>
+/// <summary>The status of a blob on the ledger.</summary>
 public enum BlobAvailability
 {
     /// <summary>Not certified: never, deleted, or expired.</summary>
@@ -17,7 +17,7 @@ public enum BlobAvailability
     Invalid,
 }
 
-/// <summary>What a verified proof says.</summary>
+/// <summary>The statement of a verified proof.</summary>
 /// <param name="BlobId">The blob.</param>
 /// <param name="Availability">Whether the network must hold it.</param>
 /// <param name="CertifiedUntil">The epoch at which it ends, itself not covered; null unless it is certified.</param>

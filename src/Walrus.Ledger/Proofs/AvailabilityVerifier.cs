@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Proofs;
 /// <param name="certificates">Decides what certificates are worth.</param>
 public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trusted, ICertificateVerifier certificates)
 {
-    /// <summary>What a proof says of a blob, and the committee of its header's epoch, which may be trusted from now on.</summary>
+    /// <summary>A proof's statement about a blob, and the committee of its header's epoch, which may be trusted from now on.</summary>
     /// <exception cref="InvalidProofException">It proves nothing.</exception>
     public VerifiedAvailability Verify(AvailabilityProof proof, BlobId blob)
     {

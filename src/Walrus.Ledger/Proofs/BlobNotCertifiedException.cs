@@ -2,7 +2,7 @@ using Walrus.Core;
 
 namespace Walrus.Ledger.Proofs;
 
-/// <summary>A proof is good, and shows that the network owes the blob to nobody: deleted, expired, never certified, or invalid.</summary>
+/// <summary>A proof is valid, and shows that the blob is not available: deleted, expired, never certified, or invalid.</summary>
 public sealed class BlobNotCertifiedException : ProtocolException
 {
     internal BlobNotCertifiedException(AvailabilityStatement statement)
@@ -11,6 +11,6 @@ public sealed class BlobNotCertifiedException : ProtocolException
             : $"Blob {statement.BlobId} is not certified, as of height {statement.Height} in epoch {statement.Epoch}: never, deleted, or expired.") =>
         Statement = statement;
 
-    /// <summary>What the proof says.</summary>
+    /// <summary>The proof's statement.</summary>
     public AvailabilityStatement Statement { get; }
 }

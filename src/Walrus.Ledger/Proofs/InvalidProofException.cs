@@ -2,7 +2,7 @@ using Walrus.Core;
 
 namespace Walrus.Ledger.Proofs;
 
-/// <summary>What is wrong with a proof that proves nothing.</summary>
+/// <summary>The reason why a proof is invalid.</summary>
 public enum ProofFault
 {
     /// <summary>A header belongs to another network.</summary>
@@ -39,6 +39,6 @@ public sealed class InvalidProofException : ProtocolException
     /// <summary>With a fault, because of another error.</summary>
     public InvalidProofException(ProofFault fault, string message, ProtocolException inner) : base(message, inner) => Fault = fault;
 
-    /// <summary>What is wrong.</summary>
+    /// <summary>The reason why the proof is invalid.</summary>
     public ProofFault Fault { get; }
 }

@@ -9,6 +9,6 @@ public sealed class StaleProofException : ProtocolException
         : base($"The proof is of height {statement.Height}, epoch {statement.Epoch}, time {statement.Time:yyyy-MM-dd'T'HH:mm:ss'Z'}; demanded is {demand}.") =>
         Statement = statement;
 
-    /// <summary>What the proof says, as of its height.</summary>
+    /// <summary>The proof's statement, as of its height.</summary>
     public AvailabilityStatement Statement { get; }
 }

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>What more stake with a node would change, if everybody else's stayed as it is.</summary>
+/// <summary>The effect of more stake with a node, if all other stake stayed the same.</summary>
 /// <param name="Activation">The epoch from which on it would count.</param>
 /// <param name="ShardsWithout">Shards that the selection would give the node now.</param>
 /// <param name="ShardsWith">Shards that it would give the node with the stake.</param>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Reads;
 
 /// <summary>
-/// What a gateway knows of one channel while it serves: it accepts vouchers by the ledger's own rules and says how much
+/// A gateway's view of one channel while it serves: it accepts vouchers by the ledger's own rules and says how much
 /// may still be delivered, so that never more than one batch stands unpaid. Not thread-safe.
 /// </summary>
 public sealed class ReadMeter
@@ -28,7 +28,7 @@ public sealed class ReadMeter
         AcceptedBytes = DeliveredBytes = channel.SettledBytes;
     }
 
-    /// <summary>A meter that goes on where one before it stopped.</summary>
+    /// <summary>A meter that resumes where one before it stopped.</summary>
     /// <param name="network">The network.</param>
     /// <param name="channel">The channel as the ledger shows it now.</param>
     /// <param name="batchBytes">Unencoded bytes that the gateway is willing to lose.</param>
@@ -90,7 +90,9 @@ public sealed class ReadMeter
         Unsettled = voucher;
     }
 
-    /// <summary>What a voucher has to promise in all for <paramref name="bytes"/> more: more than those before it, and what it pays for.</summary>
+    /// <summary>
+    /// The total that a voucher must promise for <paramref name="bytes"/> more: more than those before it, and what it pays for.
+    /// </summary>
     public ulong CoverFor(ulong bytes) => Math.Max(Sum(DeliveredBytes, bytes), Sum(AcceptedBytes, 1));
 
     /// <summary>
@@ -101,7 +103,7 @@ public sealed class ReadMeter
         && bytes <= Above(AcceptedBytes, DeliveredBytes)
         && UnpaidAfter(bytes) <= _batchBytes;
 
-    /// <summary>What <see cref="UnpaidBytes"/> is after <paramref name="bytes"/> more.</summary>
+    /// <summary>The value of <see cref="UnpaidBytes"/> after <paramref name="bytes"/> more.</summary>
     public ulong UnpaidAfter(ulong bytes) => Above(Sum(DeliveredBytes, bytes), _channel.SettledBytes);
 
     /// <summary>Counts bytes that are delivered.</summary>

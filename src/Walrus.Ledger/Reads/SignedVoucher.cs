@@ -18,7 +18,7 @@ public sealed class SignedVoucher : IBcs<SignedVoucher>, IEquatable<SignedVouche
         _signature = signature;
     }
 
-    /// <summary>What was signed.</summary>
+    /// <summary>The voucher that was signed.</summary>
     public Voucher Voucher { get; }
 
     /// <summary>The account that signed it, if the signature is valid.</summary>

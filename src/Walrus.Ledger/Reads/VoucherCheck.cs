@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Reads;
 /// <summary>Whether a voucher can be settled: the same rules for the ledger, and for a gateway before it serves.</summary>
 public static class VoucherCheck
 {
-    /// <summary>What settling a voucher takes from its channel, in FROST: started MiB since the last settlement.</summary>
+    /// <summary>The amount that settling a voucher takes from its channel, in FROST: started MiB since the last settlement.</summary>
     /// <exception cref="LedgerException">It cannot be settled; the reason says why.</exception>
     public static ulong CostOf(SignedVoucher signed, ReadChannel channel, NetworkId network, Epoch now, ulong readPrice)
     {

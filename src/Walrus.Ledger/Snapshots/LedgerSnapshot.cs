@@ -8,7 +8,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Snapshots;
 
 /// <summary>
-/// The ledger as of one block, to be written on any thread while it goes on: <c>header, state, effects that are remembered,
+/// The ledger as of one block, to be written on any thread while blocks are appended: <c>header, state, effects that are remembered,
 /// state hash</c> (<c>docs/ledger.md</c>).
 /// </summary>
 public sealed class LedgerSnapshot

@@ -5,7 +5,7 @@ using Walrus.Ledger.Checkpoints;
 
 namespace Walrus.Ledger.Snapshots;
 
-/// <summary>What a snapshot is of.</summary>
+/// <summary>Identifies the state that a snapshot holds.</summary>
 /// <param name="JournalPosition">Entries of the journal that it covers; the last of them is the head.</param>
 /// <param name="ClockOffsetMs">How far the network's clock was ahead, in milliseconds.</param>
 /// <param name="Head">Header of the last block.</param>

@@ -10,7 +10,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>What operators earn, and how they come by it (control plane 3.8).</summary>
+/// <summary>The rules for earning and collecting commission (control plane 3.8).</summary>
 internal static class CommissionRules
 {
     public static void SetRate(TransactionContext context, SetCommissionRate command)

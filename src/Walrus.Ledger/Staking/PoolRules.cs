@@ -13,7 +13,7 @@ internal static class PoolRules
     public static StakingPool Find(LedgerState state, ObjectId node) =>
         state.Pools.Find(node) ?? throw new LedgerException(Reason.EObjectNotFound);
 
-    /// <summary>What the timing of a stake depends on, as of now.</summary>
+    /// <summary>The current values that the timing of a stake depends on.</summary>
     public static StakeMoment Moment(LedgerState state, ObjectId node)
     {
         EpochState epochs = state.Epochs.Value;

@@ -17,7 +17,7 @@ internal sealed partial record StakingPool
         return this with { PendingCommissionRates = PendingCommissionRates.SetItem(now.Plus(CommissionNoticeEpochs), basisPoints) };
     }
 
-    /// <summary>Adds FROST that somebody gives; blocked before voting end.</summary>
+    /// <summary>Adds donated FROST; blocked before voting end.</summary>
     public StakingPool AddCommission(ulong amount, bool blocked) => this with
     {
         Commission = Commission + amount,

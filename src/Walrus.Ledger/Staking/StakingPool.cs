@@ -53,7 +53,7 @@ internal sealed partial record StakingPool
     /// <summary>Positions paid out so far, each of which rounded at most once (control plane 9.1, K3).</summary>
     public ulong Withdrawals { get; init; }
 
-    /// <summary>What shares are worth at present.</summary>
+    /// <summary>The current value of shares.</summary>
     public ExchangeRate PresentRate => ExchangeRate.Of(WalBalance, Shares);
 
     /// <summary>Whether nothing is left in it.</summary>
@@ -68,7 +68,7 @@ internal sealed partial record StakingPool
     }
 
     /// <summary>
-    /// The rate that holds in <paramref name="epoch"/>. A pool that stands still keeps the rate with which it will go on:
+    /// The rate that holds in <paramref name="epoch"/>. A pool that stands still keeps the rate with which it will resume:
     /// rounding, or the leaving of the last share, may have moved that from the rate of its last step.
     /// </summary>
     public ExchangeRate RateAt(Epoch epoch) => epoch > LatestEpoch ? PresentRate : Rates.At(epoch, ActivationEpoch);

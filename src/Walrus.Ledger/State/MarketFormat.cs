@@ -9,7 +9,7 @@ using Walrus.Ledger.Subsidies;
 
 namespace Walrus.Ledger.State;
 
-/// <summary>What markets and governance keep as bytes: single values, then table by table in key order.</summary>
+/// <summary>The serialized state of markets and governance: single values, then table by table in key order.</summary>
 internal static class MarketFormat
 {
     public static void Write(MarketState markets, BcsWriter writer)

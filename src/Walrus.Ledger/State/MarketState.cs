@@ -16,7 +16,7 @@ internal sealed class MarketState(MarketState? parent = null) : ILayer
     /// <summary>Which storage pools end when.</summary>
     public Table<Epoch, PoolSchedule> PoolEnds { get; } = new(parent?.PoolEnds);
 
-    /// <summary>What each node said last; a node without an entry said nothing.</summary>
+    /// <summary>Each node's latest attestations; a node without an entry has made none.</summary>
     public Table<ObjectId, CapabilityState> Capabilities { get; } = new(parent?.Capabilities);
 
     public Table<ChannelParties, ReadChannel> Channels { get; } = new(parent?.Channels);

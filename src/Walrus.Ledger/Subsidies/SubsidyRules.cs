@@ -65,7 +65,7 @@ internal static class SubsidyRules
         context.Emit(new SubsidiesProcessed(context.Now, fixedPaid, usagePaid));
     }
 
-    // Once per epoch, to the committee of the one before; what nobody asks for in time is lost.
+    // Once per epoch, to the committee of the one before; what is not claimed in time is lost.
     private static ulong PayFixed(TransactionContext context)
     {
         SubsidyState module = context.State.Markets.Subsidies.Value;

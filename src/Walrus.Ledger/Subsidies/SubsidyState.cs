@@ -24,7 +24,7 @@ public sealed record SubsidyState(
     internal static readonly SubsidyState Initial =
         new(0, new SubsidyRates(0, 0, 0), new Epoch(0), ImmutableSortedDictionary<Epoch, ulong>.Empty, 0);
 
-    /// <summary>Whether somebody has funded the pool or set its rates.</summary>
+    /// <summary>Whether the pool has been funded or its rates have been set.</summary>
     public bool IsInUse => Pool > 0 || Rates != Initial.Rates;
 
     internal void Write(BcsWriter writer)

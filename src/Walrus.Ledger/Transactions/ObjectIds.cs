@@ -19,7 +19,7 @@ public static class ObjectIds
         return new ObjectId(LedgerHash.Of(preimage));
     }
 
-    /// <summary>What stands in for the digest in ids of objects that the change into <paramref name="epoch"/> creates.</summary>
+    /// <summary>The substitute for the digest in ids of objects that the change into <paramref name="epoch"/> creates.</summary>
     public static Bytes32 EpochSeed(Epoch epoch)
     {
         Span<byte> number = stackalloc byte[sizeof(uint)];

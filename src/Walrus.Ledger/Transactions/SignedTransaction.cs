@@ -35,13 +35,13 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
         Bad,
     }
 
-    /// <summary>What was signed.</summary>
+    /// <summary>The transaction that was signed.</summary>
     public Transaction Transaction { get; }
 
     /// <summary>Hash that names the transaction.</summary>
     public TransactionDigest Digest => Transaction.Digest;
 
-    /// <summary>How it was signed.</summary>
+    /// <summary>The signature scheme.</summary>
     public SignatureScheme Scheme { get; } = SignatureScheme.Ed25519;
 
     /// <summary>The 64 bytes of the signature over the digest.</summary>

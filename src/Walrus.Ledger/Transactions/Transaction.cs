@@ -51,7 +51,7 @@ public sealed class Transaction : IBcs<Transaction>
     /// <summary>Last epoch in which it may be executed; at most one past the current.</summary>
     public Epoch Expiry { get; }
 
-    /// <summary>What to do, in order.</summary>
+    /// <summary>The commands to execute, in order.</summary>
     public ImmutableArray<Command> Commands { get; }
 
     /// <summary>Whether a command rests on a certificate, which takes milliseconds to check.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Signatures.Fields;
 
-/// <summary>What curve formulas need of the field their coordinates live in.</summary>
+/// <summary>The operations that curve formulas need from the field of their coordinates.</summary>
 internal interface IField<TSelf> where TSelf : struct, IField<TSelf>
 {
     static abstract TSelf Zero { get; }

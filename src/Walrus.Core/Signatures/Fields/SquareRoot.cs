@@ -5,7 +5,7 @@ namespace Walrus.Core.Signatures.Fields;
 /// </summary>
 internal static class SquareRoot
 {
-    // A root of -5. The norm of Z = -(2 + i), the constant of the map to the curve, is 5, which is no square.
+    // A root of -5. The norm of Z = -(2 + i), the constant of the map to the curve, is 5, which is not a square.
     private static readonly Fp RootOfMinusFive =
         Fp.FromHex("186417302d5a65347a88b0f999ab2b504614aa5e2eebdeb1a014c40bceb7d2306c12a6d436befcf94d39c9db7b263cd4");
 
@@ -61,7 +61,7 @@ internal static class SquareRoot
         if (t.IsZero)
             t = value.C0 - rootOfNorm;
         Fp twice = divisor.Double();
-        // With e = (t d^3)^((p-3)/4) and d = 2 divisor, t d e is a root of t / d, or of -t / d if t / d is no square.
+        // With e = (t d^3)^((p-3)/4) and d = 2 divisor, t d e is a root of t / d, or of -t / d if t / d is not a square.
         Fp e = (t * twice.Square() * twice).PowRootExponent();
         Fp half = value.C1 * twice * e;
         Fp x = t * twice * e;

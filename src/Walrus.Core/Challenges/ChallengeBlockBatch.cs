@@ -8,7 +8,7 @@ namespace Walrus.Core.Challenges;
 /// The challenged blocks of a shard's slivers of one axis, extended together: a run of the code costs the same for one block of 64
 /// bytes as for sixteen.
 /// </summary>
-internal sealed unsafe class BlockBatch : IDisposable
+internal sealed unsafe class ChallengeBlockBatch : IDisposable
 {
     private const int Capacity = LinePacking.TargetBytes;
 
@@ -21,7 +21,7 @@ internal sealed unsafe class BlockBatch : IDisposable
     private int _count;
 
     /// <summary>An empty batch.</summary>
-    public BlockBatch(RedStuffParameters parameters, Axis axis, ShardIndex shard)
+    public ChallengeBlockBatch(RedStuffParameters parameters, Axis axis, ShardIndex shard)
     {
         _parameters = parameters;
         _axis = axis;
