@@ -1,6 +1,6 @@
 namespace Walrus.Client.Founding;
 
-/// <summary>What a new network is founded with.</summary>
+/// <summary>The settings of a new network.</summary>
 public sealed record NetworkPlan
 {
     /// <summary>Name of a network that a server founds from its options, on the machine where it runs.</summary>

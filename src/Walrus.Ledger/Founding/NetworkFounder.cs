@@ -54,7 +54,7 @@ public static class NetworkFounder
         };
     }
 
-    // Networks exist whose genesis nobody checked for this, so the ledger itself does not refuse them.
+    // The ledger itself accepts such URLs, because the genesis of an existing network may contain them.
     private static void RequireWebAddresses(IReadOnlyList<Uri> urls)
     {
         for (int i = 0; i < urls.Count; i++)
