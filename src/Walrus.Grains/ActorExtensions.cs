@@ -4,9 +4,7 @@ using Orleans.Serialization;
 using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.Reading;
-using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
-using Walrus.Client.Transfer;
 using Walrus.Client.Work;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
@@ -14,7 +12,6 @@ using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
-using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
@@ -71,7 +68,7 @@ public sealed record ActorParts
 /// <summary>Registers the actors' surroundings.</summary>
 public static class ActorExtensions
 {
-    /// <summary>Adds placement, clock, replica, drivers and healers of one silo.</summary>
+    /// <summary>Adds placement, clock, replica and drivers of one silo. A silo with storage nodes also calls <c>AddWalrusStorageNodes</c>.</summary>
     public static IServiceCollection AddWalrusActors(this IServiceCollection services, ActorParts parts)
     {
         services.AddPlacementDirector<NodePinned, NodePinnedDirector>();
@@ -82,6 +79,7 @@ public static class ActorExtensions
             exceptions.SupportedNamespacePrefixes.Add("Npgsql");
         });
         services.AddSingleton<ClusterNodes>();
+        services.AddSingleton(parts);
         services.AddSingleton(parts.Founding);
         services.AddSingleton(parts.Journal);
         services.AddSingleton(parts.Clock);
@@ -120,15 +118,9 @@ public static class ActorExtensions
             provider.GetRequiredService<BoundedWork>(),
             parts.Clock.Underlying,
             observer: provider.GetRequiredService<PeerObservations>()));
-        services.AddRecovery(parts);
-        services.AddSingleton<NodeHealers>();
+        services.AddMetrics();
+        services.AddSingleton<PeerObservations>();
         services.AddChallenges();
-        services.AddSingleton(static provider => new ShardTransfer(
-            provider.GetRequiredService<StorageNodeClients>(),
-            provider.GetRequiredService<BoundedWork>(),
-            provider.GetRequiredService<RecoveryTally>(),
-            provider.GetRequiredService<PeerObservations>()));
-        services.AddSingleton<ShardSyncs>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReplicaBeforeActors>();
         services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplica>());
         services.AddHostedService<LedgerGauges>();
@@ -137,7 +129,6 @@ public static class ActorExtensions
         services.AddHostedService<LedgerStarter>();
         services.AddHostedService<EpochDriver>();
         services.AddHostedService<ChallengeOpener>();
-        services.AddHostedService<NodeDriver>();
         services.AddHostedService(static provider => provider.GetRequiredService<CheckpointKeeper>());
         services.AddHostedService(static provider => provider.GetRequiredService<AvailabilityProver>());
         return services;
@@ -151,32 +142,13 @@ public static class ActorExtensions
         services.Configure<ClusterMembershipOptions>(static membership => membership.EvictWhenMaxJoinAttemptTimeExceeded = false);
     }
 
-    /// <summary>What members of the committee prove their storage with, and dispute that of others.</summary>
+    /// <summary>The parts of a storage challenge that every process has, whether or not it hosts a node.</summary>
     private static void AddChallenges(this IServiceCollection services)
     {
         services.AddSingleton<ReadPause>();
-        services.AddSingleton<ChallengeMembers>();
         services.AddSingleton<ChallengePace>();
         services.AddSingleton<DisputeEvidence>();
         services.AddSingleton<TranscriptGatherer>();
-    }
-
-    /// <summary>What nodes get lost slivers back with.</summary>
-    private static void AddRecovery(this IServiceCollection services, ActorParts parts)
-    {
-        services.AddMetrics();
-        services.AddSingleton<PeerObservations>();
-        services.AddSingleton<RecoveryTally>();
-        services.AddSingleton(provider => new SliverRecoverer(
-            provider.GetRequiredService<StorageNodeClients>(),
-            provider.GetRequiredService<BoundedWork>(),
-            parts.Clock.Underlying,
-            provider.GetRequiredService<RecoveryTally>(),
-            observer: provider.GetRequiredService<PeerObservations>()));
-        services.AddSingleton<SymbolRecovery>();
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<WholeBlobRebuild>(provider, parts.SpoolFolder));
-        services.AddSingleton<InconsistencyReporter>();
-        services.AddSingleton<BlobRebuilder>();
     }
 
     private static void AddCheckpoints(this IServiceCollection services, ActorParts parts)

@@ -18,6 +18,7 @@ using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Transport;
+using Walrus.Node;
 using Walrus.Node.Pending;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Spooling;
@@ -95,6 +96,7 @@ public static class WalrusHostingExtensions
 
     private static void AddWalrusNodes(this IHostApplicationBuilder builder, IReadOnlyList<HostedNode> nodes, ScrubPlan? scrub, PendingUploadOptions pending)
     {
+        builder.Services.AddWalrusStorageNodes();
         builder.Services.AddSingleton(pending);
         foreach (HostedNode node in nodes)
         {

@@ -3,7 +3,8 @@ using Walrus.Ledger.Nodes;
 
 namespace Walrus.Grains.Nodes;
 
-/// <summary>What a node remembers between activations.</summary>
+/// <summary>The persistent state of a node's grain.</summary>
+/// <remarks>Stored state names this type with its namespace and assembly, so it cannot be renamed or moved.</remarks>
 [GenerateSerializer, Alias("walrus.node-memory")]
 internal sealed class NodeMemory
 {

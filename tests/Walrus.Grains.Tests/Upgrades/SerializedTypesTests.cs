@@ -28,7 +28,7 @@ public sealed class SerializedTypesTests
 
     private static string List(IEnumerable<string> lines) => string.Concat(lines.Select(static line => $"\n  {line}"));
 
-    private static IEnumerable<string> Describe() => new[] { typeof(IBlobGrain), typeof(NodeMemory) }
+    private static IEnumerable<string> Describe() => new[] { typeof(IBlobGrain), typeof(NodeMemory), typeof(NodeGrain) }
         .SelectMany(static type => type.Assembly.GetTypes())
         .SelectMany(static type => type.IsEnum && type.Assembly == typeof(IBlobGrain).Assembly ? DescribeNumbers(type) : DescribeFields(type))
         .Order(StringComparer.Ordinal);

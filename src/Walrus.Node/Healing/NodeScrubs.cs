@@ -27,9 +27,7 @@ internal sealed class NodeScrubs(ScrubPlan? plan, IServiceProvider services) : B
     {
         Counter<long> read = services.GetRequiredService<IMeterFactory>().Create(WalrusTelemetry.Name).CreateCounter<long>(
             "walrus.node.scrubbed", "By", "Bytes that were read over to find damage, counted when the walk over the node's store has ended.");
-        return services.GetServices<StorageNodeHost>()
-            .Select(static host => host.Hosted.Node)
-            .ToDictionary(static node => node.Name, node => Create(node, plan, read, services));
+        return services.GetRequiredService<LocalNodes>().All.ToDictionary(static node => node.Name, node => Create(node, plan, read, services));
     }
 
     private static NodeScrub Create(LocalNode node, ScrubPlan plan, Counter<long> read, IServiceProvider services) => new(

@@ -7,9 +7,9 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>What the storage nodes of this process hold and have proven, and what they have to repair.</summary>
-internal sealed class NodeGauges(IEnumerable<StorageNodeHost> hosts, NodeHealers healers, LedgerReplica replica, IMeterFactory meters) : IHostedService
+internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, IMeterFactory meters) : IHostedService
 {
-    private readonly LocalNode[] _nodes = [.. hosts.Select(static host => host.Hosted.Node)];
+    private readonly LocalNode[] _nodes = [.. nodes.All];
 
     public Task StartAsync(CancellationToken cancellationToken)
     {

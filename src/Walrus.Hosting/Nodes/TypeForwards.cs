@@ -1,0 +1,4 @@
+using System.Runtime.CompilerServices;
+using Walrus.Hosting.Nodes;
+
+[assembly: TypeForwardedTo(typeof(ScrubPlan))]
