@@ -6,13 +6,20 @@ namespace Walrus.Client.Buffers;
 /// </summary>
 public sealed class MemoryBudget
 {
+    // Smaller requests are never paced: they must not queue behind large blobs.
+    private const long MinPacedBytes = 16 << 20;
+
+    // A lease that is held for longer is waiting for the network, and leaves the processors to the next.
+    private static readonly TimeSpan MaxWorkingTime = TimeSpan.FromSeconds(3);
+
     private readonly TimeProvider _time;
+    private readonly MemoryBudget? _working;
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _queue = new();
     private long _free;
 
     /// <summary>A budget of <paramref name="totalBytes"/>.</summary>
-    /// <param name="totalBytes">What may be in use at a time.</param>
+    /// <param name="totalBytes">The bytes that may be in use at a time.</param>
     /// <param name="time">The clock that bounds waiting.</param>
     public MemoryBudget(long totalBytes, TimeProvider time)
     {
@@ -21,10 +28,20 @@ public sealed class MemoryBudget
         TotalBytes = _free = totalBytes;
     }
 
-    /// <summary>What may be in use at a time.</summary>
+    /// <summary>The bytes that may be in use at a time.</summary>
     public long TotalBytes { get; }
 
-    /// <summary>What is free now.</summary>
+    /// <summary>
+    /// The bytes that keep all processors busy; by default the whole budget. Large requests beyond it wait until earlier leases are
+    /// disposed or a few seconds old, since starting them sooner would take memory and gain nothing. It never causes a refusal.
+    /// </summary>
+    public long WorkingBytes
+    {
+        get => _working?.TotalBytes ?? TotalBytes;
+        init => _working = value < TotalBytes ? new MemoryBudget(value, _time) : null;
+    }
+
+    /// <summary>The bytes that are free now.</summary>
     public long FreeBytes
     {
         get
@@ -50,7 +67,7 @@ public sealed class MemoryBudget
 
     /// <summary>Takes <paramref name="bytes"/> out of the budget until the lease is disposed.</summary>
     /// <param name="bytes">How many.</param>
-    /// <param name="wait">Longest time to wait for others to give theirs back.</param>
+    /// <param name="wait">The maximum time to wait for others to give theirs back.</param>
     /// <param name="cancellation">Gives up waiting.</param>
     /// <exception cref="MemoryBudgetException">More than the whole budget, or still not free after waiting.</exception>
     public async ValueTask<MemoryLease> TakeAsync(long bytes, TimeSpan wait, CancellationToken cancellation)
@@ -58,6 +75,49 @@ public sealed class MemoryBudget
         ArgumentOutOfRangeException.ThrowIfNegative(bytes);
         if (bytes > TotalBytes)
             throw new MemoryBudgetException(bytes, TotalBytes, $"{bytes} bytes of memory exceed the limit of {TotalBytes}.");
+        WorkingShare? share = await PaceAsync(bytes, wait, cancellation).ConfigureAwait(false);
+        try
+        {
+            MemoryLease lease = await QueueAsync(bytes, wait, cancellation).ConfigureAwait(false);
+            lease.Share = share;
+            return lease;
+        }
+        catch
+        {
+            share?.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>As <see cref="TryTake"/>, after waiting for a turn within <see cref="WorkingBytes"/>.</summary>
+    internal async ValueTask<MemoryLease?> TryTakeAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        WorkingShare? share = await PaceAsync(bytes, wait, cancellationToken).ConfigureAwait(false);
+        MemoryLease? lease = TryTake(bytes);
+        if (lease is null)
+            share?.Dispose();
+        else
+            lease.Share = share;
+        return lease;
+    }
+
+    private async ValueTask<WorkingShare?> PaceAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        if (_working is null || bytes < MinPacedBytes)
+            return null;
+        try
+        {
+            return new WorkingShare(await _working.QueueAsync(Math.Min(bytes, WorkingBytes), wait, cancellationToken).ConfigureAwait(false), _time);
+        }
+        catch (MemoryBudgetException)
+        {
+            // It has waited long enough: only the total limits it now.
+            return null;
+        }
+    }
+
+    private async ValueTask<MemoryLease> QueueAsync(long bytes, TimeSpan wait, CancellationToken cancellation)
+    {
         Waiter waiter;
         lock (_gate)
         {
@@ -95,7 +155,7 @@ public sealed class MemoryBudget
         lock (_gate)
         {
             bool waiting = _queue.Remove(waiter);
-            // Whoever stood behind a large request may fit now.
+            // Requests behind a large one may fit now.
             if (waiting)
                 Grant();
             return waiting;
@@ -121,10 +181,48 @@ public sealed class MemoryBudget
         }
     }
 
+    private sealed class WorkingShare(MemoryLease lease, TimeProvider time) : IDisposable
+    {
+        private readonly MemoryLease _lease = lease;
+        private readonly ITimer _expiry =
+            time.CreateTimer(static lease => ((MemoryLease)lease!).Dispose(), lease, MaxWorkingTime, Timeout.InfiniteTimeSpan);
+
+        public void Dispose()
+        {
+            _expiry.Dispose();
+            _lease.Dispose();
+        }
+    }
+
     private sealed class Waiter(long bytes)
     {
         public long Bytes => bytes;
 
         public TaskCompletionSource Granted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}
+
+/// <summary>Bytes taken out of a <see cref="MemoryBudget"/>; disposing gives them back, once.</summary>
+public sealed class MemoryLease : IDisposable
+{
+    private MemoryBudget? _budget;
+
+    internal MemoryLease(MemoryBudget budget, long bytes)
+    {
+        _budget = budget;
+        Bytes = bytes;
+    }
+
+    /// <summary>How many bytes.</summary>
+    public long Bytes { get; }
+
+    /// <summary>Its part of <see cref="MemoryBudget.WorkingBytes"/>.</summary>
+    internal IDisposable? Share { get; set; }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Interlocked.Exchange(ref _budget, null)?.Return(Bytes);
+        Share?.Dispose();
     }
 }

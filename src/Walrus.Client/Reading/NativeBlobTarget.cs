@@ -1,4 +1,4 @@
-using Walrus.Client.Buffers;
+using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 
 namespace Walrus.Client.Reading;
@@ -6,7 +6,7 @@ namespace Walrus.Client.Reading;
 /// <summary>A blob that is put together in native memory.</summary>
 internal sealed class NativeBlobTarget(long length) : IBlobTarget, IDisposable
 {
-    private readonly NativeBlock _memory = NativeBlock.Rent(length);
+    private readonly NativeMemoryBlock _memory = NativePool.Rent(length);
 
     public long Length => length;
 

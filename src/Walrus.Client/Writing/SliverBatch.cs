@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Walrus.Client.Buffers;
+using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -16,7 +17,7 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     private const int Alignment = 64;
     private readonly Dictionary<SliverPairIndex, int> _slots = [];
     private readonly MemoryLease _lease;
-    private readonly NativeBlock _memory;
+    private readonly NativeMemoryBlock _memory;
     private readonly Frame _primary;
     private readonly Frame _secondary;
     private int _references = 1;
@@ -27,7 +28,7 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
         _primary = new Frame(parameters.SliverLength(Axis.Primary, blobSize));
         _secondary = new Frame(parameters.SliverLength(Axis.Secondary, blobSize));
         _lease = lease;
-        _memory = NativeBlock.Rent(BytesPerPair(parameters, blobSize) * pairs.Count);
+        _memory = NativePool.Rent(BytesPerPair(parameters, blobSize) * pairs.Count);
         int symbolSize = parameters.SymbolSize(blobSize);
         foreach (SliverPairIndex pair in pairs)
         {

@@ -1,4 +1,4 @@
-using Walrus.Core.ErasureCoding;
+using Walrus.Core.Buffers;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Walrus.Core.Buffers;
 using Walrus.Core.ErasureCoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;

@@ -1,3 +1,4 @@
+using Walrus.Core.Buffers;
 using Walrus.Core.ErasureCoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;

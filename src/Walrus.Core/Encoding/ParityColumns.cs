@@ -1,4 +1,4 @@
-using Walrus.Core.ErasureCoding;
+using Walrus.Core.Buffers;
 
 namespace Walrus.Core.Encoding;
 

@@ -1,4 +1,4 @@
-using Walrus.Core.ErasureCoding;
+using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
 

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Walrus.Core.Buffers;
 
 namespace Walrus.Core.ErasureCoding;
 

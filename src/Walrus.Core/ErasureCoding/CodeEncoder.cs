@@ -1,3 +1,5 @@
+using Walrus.Core.Buffers;
+
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using Walrus.Core.Buffers;
+
 namespace Walrus.Core.ErasureCoding;
 
 /// <summary>
@@ -9,46 +11,22 @@ internal static class ErasurePatternCache
     /// <summary>How many patterns are kept; one takes up to 300 KB.</summary>
     public const int Capacity = 16;
 
-    private static readonly LinkedList<(int[] Received, ErasurePattern Pattern)> Recent = new();
-    private static readonly Lock Gate = new();
+    private static readonly LruCache<Key, ErasurePattern> Recent = new(Capacity);
 
     /// <summary>The pattern of exactly k distinct code indices, in any order.</summary>
     public static ErasurePattern Get(CodeShape shape, int[] received)
     {
         int[] sorted = [.. received];
         Array.Sort(sorted);
-        if (Find(shape, sorted) is { } known)
-            return known;
-        ErasurePattern pattern = new(shape, sorted, TransformEngine.Best);
-        lock (Gate)
-        {
-            Recent.AddFirst((sorted, pattern));
-            if (Recent.Count > Capacity)
-                Recent.RemoveLast();
-        }
-
-        return pattern;
+        Key key = new(shape.Sources, shape.Recoveries, sorted);
+        return Recent.Find(key) ?? Recent.GetOrAdd(key, new ErasurePattern(shape, sorted, TransformEngine.Best));
     }
 
-    private static ErasurePattern? Find(CodeShape shape, int[] sorted)
+    private readonly record struct Key(int Sources, int Recoveries, int[] Received)
     {
-        lock (Gate)
-        {
-            for (LinkedListNode<(int[] Received, ErasurePattern Pattern)>? node = Recent.First; node is not null; node = node.Next)
-            {
-                ErasurePattern pattern = node.Value.Pattern;
-                if (pattern.Shape.Sources != shape.Sources || pattern.Shape.Recoveries != shape.Recoveries
-                    || !node.Value.Received.AsSpan().SequenceEqual(sorted))
-                {
-                    continue;
-                }
+        public bool Equals(Key other) =>
+            Sources == other.Sources && Recoveries == other.Recoveries && Received.AsSpan().SequenceEqual(other.Received);
 
-                Recent.Remove(node);
-                Recent.AddFirst(node);
-                return pattern;
-            }
-        }
-
-        return null;
+        public override int GetHashCode() => HashCode.Combine(Sources, Recoveries, Received.Sum());
     }
 }

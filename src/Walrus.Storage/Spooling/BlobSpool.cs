@@ -1,5 +1,5 @@
-using System.Buffers;
 using Microsoft.Win32.SafeHandles;
+using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 
 namespace Walrus.Storage.Spooling;
@@ -22,13 +22,9 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
     // How much room is taken on the disk at a time.
     private const long DiskStep = 16 << 20;
 
-    // The runtime's own pool keeps fewer of this size than a few uploads take, and fresh memory costs more than filling it.
-    private const int IdleChunks = 512;
-    private static readonly ArrayPool<byte> Chunks = ArrayPool<byte>.Create(ChunkSize, IdleChunks);
-
     private readonly SpoolSpace _space;
     private readonly int _memoryThreshold;
-    private readonly List<byte[]> _chunks = [];
+    private readonly List<NativeMemoryBlock> _chunks = [];
     private long _capacity;
     private long _disk;
     private SafeFileHandle? _file;
@@ -97,10 +93,10 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
             int size = length <= SmallChunkSize ? SmallChunkSize : ChunkSize;
             if (!_space.TryTakeMemory(size))
                 return false;
-            byte[] chunk = Chunks.Rent(size);
+            NativeMemoryBlock chunk = NativePool.Rent(size);
             if (_capacity == SmallChunkSize)
             {
-                _chunks[0].CopyTo(chunk, 0);
+                _chunks[0].Span(0, SmallChunkSize).CopyTo(chunk.Span(0, size));
                 ReturnChunks();
             }
 
@@ -118,7 +114,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
         {
             (int chunk, int offset) = ((int)(position / ChunkSize), (int)(position % ChunkSize));
             int count = Math.Min(bytes.Length, ChunkSize - offset);
-            bytes[..count].CopyTo(_chunks[chunk].AsSpan(offset));
+            bytes[..count].CopyTo(_chunks[chunk].Span(offset, count));
             bytes = bytes[count..];
             position += count;
         }
@@ -130,7 +126,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
         {
             (int chunk, int start) = ((int)(offset / ChunkSize), (int)(offset % ChunkSize));
             int count = Math.Min(destination.Length, ChunkSize - start);
-            _chunks[chunk].AsSpan(start, count).CopyTo(destination);
+            _chunks[chunk].Span(start, count).CopyTo(destination);
             destination = destination[count..];
             offset += count;
         }
@@ -143,10 +139,10 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
         // Gone with its handle, so that a crash leaves at most what the next start sweeps.
         _file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose | FileOptions.Asynchronous);
         long written = 0;
-        foreach (byte[] chunk in _chunks)
+        foreach (NativeMemoryBlock chunk in _chunks)
         {
             int count = (int)Math.Min(ChunkSize, Length - written);
-            await AppendToFileAsync(_file, chunk.AsMemory(0, count), written, cancellation);
+            await AppendToFileAsync(_file, chunk.Slice(0, count), written, cancellation);
             written += count;
         }
 
@@ -162,8 +158,8 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
 
     private void ReturnChunks()
     {
-        foreach (byte[] chunk in _chunks)
-            Chunks.Return(chunk);
+        foreach (NativeMemoryBlock chunk in _chunks)
+            chunk.Dispose();
         _chunks.Clear();
         _space.GiveMemory(_capacity);
         _capacity = 0;

@@ -11,6 +11,26 @@ public sealed class MemoryBudgetTests
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(5);
 
     [Fact]
+    public async Task Large_requests_beyond_the_working_bytes_wait_until_a_lease_ends_or_grows_old()
+    {
+        const long large = 100 << 20;
+        MemoryBudget budget = new(10 * large, _time) { WorkingBytes = large };
+        MemoryLease first = await budget.TakeAsync(2 * large, Wait, Test);
+        Task<MemoryLease?> second = budget.TryTakeAsync(large, Wait, Test).AsTask();
+        Task<MemoryLease> third = budget.TakeAsync(large, Wait, Test).AsTask();
+        (await budget.TakeAsync(1000, Wait, Test)).Dispose();
+        Assert.Equal(8 * large, budget.FreeBytes);
+        first.Dispose();
+        Assert.NotNull(await second);
+        Assert.False(third.IsCompleted);
+        _time.Advance(TimeSpan.FromSeconds(3));
+        await third;
+        // A request that cannot wait is not refused while the total has room.
+        await budget.TakeAsync(large, TimeSpan.Zero, Test);
+        Assert.Equal(7 * large, budget.FreeBytes);
+    }
+
+    [Fact]
     public async Task Grants_in_order_and_never_more_than_there_is()
     {
         MemoryBudget budget = new(100, _time);

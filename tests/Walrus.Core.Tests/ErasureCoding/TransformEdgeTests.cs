@@ -1,3 +1,4 @@
+using Walrus.Core.Buffers;
 using Walrus.Core.ErasureCoding;
 
 namespace Walrus.Core.Tests.ErasureCoding;

@@ -1,0 +1,65 @@
+namespace Walrus.Core.Buffers;
+
+/// <summary>Keeps the most recently used values, up to a total weight. Safe for concurrent use.</summary>
+/// <param name="capacity">The maximum total weight: a count when every value weighs 1, otherwise usually bytes.</param>
+internal sealed class LruCache<TKey, TValue>(long capacity)
+    where TKey : notnull
+    where TValue : class
+{
+    private readonly Lock _gate = new();
+    private readonly LinkedList<Entry> _byUse = new();
+    private readonly Dictionary<TKey, LinkedListNode<Entry>> _byKey = [];
+    private long _weight;
+
+    /// <summary>The total weight of the values that are kept.</summary>
+    public long Weight => Volatile.Read(ref _weight);
+
+    /// <summary>The value of a key, which counts as a use; null when there is none.</summary>
+    public TValue? Find(TKey key)
+    {
+        lock (_gate)
+        {
+            if (!_byKey.TryGetValue(key, out LinkedListNode<Entry>? node))
+                return null;
+            _byUse.Remove(node);
+            _byUse.AddFirst(node);
+            return node.Value.Value;
+        }
+    }
+
+    /// <summary>The value that the key has already, or else this one. A value heavier than the capacity is not kept.</summary>
+    public TValue GetOrAdd(TKey key, TValue value, long weight = 1)
+    {
+        lock (_gate)
+        {
+            if (Find(key) is { } known)
+                return known;
+            if (weight > capacity)
+                return value;
+            while (_weight > capacity - weight)
+                Remove(_byUse.Last!);
+            _byKey.Add(key, _byUse.AddFirst(new Entry(key, value, weight)));
+            _weight += weight;
+            return value;
+        }
+    }
+
+    /// <summary>Removes a key if it still has this value.</summary>
+    public void Remove(TKey key, TValue value)
+    {
+        lock (_gate)
+        {
+            if (_byKey.TryGetValue(key, out LinkedListNode<Entry>? node) && ReferenceEquals(node.Value.Value, value))
+                Remove(node);
+        }
+    }
+
+    private void Remove(LinkedListNode<Entry> node)
+    {
+        _byKey.Remove(node.Value.Key);
+        _byUse.Remove(node);
+        _weight -= node.Value.Weight;
+    }
+
+    private readonly record struct Entry(TKey Key, TValue Value, long Weight);
+}

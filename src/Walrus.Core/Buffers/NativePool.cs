@@ -1,0 +1,192 @@
+using System.Buffers;
+using System.Numerics;
+using System.Runtime.InteropServices;
+
+namespace Walrus.Core.Buffers;
+
+/// <summary>
+/// The pool of native memory for the codec, encoded slivers and request bodies. It keeps blocks for the next user, because touching
+/// fresh pages costs more than filling them, and returns to the system what has not been used for a while.
+/// </summary>
+/// <param name="maxBytes">Idle blocks are freed when they, or a new block, would take the pool beyond this size.</param>
+/// <param name="time">The clock of <see cref="IdleTimeout"/>.</param>
+internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time)
+{
+    /// <summary>Blocks start at a multiple of this many bytes: a cache line and the widest vector.</summary>
+    public const int Alignment = 64;
+
+    /// <summary>A block is freed when it has been idle for between one and two times this.</summary>
+    public static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(15);
+
+    private const int HugePage = 2 << 20;
+    private const int AdviseUnneeded = 4, AdviseHugePages = 14;
+
+    private static readonly NativePool Shared = new(
+        Math.Clamp(Environment.ProcessorCount * (224L << 20), 448L << 20, 2L << 30), TimeProvider.System);
+
+    private readonly Lock _gate = new();
+
+    // By capacity, each list in the order of return.
+    private readonly Dictionary<long, List<IdleBlock>> _idle = [];
+    private long _rentedBytes;
+    private ITimer? _sweep;
+
+    /// <summary>Bytes that wait for a user.</summary>
+    public long IdleBytes { get; private set; }
+
+    /// <summary>A block from the pool of the process, with whatever its last user left in it.</summary>
+    public static NativeMemoryBlock Rent(long length) => Shared.Take(length);
+
+    /// <summary>A block from this pool.</summary>
+    public NativeMemoryBlock Take(long length)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(length);
+        long capacity = CapacityFor(length);
+        byte* address = null;
+        lock (_gate)
+        {
+            if (_idle.TryGetValue(capacity, out List<IdleBlock>? blocks) && blocks.Count > 0)
+                address = (byte*)RemoveIdle(blocks, blocks.Count - 1).Address;
+            // A small block is not worth a large one that is about to be used again.
+            else if (capacity >= HugePage)
+                TrimTo(maxBytes - _rentedBytes - capacity);
+            if (address == null)
+                address = Allocate(capacity);
+            _rentedBytes += capacity;
+        }
+        return new NativeMemoryBlock(this, address, length);
+    }
+
+    internal void Return(byte* address, long length)
+    {
+        var block = new IdleBlock((nint)address, CapacityFor(length), time.GetTimestamp());
+        lock (_gate)
+        {
+            _rentedBytes -= block.Capacity;
+            if (block.Capacity <= maxBytes)
+            {
+                TrimTo(maxBytes - block.Capacity);
+                (CollectionsMarshal.GetValueRefOrAddDefault(_idle, block.Capacity, out _) ??= []).Add(block);
+                IdleBytes += block.Capacity;
+                _sweep ??= StartSweeping();
+                return;
+            }
+        }
+        Free(block);
+    }
+
+    // Eight classes per power of two, so that at most an eighth is wasted and similar sizes share blocks.
+    private static long CapacityFor(long length)
+    {
+        length = Math.Max(length, 4096);
+        long step = (long)BitOperations.RoundUpToPowerOf2((ulong)length) >> 4;
+        return (length + step - 1) / step * step;
+    }
+
+    private ITimer StartSweeping()
+    {
+        // The timer outlives the request that happens to start it.
+        using (ExecutionContext.SuppressFlow())
+            return time.CreateTimer(static pool => ((NativePool)pool!).Sweep(), this, IdleTimeout, IdleTimeout);
+    }
+
+    private void Sweep()
+    {
+        lock (_gate)
+        {
+            foreach (List<IdleBlock> blocks in _idle.Values)
+            {
+                while (blocks.Count > 0 && time.GetElapsedTime(blocks[0].Since) >= IdleTimeout)
+                    Free(RemoveIdle(blocks, 0));
+            }
+            if (IdleBytes > 0)
+                return;
+            _sweep?.Dispose();
+            _sweep = null;
+        }
+    }
+
+    /// <summary>Frees idle blocks, the oldest first.</summary>
+    private void TrimTo(long idleBytes)
+    {
+        while (IdleBytes > Math.Max(idleBytes, 0))
+            Free(RemoveIdle(_idle.Values.Where(static blocks => blocks.Count > 0).MinBy(static blocks => blocks[0].Since)!, 0));
+    }
+
+    private IdleBlock RemoveIdle(List<IdleBlock> blocks, int index)
+    {
+        IdleBlock block = blocks[index];
+        blocks.RemoveAt(index);
+        IdleBytes -= block.Capacity;
+        return block;
+    }
+
+    private static byte* Allocate(long capacity)
+    {
+        bool isLarge = OperatingSystem.IsLinux() && capacity >= 2 * HugePage;
+        byte* address = (byte*)NativeMemory.AlignedAlloc((nuint)capacity, (nuint)(isLarge ? HugePage : Alignment));
+        // Only advice. A fault for every 4 KiB of an upload's slivers can take longer than encoding and sending them.
+        if (isLarge)
+            _ = Advise((nuint)address, (nuint)(capacity / HugePage * HugePage), AdviseHugePages);
+        return address;
+    }
+
+    private static void Free(IdleBlock block)
+    {
+        // The C allocator keeps freed blocks of up to 32 MiB resident, so their whole pages are released first.
+        nuint page = (nuint)Environment.SystemPageSize, address = (nuint)block.Address;
+        nuint start = (address + page - 1) / page * page, end = (address + (nuint)block.Capacity) / page * page;
+        if (OperatingSystem.IsLinux() && end > start)
+            _ = Advise(start, end - start, AdviseUnneeded);
+        NativeMemory.AlignedFree((void*)address);
+    }
+
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    private static partial int Advise(nuint address, nuint length, int advice);
+
+    private readonly record struct IdleBlock(nint Address, long Capacity, long Since);
+}
+
+/// <summary>A rented block of native memory. Disposing returns it to its pool; no slice of it may be used afterwards.</summary>
+internal sealed unsafe class NativeMemoryBlock(NativePool pool, byte* address, long length) : IDisposable
+{
+    private nint _address = (nint)address;
+
+    /// <summary>The first byte, at a multiple of <see cref="NativePool.Alignment"/>.</summary>
+    public byte* Address => _address is not 0 and nint first ? (byte*)first : throw new ObjectDisposedException(nameof(NativeMemoryBlock));
+
+    /// <summary>Bytes that may be used.</summary>
+    public long Length => length;
+
+    /// <summary>Some of the bytes as memory.</summary>
+    public Memory<byte> Slice(long offset, int count) => new View(AddressOf(offset, count), count).Memory;
+
+    /// <summary>Some of the bytes.</summary>
+    public Span<byte> Span(long offset, int count) => new(AddressOf(offset, count), count);
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _address, 0) is not 0 and nint first)
+            pool.Return((byte*)first, length);
+    }
+
+    private byte* AddressOf(long offset, int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(offset, length - count);
+        return Address + offset;
+    }
+
+    private sealed class View(byte* address, int length) : MemoryManager<byte>
+    {
+        public override Span<byte> GetSpan() => new(address, length);
+
+        public override MemoryHandle Pin(int elementIndex = 0) => new(address + elementIndex);
+
+        public override void Unpin() { }
+
+        protected override void Dispose(bool disposing) { }
+    }
+}

@@ -1,0 +1,84 @@
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Core.Buffers;
+
+namespace Walrus.Core.Tests.Buffers;
+
+public sealed unsafe class NativePoolTests
+{
+    private const long Size = 2 << 20;
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly NativePool _pool;
+
+    public NativePoolTests() => _pool = new NativePool(maxBytes: 3 * Size, _time);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(4097)]
+    [InlineData(100_000)]
+    [InlineData(9 << 20)]
+    public void Blocks_are_aligned_and_large_enough(int size)
+    {
+        using NativeMemoryBlock block = NativePool.Rent(size);
+        Assert.Equal(0u, (nuint)block.Address % NativePool.Alignment);
+        block.Span(0, size).Fill(7);
+        Assert.Equal(size, block.Slice(0, size).Span.Count((byte)7));
+    }
+
+    [Fact]
+    public void Bytes_outside_a_block_or_of_a_returned_one_are_refused()
+    {
+        NativeMemoryBlock block = _pool.Take(10);
+        Assert.Throws<ArgumentOutOfRangeException>(() => block.Slice(5, 6));
+        Assert.Throws<ArgumentOutOfRangeException>(() => block.Slice(-1, 1));
+        Assert.Throws<ArgumentOutOfRangeException>(() => block.Slice(0, -1));
+        block.Dispose();
+        block.Dispose();
+        Assert.Equal(4096, _pool.IdleBytes);
+        Assert.Throws<ObjectDisposedException>(() => block.Slice(0, 1));
+        Assert.Throws<ArgumentOutOfRangeException>(() => _pool.Take(-1));
+    }
+
+    [Fact]
+    public void The_block_returned_last_is_used_first()
+    {
+        nint[] returned = Use(2);
+        using NativeMemoryBlock next = _pool.Take(Size - 1);
+        Assert.Equal(returned[1], (nint)next.Address);
+    }
+
+    [Fact]
+    public void Idle_blocks_stay_within_the_limit_and_make_room_for_another_size()
+    {
+        Use(4);
+        Assert.Equal(3 * Size, _pool.IdleBytes);
+        using (_pool.Take(2 * Size))
+            Assert.Equal(Size, _pool.IdleBytes);
+        _pool.Take(4 * Size).Dispose();
+        Assert.Equal(0, _pool.IdleBytes);
+    }
+
+    [Fact]
+    public void Unused_blocks_go_back_to_the_system_after_every_burst()
+    {
+        for (int burst = 0; burst < 2; burst++)
+        {
+            Use(2);
+            _time.Advance(NativePool.IdleTimeout / 2);
+            Use(1);
+            _time.Advance(NativePool.IdleTimeout / 2);
+            Assert.Equal(Size, _pool.IdleBytes);
+            _time.Advance(NativePool.IdleTimeout);
+            Assert.Equal(0, _pool.IdleBytes);
+        }
+    }
+
+    private nint[] Use(int count)
+    {
+        List<NativeMemoryBlock> blocks = [.. Enumerable.Range(0, count).Select(_ => _pool.Take(Size))];
+        nint[] addresses = [.. blocks.Select(block => (nint)block.Address)];
+        blocks.ForEach(block => block.Dispose());
+        return addresses;
+    }
+}
