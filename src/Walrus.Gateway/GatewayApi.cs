@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -62,7 +63,6 @@ public static class GatewayApi
             ? ActivatorUtilities.CreateInstance<Aggregator>(services, quilts)
             : ActivatorUtilities.CreateInstance<Aggregator>(services, quilts, blocked);
         ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
-        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(guard.Dispose);
         AggregatorEndpoints.Map(routes, aggregator, payments, guard, options.Reading);
         new ReadChannelEndpoint(payments).Map(routes);
     }
@@ -79,7 +79,7 @@ public static class GatewayApi
             time,
             verifier: services.GetRequiredService<LedgerFounding>().Signatures,
             meters: meters);
-        Places places = new(options.Limits.Stores);
+        ConcurrencyLimiter places = Limiters.Create(options.Limits.Stores, waiting: int.MaxValue);
         Publisher publisher = new(
             blob => grains.GetGrain<IBlobGrain>(blob.ToString()),
             services.GetRequiredService<LedgerReplica>(),
@@ -103,7 +103,7 @@ public static class GatewayApi
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
         SpoolSpace space = services.GetRequiredService<SpoolSpace>();
         BodyLimit limit = new(options.MaxBodySize ?? publisher.Parameters.MaxBlobSize, publisher.Parameters);
-        UploadIntake intake = new(limit, space, new Places(options.Limits.Uploads), options.Limits.UploadSilence, time);
+        UploadIntake intake = new(limit, space, Limiters.Create(options.Limits.Uploads), options.Limits.UploadSilence, time);
         TokenGate? gate = options.Tokens is { } tokens ? new TokenGate(tokens, time) : null;
         StoreGuard guard = new(services.GetRequiredService<ILogger<PublisherEndpoints>>());
         string name = GatewayName.Of(options.SpoolFolder);

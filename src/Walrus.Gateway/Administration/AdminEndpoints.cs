@@ -32,24 +32,15 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
         group.MapPost("/clock/catch-up", Guarded(CatchUpAsync));
     }
 
-    private RequestDelegate Guarded(RequestDelegate handler) => async http =>
-    {
-        if (!IsAllowed(http.Request))
+    private RequestDelegate Guarded(RequestDelegate handler) => Refusals.Guard(
+        http =>
         {
+            if (IsAllowed(http.Request))
+                return handler(http);
             http.Response.Headers.WWWAuthenticate = "Bearer";
-            await Answer.ErrorAsync(http, ErrorStatus.Unauthenticated, "ADMIN_TOKEN_REQUIRED", "send the admin token: Authorization: Bearer TOKEN");
-            return;
-        }
-
-        try
-        {
-            await handler(http);
-        }
-        catch (QueryException malformed)
-        {
-            await Answer.ErrorAsync(http, ErrorStatus.InvalidArgument, "MALFORMED_REQUEST", malformed.Message);
-        }
-    };
+            return http.ErrorAsync(ErrorStatus.Unauthenticated, "ADMIN_TOKEN_REQUIRED", "send the admin token: Authorization: Bearer TOKEN");
+        },
+        ErrorDomains.Daemon);
 
     private bool IsAllowed(HttpRequest request) =>
         AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out AuthenticationHeaderValue? given)
@@ -66,8 +57,8 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
         int spare = committees.Current.Parameters.MaxFaulty;
         if (away > spare && !isForced && all.Any(node => node.Index == index && node.State == ControlledNode.Running))
         {
-            await Answer.ErrorAsync(
-                http, ErrorStatus.FailedPrecondition, "QUORUM_AT_RISK",
+            await http.ErrorAsync(
+                ErrorStatus.FailedPrecondition, "QUORUM_AT_RISK",
                 $"{away} shards would be out of service, and uploads work with at most {spare}; resume another node first, or add ?force=true");
             return;
         }
@@ -79,7 +70,7 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
     {
         RehearsalReport? report = null;
         return NodeAnswers.ControlAsync(
-            http, async (index, cancellation) => (report = await nodes.RehearseAsync(index, cancellation)) is not null, Refusal, _ => Answer.JsonAsync(http, json => Write(json, report!)));
+            http, async (index, cancellation) => (report = await nodes.RehearseAsync(index, cancellation)) is not null, Refusal, _ => http.JsonAsync(json => Write(json, report!)));
     }
 
     private static void Write(Utf8JsonWriter json, RehearsalReport report)
@@ -106,11 +97,11 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
             if (await clock.CatchUpAsync(http.RequestAborted) > TimeSpan.Zero)
                 await NodeAnswers.DoneAsync(http);
             else
-                await Answer.ErrorAsync(http, ErrorStatus.FailedPrecondition, "LEDGER_NOT_AHEAD", "the ledger's time is not ahead of the clock");
+                await http.ErrorAsync(ErrorStatus.FailedPrecondition, "LEDGER_NOT_AHEAD", "the ledger's time is not ahead of the clock");
         }
         catch (NotSupportedException elsewhere)
         {
-            await Answer.ErrorAsync(http, ErrorStatus.FailedPrecondition, "LEDGER_ELSEWHERE", elsewhere.Message);
+            await http.ErrorAsync(ErrorStatus.FailedPrecondition, "LEDGER_ELSEWHERE", elsewhere.Message);
         }
     }
 

@@ -8,6 +8,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Quilts;
+using Walrus.Gateway.Http;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Ledger;
@@ -20,8 +21,7 @@ internal sealed class Aggregator(
     LedgerReplica replica, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts, ReadPause pause, GatewayOptions options, Blocklist? blocked = null)
 {
     /// <summary>Completes when the blob is known to be certified.</summary>
-    /// <exception cref="BlobNotFoundException">It is not certified.</exception>
-    /// <exception cref="BlobDeniedException">It is blocked.</exception>
+    /// <exception cref="RefusalException">It is not certified; or it is blocked.</exception>
     /// <exception cref="LedgerBehindException">Whether it is cannot be said yet.</exception>
     public async ValueTask RequireCertifiedAsync(BlobId blob, CancellationToken cancellation)
     {
@@ -29,13 +29,11 @@ internal sealed class Aggregator(
             return;
         await replica.RequireCaughtUpAsync(cancellation);
         if (!IsCertified(blob))
-            throw new BlobNotFoundException(blob);
+            throw Refusals.BlobNotFound($"the blob {blob} is unknown, expired, not certified or invalid");
     }
 
     /// <summary>Metadata of a certified blob.</summary>
-    /// <exception cref="BlobNotFoundException">It is not certified.</exception>
-    /// <exception cref="BlobDeniedException">It is blocked.</exception>
-    /// <exception cref="ReadRefusedException">It is larger than this gateway reads.</exception>
+    /// <exception cref="RefusalException">It is not certified; or it is blocked; or it is larger than this gateway reads.</exception>
     /// <exception cref="LedgerBehindException">Whether it is certified cannot be said yet.</exception>
     /// <exception cref="BlobUnavailableException">No node has metadata that verify.</exception>
     public async Task<VerifiedBlobMetadata> FindAsync(BlobId blob, CancellationToken cancellation)
@@ -43,7 +41,7 @@ internal sealed class Aggregator(
         await RequireCertifiedAsync(blob, cancellation);
         VerifiedBlobMetadata metadata = await AskAsync(blob, nodes => reader.ReadMetadataAsync(blob, nodes, cancellation));
         return options.Reading.MaxBlobSize is { } most && metadata.UnencodedLength > most
-            ? throw new ReadRefusedException(
+            ? throw new RefusalException(
                 ErrorStatus.SizeExceeded, "BLOB_TOO_LARGE", $"the blob has {metadata.UnencodedLength} bytes; this gateway reads blobs of up to {most}")
             : metadata;
     }
@@ -104,7 +102,7 @@ internal sealed class Aggregator(
         }
         catch (BlobUnavailableException refused) when (IsBlocked(refused, committee))
         {
-            throw new BlobDeniedException(blob);
+            throw Refusals.Blocked(blob);
         }
     }
 
@@ -118,8 +116,8 @@ internal sealed class Aggregator(
     private bool IsCertified(BlobId blob)
     {
         if (blocked?.Contains(blob) == true)
-            throw new BlobDeniedException(blob);
-        return replica.Read(machine => machine.FindBlob(blob) is { Denied: not null } ? throw new BlobDeniedException(blob) : machine.IsCertified(blob));
+            throw Refusals.Blocked(blob);
+        return replica.Read(machine => machine.FindBlob(blob) is { Denied: not null } ? throw Refusals.Blocked(blob) : machine.IsCertified(blob));
     }
 
     private BlobObject? FindObject(ObjectId id) => replica.Read(machine => machine.FindBlobObject(id));

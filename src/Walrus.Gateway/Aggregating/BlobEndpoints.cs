@@ -23,7 +23,7 @@ internal sealed class BlobEndpoints(Aggregator aggregator, BlobDelivery delivery
     {
         ObjectId id = http.ObjectId("object_id");
         ConsistencyCheck check = ReadCheck(http);
-        BlobObject found = await aggregator.FindObjectAsync(id, http.RequestAborted) ?? throw new BlobNotFoundException(id);
+        BlobObject found = await aggregator.FindObjectAsync(id, http.RequestAborted) ?? throw Refusals.BlobNotFound($"the ledger has no blob object {id}");
         await SendAsync(http, found.BlobId, check, found.Attributes?.Pairs ?? [], pass);
     }
 

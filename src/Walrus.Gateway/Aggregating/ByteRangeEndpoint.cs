@@ -22,7 +22,7 @@ internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery deli
         VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, http.RequestAborted);
         ulong size = (ulong)metadata.UnencodedLength;
         if (length == 0 || start > size || length > size - start)
-            throw new ReadRefusedException(ErrorStatus.InvalidArgument, "INVALID_BYTE_RANGE", $"{length} bytes from {start} on are not a part of the blob, which has {size}");
+            throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_BYTE_RANGE", $"{length} bytes from {start} on are not a part of the blob, which has {size}");
         if (await ReadHeaders.TryEndAsync(http, tag, takesRanges: false))
             return;
         await delivery.SendAsync(http, metadata, new ByteRange((long)start, (long)length), ConsistencyCheck.Default, Announce, pass);
@@ -34,5 +34,5 @@ internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery deli
         }
     }
 
-    private static ulong Require(QueryReader query, string name) => query.LongNumber(name) ?? throw new QueryException($"query parameter '{name}' is missing");
+    private static ulong Require(QueryReader query, string name) => query.LongNumber(name) ?? throw RefusalException.Malformed($"query parameter '{name}' is missing");
 }

@@ -20,16 +20,8 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
     public async Task ReadPostedAsync(HttpContext http, IDisposable pass)
     {
         ConcatRequest request;
-        try
-        {
-            using JsonDocument body = await JsonBody.ReadAsync(http.Request, http.RequestAborted);
+        using (JsonDocument body = await JsonBody.ReadAsync(http.Request, http.RequestAborted))
             request = ConcatRequest.Parse(body.RootElement);
-        }
-        catch (JsonBodyException refused)
-        {
-            await Answer.TextAsync(http, refused.StatusCode, refused.Message);
-            return;
-        }
 
         await SendAsync(http, request, pass);
     }
@@ -72,9 +64,9 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
         if (BlobId.TryParse(item, out BlobId blob))
             return (blob, null);
         if (!ObjectId.TryParse(item, out ObjectId id))
-            throw new ReadRefusedException(ErrorStatus.InvalidArgument, "INVALID_ID_FORMAT", $"'{item}' is neither a blob id nor an object id");
+            throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_ID_FORMAT", $"'{item}' is neither a blob id nor an object id");
         BlobObject found = await aggregator.FindObjectAsync(id, cancellation)
-            ?? throw new ReadRefusedException(ErrorStatus.NotFound, "OBJECT_ID_RESOLUTION_FAILED", $"the ledger has no blob object {id}");
+            ?? throw new RefusalException(ErrorStatus.NotFound, "OBJECT_ID_RESOLUTION_FAILED", $"the ledger has no blob object {id}");
         return (found.BlobId, found);
     }
 }

@@ -21,19 +21,16 @@ internal sealed record ConcatRequest(IReadOnlyList<string> Items, ConsistencyChe
     public string Tag => System.Buffers.Text.Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(',', Items))));
 
     /// <summary>Reads <c>?ids=a,b</c> and the two flags.</summary>
-    /// <exception cref="QueryException">The query is malformed, or names no blob.</exception>
-    /// <exception cref="ReadRefusedException">Both flags are true.</exception>
+    /// <exception cref="RefusalException">The query is malformed, or names no blob; or both flags are true.</exception>
     public static ConcatRequest Parse(IQueryCollection query)
     {
         QueryReader read = new(query);
-        string ids = read.Text(Ids) ?? throw new QueryException("query parameter 'ids' is missing");
+        string ids = read.Text(Ids) ?? throw RefusalException.Malformed("query parameter 'ids' is missing");
         return Of(ids.Split(','), ConsistencyQuery.Read(read));
     }
 
     /// <summary>Reads the JSON body.</summary>
-    /// <exception cref="JsonBodyException">It is not what is expected.</exception>
-    /// <exception cref="QueryException">It names no blob.</exception>
-    /// <exception cref="ReadRefusedException">Both flags are true.</exception>
+    /// <exception cref="RefusalException">It is not what is expected; or it names no blob; or both flags are true.</exception>
     public static ConcatRequest Parse(JsonElement body)
     {
         JsonBody.RequireMembers(body, Ids, ConsistencyQuery.StrictCheck, ConsistencyQuery.SkipCheck);
@@ -45,8 +42,8 @@ internal sealed record ConcatRequest(IReadOnlyList<string> Items, ConsistencyChe
         string[] items = [.. ids.Select(static item => item.Trim()).Where(static item => item.Length > 0)];
         return items.Length switch
         {
-            0 => throw new QueryException("'ids' names no blob"),
-            > MaxItems => throw new QueryException($"'ids' names {items.Length} blobs; at most {MaxItems} are sent at once"),
+            0 => throw RefusalException.Malformed("'ids' names no blob"),
+            > MaxItems => throw RefusalException.Malformed($"'ids' names {items.Length} blobs; at most {MaxItems} are sent at once"),
             _ => new ConcatRequest(items, check),
         };
     }

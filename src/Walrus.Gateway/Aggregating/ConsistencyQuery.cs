@@ -10,14 +10,13 @@ internal static class ConsistencyQuery
     public const string StrictCheck = "strict_consistency_check";
     public const string SkipCheck = "skip_consistency_check";
 
-    /// <exception cref="QueryException">A parameter is malformed.</exception>
-    /// <exception cref="ReadRefusedException">Both are true.</exception>
+    /// <exception cref="RefusalException">A parameter is malformed; or both are true.</exception>
     public static ConsistencyCheck Read(QueryReader query) => Choose(query.Flag(StrictCheck) ?? false, query.Flag(SkipCheck) ?? false);
 
-    /// <exception cref="ReadRefusedException">Both are true.</exception>
+    /// <exception cref="RefusalException">Both are true.</exception>
     public static ConsistencyCheck Choose(bool strict, bool skip) => (strict, skip) switch
     {
-        (true, true) => throw new ReadRefusedException(ErrorStatus.InvalidArgument, "INVALID_CONSISTENCY_CHECK", $"{StrictCheck} and {SkipCheck} exclude each other"),
+        (true, true) => throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_CONSISTENCY_CHECK", $"{StrictCheck} and {SkipCheck} exclude each other"),
         (true, false) => ConsistencyCheck.Strict,
         (false, true) => ConsistencyCheck.Skip,
         _ => ConsistencyCheck.Default,

@@ -93,5 +93,5 @@ internal sealed class QuiltEndpoints(Aggregator aggregator, ReadPayments payment
         }
     }
 
-    private static ReadRefusedException NoPatch(string message) => new(ErrorStatus.NotFound, "QUILT_PATCH_NOT_FOUND", message);
+    private static RefusalException NoPatch(string message) => new(ErrorStatus.NotFound, "QUILT_PATCH_NOT_FOUND", message);
 }

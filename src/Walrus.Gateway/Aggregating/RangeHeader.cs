@@ -65,7 +65,7 @@ internal static class RangeHeader
     public static Task RefuseAsync(HttpContext http, long size)
     {
         http.Response.Headers.ContentRange = string.Create(CultureInfo.InvariantCulture, $"bytes */{size}");
-        return Answer.ErrorAsync(http, ErrorStatus.RangeNotSatisfiable, "INVALID_BYTE_RANGE", $"'{http.Request.Headers.Range}' begins behind the last of {size} bytes");
+        return http.ErrorAsync(ErrorStatus.RangeNotSatisfiable, "INVALID_BYTE_RANGE", $"'{http.Request.Headers.Range}' begins behind the last of {size} bytes");
     }
 
     /// <summary>A number of any length: those that no blob reaches are as good as the largest.</summary>

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
@@ -7,7 +8,6 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Quilts;
 using Walrus.Core.Recovery;
 using Walrus.Gateway.Http;
-using Walrus.Gateway.Payments;
 using Walrus.Grains.Challenges;
 
 namespace Walrus.Gateway.Aggregating;
@@ -15,22 +15,21 @@ namespace Walrus.Gateway.Aggregating;
 /// <summary>
 /// Stands around every read: lets in as many as the gateway works on at a time, and says what keeps one from being served (HTTP API 2, 4.2).
 /// </summary>
-internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions options, ILogger<ReadGuard> logger) : IDisposable
+internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions options, ILogger<ReadGuard> logger)
 {
     private const int ConcurrentReads = 64;
-    private readonly RequestGate _gate = new(ConcurrentReads, options.Reading.Reads);
+    private readonly ConcurrencyLimiter _limiter =
+        Limiters.Create(Math.Min(ConcurrentReads, options.Reading.Reads), Math.Max(options.Reading.Reads - ConcurrentReads, 0));
 
     /// <summary>A handler that answers every failure of <paramref name="read"/>, which gives its pass back when only the client is awaited.</summary>
     public RequestDelegate Around(Func<HttpContext, IDisposable, Task> read) => reads.Count(async http =>
     {
-        using IDisposable? pass = await _gate.EnterAsync(http.RequestAborted);
+        using IDisposable? pass = await _limiter.TryEnterAsync(http.RequestAborted);
         if (pass is null)
-            await Answer.TextAsync(http, StatusCodes.Status429TooManyRequests, "the aggregator is receiving too many requests; please try again later");
+            await http.RefuseAsync(StatusCodes.Status429TooManyRequests, "the aggregator is receiving too many requests; please try again later");
         else
             await ReadAsync(http, () => read(http, pass));
     });
-
-    public void Dispose() => _gate.Dispose();
 
     private async Task ReadAsync(HttpContext http, Func<Task> read)
     {
@@ -45,35 +44,22 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
             RequestTally.NoteBrokenOff(http);
             http.Abort();
         }
-        catch (QueryException malformed)
-        {
-            await Answer.TextAsync(http, StatusCodes.Status400BadRequest, malformed.Message);
-        }
-        catch (MemoryBudgetException)
+        catch (Exception failure) when (RefusalFor(failure) is { } refusal)
         {
             http.Response.Clear();
-            await Answer.TextAsync(http, StatusCodes.Status429TooManyRequests, "the aggregator has no memory left for this read; please try again later");
-        }
-        catch (PaymentRequiredException unpaid)
-        {
-            await Answer.EnvelopeAsync(http, new ErrorEnvelope(ErrorStatus.PaymentRequired, unpaid.Reason, ErrorDomains.Daemon, unpaid.Message) { Metadata = unpaid.Terms.ToMetadata() });
-        }
-        catch (Exception refused) when (Explain(refused) is { } known)
-        {
-            http.Response.Clear();
-            await Answer.ErrorAsync(http, known.Status, known.Reason, refused.Message);
+            await http.RefuseAsync(refusal);
         }
     }
 
-    private static (ErrorStatus Status, string Reason)? Explain(Exception refused) => refused switch
+    /// <summary>The layers below the gateway know nothing of HTTP: this is what their failures mean to a reader.</summary>
+    private static RefusalException? RefusalFor(Exception failure) => failure switch
     {
-        ReadRefusedException known => (known.Status, known.Reason),
-        BlobNotFoundException or InconsistentBlobException or InconsistentSliverException => (ErrorStatus.NotFound, "BLOB_NOT_FOUND"),
-        BlobDeniedException => (ErrorStatus.UnavailableForLegalReasons, "FORBIDDEN_BLOB"),
-        BlobUnavailableException => (ErrorStatus.Unavailable, "BLOB_UNAVAILABLE"),
-        InvalidQuiltException => (ErrorStatus.InvalidArgument, "NOT_A_QUILT"),
-        ReadsUnsettledException => (ErrorStatus.Unavailable, "READS_UNSETTLED"),
-        ReadsPausedException => (ErrorStatus.Unavailable, "READS_PAUSED"),
+        RefusalException refusal => refusal,
+        MemoryBudgetException => new(StatusCodes.Status429TooManyRequests, "the aggregator has no memory left for this read; please try again later"),
+        InconsistentBlobException or InconsistentSliverException => Refusals.BlobNotFound(failure.Message),
+        BlobUnavailableException => new(ErrorStatus.Unavailable, "BLOB_UNAVAILABLE", failure.Message),
+        InvalidQuiltException => new(ErrorStatus.InvalidArgument, "NOT_A_QUILT", failure.Message),
+        ReadsPausedException => new(ErrorStatus.Unavailable, "READS_PAUSED", failure.Message),
         _ => null,
     };
 

@@ -33,7 +33,7 @@ internal static class ReadHeaders
         }
         else
         {
-            await Answer.TextAsync(http, status, $"If-Match does not name what is there: {tag}");
+            await http.RefuseAsync(status, $"If-Match does not name what is there: {tag}");
         }
 
         return true;

@@ -24,7 +24,7 @@ internal sealed class StreamEndpoint(Aggregator aggregator, BlobDelivery deliver
         }
         catch (BlobUnavailableException missing) when (!http.Response.HasStarted)
         {
-            throw new ReadRefusedException(ErrorStatus.Internal, "SLIVER_RETRIEVAL_FAILED", missing.Message);
+            throw new RefusalException(ErrorStatus.Internal, "SLIVER_RETRIEVAL_FAILED", missing.Message);
         }
     }
 

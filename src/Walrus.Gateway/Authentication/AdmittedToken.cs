@@ -1,3 +1,4 @@
+using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
 
 namespace Walrus.Gateway.Authentication;
@@ -8,19 +9,19 @@ internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, Used
     private bool _isSpent;
 
     /// <summary>Requires that the token allows what was asked for, before the body is sent.</summary>
-    /// <exception cref="TokenRefusedException">It does not.</exception>
+    /// <exception cref="RefusalException">It does not.</exception>
     public void RequireRequest(StoreRequest request)
     {
         if (!verifiesUpload)
             return;
         if ((token.Epochs ?? request.Epochs) != request.Epochs || request.Epochs > (token.MaxEpochs ?? request.Epochs))
-            throw TokenRefusedException.Precondition("INVALID_EPOCHS", $"the token does not allow {request.Epochs} epochs");
+            throw Refusals.Token("INVALID_EPOCHS", $"the token does not allow {request.Epochs} epochs");
         if (token.Receiver is { } receiver && request.Receiver != receiver)
-            throw TokenRefusedException.Precondition("INVALID_SEND_OBJECT_TO", $"the token is for stores with send_object_to={receiver}");
+            throw Refusals.Token("INVALID_SEND_OBJECT_TO", $"the token is for stores with send_object_to={receiver}");
     }
 
     /// <summary>Requires that the token allows so many bytes, if their number is announced and compared.</summary>
-    /// <exception cref="TokenRefusedException">It does not.</exception>
+    /// <exception cref="RefusalException">It does not.</exception>
     public void RequireAnnounced(long? bytes)
     {
         if (verifiesUpload && bytes is { } announced)
@@ -28,7 +29,7 @@ internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, Used
     }
 
     /// <summary>Spends the token on a store of so many bytes.</summary>
-    /// <exception cref="TokenRefusedException">It does not allow them.</exception>
+    /// <exception cref="RefusalException">It does not allow them.</exception>
     public void Spend(long bytes)
     {
         RequireSize(bytes);
@@ -44,6 +45,6 @@ internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, Used
     private void RequireSize(long bytes)
     {
         if ((token.Size ?? (ulong)bytes) != (ulong)bytes || (ulong)bytes > (token.MaxSize ?? (ulong)bytes))
-            throw TokenRefusedException.Precondition("INVALID_SIZE", $"the token does not allow {bytes} bytes");
+            throw Refusals.Token("INVALID_SIZE", $"the token does not allow {bytes} bytes");
     }
 }

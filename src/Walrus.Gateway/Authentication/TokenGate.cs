@@ -13,13 +13,12 @@ internal sealed class TokenGate(TokenOptions options, TimeProvider time)
     private readonly UsedTokens _used = new();
 
     /// <summary>Checks the token of a request and takes it. Disposing what is returned gives the token back, unless it was spent.</summary>
-    /// <exception cref="QueryException">There is no token.</exception>
-    /// <exception cref="TokenRefusedException">The token is refused.</exception>
+    /// <exception cref="RefusalException">There is no token; or the token is refused.</exception>
     public AdmittedToken Admit(HttpRequest request)
     {
         if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out AuthenticationHeaderValue? header)
             || !string.Equals(header.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase) || string.IsNullOrEmpty(header.Parameter))
-            throw new QueryException("this publisher stores only for those who send a token: Authorization: Bearer <JWT>");
+            throw RefusalException.Malformed("this publisher stores only for those who send a token: Authorization: Bearer <JWT>");
         UploadToken token = UploadToken.Parse(header.Parameter, options.Key);
         ulong now = (ulong)time.GetUtcNow().ToUnixTimeSeconds();
         CheckTimes(token, now);
@@ -30,10 +29,10 @@ internal sealed class TokenGate(TokenOptions options, TimeProvider time)
     private void CheckTimes(UploadToken token, ulong now)
     {
         if (token.Expiry > long.MaxValue || token.IssuedAt > token.Expiry)
-            throw TokenRefusedException.Precondition("INVALID_TIMESTAMP", "the token's exp and iat make no sense");
+            throw Refusals.Token("INVALID_TIMESTAMP", "the token's exp and iat make no sense");
         if (token.Expiry + LeewaySeconds < now)
-            throw new TokenRefusedException(ErrorStatus.DeadlineExceeded, "EXPIRED_SIGNATURE", "the token has expired");
+            throw Refusals.Token("EXPIRED_SIGNATURE", "the token has expired", ErrorStatus.DeadlineExceeded);
         if (options.ExpiringSeconds > 0 && token.Expiry - token.IssuedAt != options.ExpiringSeconds)
-            throw TokenRefusedException.Precondition("INVALID_EXPIRATION", $"the token must expire {options.ExpiringSeconds} seconds after its iat");
+            throw Refusals.Token("INVALID_EXPIRATION", $"the token must expire {options.ExpiringSeconds} seconds after its iat");
     }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway.Http;
 
 namespace Walrus.Gateway.Authentication;
 
@@ -31,19 +32,19 @@ internal sealed record UploadToken
     /// <summary>Reads a token and checks its signature.</summary>
     /// <param name="text">Header, claims and signature, with dots between.</param>
     /// <param name="key">Checks the signature; null: nobody does.</param>
-    /// <exception cref="TokenRefusedException">It is no token, of another algorithm, signed by somebody else, or lacks a claim.</exception>
+    /// <exception cref="RefusalException">It is no token, of another algorithm, signed by somebody else, or lacks a claim.</exception>
     public static UploadToken Parse(string text, TokenKey? key)
     {
         string[] parts = text.Split('.');
         if (parts.Length != 3 || !Base64Url.IsValid(parts[2]))
-            throw TokenRefusedException.Invalid("the token is not a JWT");
+            throw Invalid("the token is not a JWT");
         using JsonDocument header = ReadPart(parts[0]), claims = ReadPart(parts[1]);
         if (key is not null)
         {
             if (TextOf(header.RootElement, "alg") != key.Algorithm.ToString())
-                throw TokenRefusedException.Invalid($"the token must be signed with {key.Algorithm}");
+                throw Invalid($"the token must be signed with {key.Algorithm}");
             if (!key.IsSigned(Encoding.ASCII.GetBytes($"{parts[0]}.{parts[1]}"), Base64Url.DecodeFromChars(parts[2])))
-                throw new TokenRefusedException(ErrorStatus.Unauthenticated, "INVALID_SIGNATURE", "the signature of the token is wrong");
+                throw Refusals.Token("INVALID_SIGNATURE", "the signature of the token is wrong", ErrorStatus.Unauthenticated);
         }
 
         return FromClaims(claims.RootElement);
@@ -52,11 +53,11 @@ internal sealed record UploadToken
     private static UploadToken FromClaims(JsonElement claims)
     {
         if (claims.TryGetProperty("aud", out _))
-            throw TokenRefusedException.Invalid("the token is for a certain audience (aud)");
+            throw Invalid("the token is for a certain audience (aud)");
         UploadToken token = new()
         {
-            Id = TextOf(claims, "jti") ?? throw TokenRefusedException.Invalid("the token has no jti"),
-            Expiry = NumberOf(claims, "exp") ?? throw TokenRefusedException.Invalid("the token has no exp"),
+            Id = TextOf(claims, "jti") ?? throw Invalid("the token has no jti"),
+            Expiry = NumberOf(claims, "exp") ?? throw Invalid("the token has no exp"),
             IssuedAt = NumberOf(claims, "iat"),
             Receiver = TextOf(claims, "send_object_to") is { } receiver ? ReadAddress(receiver) : null,
             Epochs = NumberOf(claims, "epochs"),
@@ -65,7 +66,7 @@ internal sealed record UploadToken
             MaxSize = NumberOf(claims, "max_size"),
         };
         if ((token.Epochs is not null && token.MaxEpochs is not null) || (token.Size is not null && token.MaxSize is not null))
-            throw TokenRefusedException.Precondition("INCONSISTENT_TOKEN", "the token has both an exact value and a maximum for epochs or size");
+            throw Refusals.Token("INCONSISTENT_TOKEN", "the token has both an exact value and a maximum for epochs or size");
         return token;
     }
 
@@ -78,7 +79,7 @@ internal sealed record UploadToken
         }
         catch (Exception malformed) when (malformed is JsonException or FormatException)
         {
-            throw TokenRefusedException.Invalid("the token is not a JWT");
+            throw Invalid("the token is not a JWT");
         }
     }
 
@@ -86,7 +87,7 @@ internal sealed record UploadToken
     {
         if (!claims.TryGetProperty(name, out JsonElement value) || value.ValueKind == JsonValueKind.Null)
             return null;
-        return value.ValueKind == JsonValueKind.String ? Http.JsonBody.Text(value) ?? throw Wrong(name) : throw Wrong(name);
+        return value.ValueKind == JsonValueKind.String ? value.Text() ?? throw Wrong(name) : throw Wrong(name);
     }
 
     private static ulong? NumberOf(JsonElement claims, string name)
@@ -98,5 +99,7 @@ internal sealed record UploadToken
 
     private static Address ReadAddress(string text) => Address.TryParse(text, out Address address) ? address : throw Wrong("send_object_to");
 
-    private static TokenRefusedException Wrong(string claim) => TokenRefusedException.Invalid($"the claim {claim} of the token is malformed");
+    private static RefusalException Invalid(string message) => Refusals.Token("INVALID_TOKEN", message);
+
+    private static RefusalException Wrong(string claim) => Invalid($"the claim {claim} of the token is malformed");
 }

@@ -1,4 +1,5 @@
 using Walrus.Client.Http;
+using Walrus.Gateway.Http;
 
 namespace Walrus.Gateway.Authentication;
 
@@ -14,7 +15,7 @@ internal sealed class UsedTokens
     /// <param name="id">Its name.</param>
     /// <param name="lastSecond">The last second in which it is accepted.</param>
     /// <param name="now">The present second.</param>
-    /// <exception cref="TokenRefusedException">It was used, or too many are remembered.</exception>
+    /// <exception cref="RefusalException">It was used, or too many are remembered.</exception>
     public void Take(string id, ulong lastSecond, ulong now)
     {
         lock (_lock)
@@ -22,9 +23,9 @@ internal sealed class UsedTokens
             if (_expiries.Count >= Most)
                 Forget(now);
             if (_expiries.Count >= Most)
-                throw new TokenRefusedException(ErrorStatus.Unavailable, "TOO_MANY_TOKENS", "too many tokens were used that have not expired; please try again later");
+                throw Refusals.Token("TOO_MANY_TOKENS", "too many tokens were used that have not expired; please try again later", ErrorStatus.Unavailable);
             if (!_expiries.TryAdd(id, lastSecond))
-                throw new TokenRefusedException(ErrorStatus.ResourceExhausted, "TOKEN_ALREADY_USED", "the token was used before");
+                throw Refusals.Token("TOKEN_ALREADY_USED", "the token was used before", ErrorStatus.ResourceExhausted);
         }
     }
 

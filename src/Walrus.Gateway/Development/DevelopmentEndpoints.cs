@@ -22,6 +22,8 @@ namespace Walrus.Gateway.Development;
 internal sealed class DevelopmentEndpoints(
     INodeControls nodes, ClockDriver clock, Ed25519Account faucet, AccountSubmitters submitters)
 {
+    private const string OwnerOnly = "development controls are for the user who runs this server, with tools on the same machine and not through a proxy";
+
     public void Map(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("/dev/v1");
@@ -33,32 +35,21 @@ internal sealed class DevelopmentEndpoints(
         group.MapPost("/faucet", Guarded(PayAsync));
     }
 
-    private static RequestDelegate Guarded(RequestDelegate handler) => async http =>
-    {
-        if (http.Request.Headers.ContainsKey("Origin") || !ServerOwner.Sent(http.Request))
+    private static RequestDelegate Guarded(RequestDelegate handler) => Refusals.Guard(
+        http =>
         {
-            await Answer.ErrorAsync(
-                http, ErrorStatus.PermissionDenied, "LOOPBACK_ONLY",
-                "development controls are for the user who runs this server, with tools on the same machine and not through a proxy", ErrorDomains.Ledger);
-            return;
-        }
-
-        http.Response.Headers.Remove("Access-Control-Allow-Origin");
-        try
-        {
-            await handler(http);
-        }
-        catch (Exception malformed) when (malformed is JsonException or RequestException)
-        {
-            await Answer.ErrorAsync(http, ErrorStatus.InvalidArgument, "MALFORMED_REQUEST", malformed.Message, ErrorDomains.Ledger);
-        }
-    };
+            if (http.Request.Headers.ContainsKey("Origin") || !ServerOwner.Sent(http.Request))
+                throw Refusals.Ledger(ErrorStatus.PermissionDenied, "LOOPBACK_ONLY", OwnerOnly);
+            http.Response.Headers.Remove("Access-Control-Allow-Origin");
+            return handler(http);
+        },
+        ErrorDomains.Ledger);
 
     private static Task SwitchAsync(HttpContext http, Func<int, CancellationToken, Task<bool>> turn) => NodeAnswers.ControlAsync(http, turn, "FAULT_NOT_SUPPORTED");
 
     private async Task InjectAsync(HttpContext http)
     {
-        using JsonDocument body = await JsonDocument.ParseAsync(http.Request.Body, default, http.RequestAborted);
+        using JsonDocument body = await ReadBodyAsync(http);
         NodeFault fault = ReadFault(body.RootElement);
         await SwitchAsync(http, (index, cancellation) => nodes.InjectAsync(index, fault, cancellation));
     }
@@ -67,27 +58,27 @@ internal sealed class DevelopmentEndpoints(
     {
         if (body.ValueKind != JsonValueKind.Object || !body.TryGetProperty("kind", out JsonElement kind) || kind.ValueKind != JsonValueKind.String
             || !NodeFault.TryParseKind(kind.GetString(), out NodeFaultKind known))
-            throw new RequestException($"'kind' must be one of {string.Join(", ", NodeFault.Names)}");
+            throw RefusalException.Malformed($"'kind' must be one of {string.Join(", ", NodeFault.Names)}");
         double rate = 1;
         if (body.TryGetProperty("rate", out JsonElement share) && (share.ValueKind != JsonValueKind.Number || !share.TryGetDouble(out rate) || rate is not (>= 0 and <= 1)))
-            throw new RequestException("'rate' must be a number from 0 to 1");
+            throw RefusalException.Malformed("'rate' must be a number from 0 to 1");
         int seed = 0;
         if (body.TryGetProperty("seed", out JsonElement number) && (number.ValueKind != JsonValueKind.Number || !number.TryGetInt32(out seed)))
-            throw new RequestException("'seed' must be a whole number");
+            throw RefusalException.Malformed("'seed' must be a whole number");
         return new NodeFault(known, rate, seed);
     }
 
     private async Task AdvanceAsync(HttpContext http)
     {
-        using JsonDocument body = await JsonDocument.ParseAsync(http.Request.Body, default, http.RequestAborted);
+        using JsonDocument body = await ReadBodyAsync(http);
         if (TryGetCount(body, "epochs", out uint epochs))
             await clock.AdvanceEpochsAsync(epochs, http.RequestAborted);
         else if (TryGetCount(body, "seconds", out uint seconds))
             await clock.AdvanceAsync(TimeSpan.FromSeconds(seconds), http.RequestAborted);
         else
-            throw new RequestException("the body must be {\"seconds\":n} or {\"epochs\":n}");
+            throw RefusalException.Malformed("the body must be {\"seconds\":n} or {\"epochs\":n}");
         ClockReading reading = clock.Read();
-        await Answer.JsonAsync(http, json =>
+        await http.JsonAsync(json =>
         {
             json.WriteStartObject();
             json.WriteString("now", reading.Now);
@@ -98,15 +89,15 @@ internal sealed class DevelopmentEndpoints(
 
     private async Task PayAsync(HttpContext http)
     {
-        using JsonDocument body = await JsonDocument.ParseAsync(http.Request.Body, default, http.RequestAborted);
+        using JsonDocument body = await ReadBodyAsync(http);
         if (!body.RootElement.TryGetProperty("address", out JsonElement text) || !Address.TryParse(text.GetString(), out Address address))
-            throw new RequestException("'address' must be 0x and hexadecimal digits");
+            throw RefusalException.Malformed("'address' must be 0x and hexadecimal digits");
         if (!body.RootElement.TryGetProperty("amount", out JsonElement number) || !TryGetAmount(number, out ulong amount))
-            throw new RequestException("'amount' must be a whole number of FROST above 0");
+            throw RefusalException.Malformed("'amount' must be a whole number of FROST above 0");
         try
         {
             TransactionEffects effects = await submitters.For(faucet).SubmitAsync(new TransactionBuilder().Add(new TransferWal(address, amount)), http.RequestAborted);
-            await Answer.JsonAsync(http, json =>
+            await http.JsonAsync(json =>
             {
                 json.WriteStartObject();
                 json.WriteString("txDigest", effects.Digest.ToString());
@@ -115,7 +106,7 @@ internal sealed class DevelopmentEndpoints(
         }
         catch (LedgerRefusedException refused)
         {
-            await Answer.EnvelopeAsync(http, refused.ToEnvelope() with { Message = refused.Message });
+            await http.ErrorAsync(refused.ToEnvelope() with { Message = refused.Message });
         }
     }
 
@@ -138,5 +129,16 @@ internal sealed class DevelopmentEndpoints(
         } && amount > 0;
     }
 
-    private sealed class RequestException(string message) : Exception(message);
+    /// <summary>Takes JSON of any media type, so that a plain <c>curl -d</c> works.</summary>
+    private static async Task<JsonDocument> ReadBodyAsync(HttpContext http)
+    {
+        try
+        {
+            return await JsonDocument.ParseAsync(http.Request.Body, default, http.RequestAborted);
+        }
+        catch (JsonException malformed)
+        {
+            throw RefusalException.Malformed(malformed.Message);
+        }
+    }
 }

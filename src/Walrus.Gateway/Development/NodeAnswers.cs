@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
-using Walrus.Gateway.Http;
 using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Gateway.Development;
@@ -11,7 +10,7 @@ namespace Walrus.Gateway.Development;
 internal static class NodeAnswers
 {
     /// <summary>The nodes as JSON.</summary>
-    public static Task ListAsync(HttpContext http, IReadOnlyList<ControlledNode> nodes) => Answer.JsonAsync(http, json =>
+    public static Task ListAsync(HttpContext http, IReadOnlyList<ControlledNode> nodes) => http.JsonAsync(json =>
     {
         json.WriteStartObject();
         json.WriteStartArray("nodes");
@@ -35,16 +34,16 @@ internal static class NodeAnswers
             if (await control(index, http.RequestAborted))
                 await (answer ?? DoneAsync)(http);
             else
-                await Answer.ErrorAsync(http, ErrorStatus.NotFound, "NODE_NOT_FOUND", $"there is no node {index} in this network", ErrorDomains.Ledger);
+                await http.ErrorAsync(ErrorStatus.NotFound, "NODE_NOT_FOUND", $"there is no node {index} in this network", ErrorDomains.Ledger);
         }
         catch (NotSupportedException unfit)
         {
-            await Answer.ErrorAsync(http, ErrorStatus.FailedPrecondition, refusal, unfit.Message, ErrorDomains.Ledger);
+            await http.ErrorAsync(ErrorStatus.FailedPrecondition, refusal, unfit.Message, ErrorDomains.Ledger);
         }
     }
 
     /// <summary>An empty object: it was done.</summary>
-    public static Task DoneAsync(HttpContext http) => Answer.JsonAsync(http, static json =>
+    public static Task DoneAsync(HttpContext http) => http.JsonAsync(static json =>
     {
         json.WriteStartObject();
         json.WriteEndObject();

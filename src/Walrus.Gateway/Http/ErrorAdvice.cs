@@ -46,7 +46,7 @@ public static class ErrorAdvice
             return Task.CompletedTask;
         }
 
-        return Answer.TextAsync(http, http.Response.StatusCode, Explain(http) + "\n");
+        return http.RefuseAsync(http.Response.StatusCode, Explain(http) + "\n");
     }
 
     private static string Explain(HttpContext http)

@@ -1,25 +1,18 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Walrus.Client.Text;
 
 namespace Walrus.Gateway.Http;
-
-/// <summary>A JSON body that is refused: answered in plain text (HTTP API 2.2).</summary>
-internal sealed class JsonBodyException(int statusCode, string message) : Exception(message.Visible())
-{
-    public int StatusCode => statusCode;
-}
 
 /// <summary>Reads JSON bodies: bad syntax is 400, a wrong type or an unknown member 422, another media type 415, and too many bytes 413 (HTTP API 2.2).</summary>
 internal static class JsonBody
 {
     private const int MaxBytes = 1 << 20;
 
-    /// <exception cref="JsonBodyException">There is no JSON.</exception>
+    /// <exception cref="RefusalException">There is no JSON.</exception>
     public static async Task<JsonDocument> ReadAsync(HttpRequest request, CancellationToken cancellation)
     {
         if (!request.HasJsonContentType())
-            throw new JsonBodyException(StatusCodes.Status415UnsupportedMediaType, "the body must be JSON, with Content-Type: application/json");
+            throw new RefusalException(StatusCodes.Status415UnsupportedMediaType, "the body must be JSON, with Content-Type: application/json");
         // The limit below has an answer that explains it.
         ServerBodyLimit.Lift(request.HttpContext);
         using MemoryStream body = new();
@@ -27,7 +20,7 @@ internal static class JsonBody
         for (int count; (count = await request.Body.ReadAsync(piece, cancellation)) > 0;)
         {
             if (body.Length + count > MaxBytes)
-                throw new JsonBodyException(StatusCodes.Status413PayloadTooLarge, $"the body exceeds the limit of {MaxBytes} bytes");
+                throw new RefusalException(StatusCodes.Status413PayloadTooLarge, $"the body exceeds the limit of {MaxBytes} bytes");
             body.Write(piece, 0, count);
         }
 
@@ -37,11 +30,11 @@ internal static class JsonBody
         }
         catch (JsonException malformed)
         {
-            throw new JsonBodyException(StatusCodes.Status400BadRequest, $"the body is not JSON: {malformed.Message}");
+            throw new RefusalException(StatusCodes.Status400BadRequest, $"the body is not JSON: {malformed.Message}");
         }
     }
 
-    /// <exception cref="JsonBodyException">This is no object, or it has others.</exception>
+    /// <exception cref="RefusalException">This is no object, or it has others.</exception>
     public static void RequireMembers(JsonElement body, params ReadOnlySpan<string> known)
     {
         if (body.ValueKind != JsonValueKind.Object)
@@ -54,13 +47,13 @@ internal static class JsonBody
     }
 
     /// <summary>A member that is true or false; false when it is not there.</summary>
-    /// <exception cref="JsonBodyException">It is something else.</exception>
+    /// <exception cref="RefusalException">It is something else.</exception>
     public static bool Flag(JsonElement body, string name) => !body.TryGetProperty(name, out JsonElement value) || value.ValueKind == JsonValueKind.Null
         ? false
         : value.ValueKind is JsonValueKind.True or JsonValueKind.False ? value.GetBoolean() : throw Wrong($"'{name}' must be true or false");
 
     /// <summary>A member that is a list of texts.</summary>
-    /// <exception cref="JsonBodyException">It is missing, or something else.</exception>
+    /// <exception cref="RefusalException">It is missing, or something else.</exception>
     public static IReadOnlyList<string> Texts(JsonElement body, string name)
     {
         if (!body.TryGetProperty(name, out JsonElement list) || list.ValueKind != JsonValueKind.Array || list.EnumerateArray().Any(static item => item.ValueKind != JsonValueKind.String))
@@ -81,5 +74,5 @@ internal static class JsonBody
         }
     }
 
-    private static JsonBodyException Wrong(string message) => new(StatusCodes.Status422UnprocessableEntity, message);
+    private static RefusalException Wrong(string message) => new(StatusCodes.Status422UnprocessableEntity, message);
 }

@@ -1,34 +1,47 @@
+using System.Globalization;
+using System.Numerics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>Reads what stands in the paths of the Walrus interfaces; what does not parse is answered 400 in plain text (HTTP API 2.2).</summary>
+/// <summary>Reads the segments of a path. One that does not parse is refused with 400 in plain text (HTTP API 2.2).</summary>
 internal static class PathReader
 {
-    /// <summary>What stands before the quilt and the name of a file in it.</summary>
+    /// <summary>The start of a path that names a quilt and a file in it.</summary>
     public const string QuiltFiles = "/v1/blobs/by-quilt-id/";
 
-    /// <exception cref="QueryException">The segment is no blob id.</exception>
-    public static Core.Identifiers.BlobId BlobId(this HttpContext http, string name) => ParseBlobId(Segment(http, name));
+    public static BlobId BlobId(this HttpContext http, string name) => ParseBlobId(Segment(http, name));
 
-    /// <exception cref="QueryException">The segment is no object id.</exception>
-    public static Core.Identifiers.ObjectId ObjectId(this HttpContext http, string name) => Core.Identifiers.ObjectId.TryParse(Segment(http, name), out Core.Identifiers.ObjectId id)
+    public static ObjectId ObjectId(this HttpContext http, string name) => Core.Identifiers.ObjectId.TryParse(Segment(http, name), out ObjectId id)
         ? id
-        : throw new QueryException("the path does not hold an object id: 0x and hexadecimal digits");
+        : throw RefusalException.Malformed("the path does not hold an object id: 0x and hexadecimal digits");
 
-    /// <exception cref="QueryException">The segment is no quilt patch id.</exception>
+    public static Address Address(this HttpContext http, string name) => Core.Identifiers.Address.TryParse(Segment(http, name), out Address address)
+        ? address
+        : throw RefusalException.Malformed("the path does not hold an address: 0x and hexadecimal digits");
+
+    public static Epoch Epoch(this HttpContext http) => new(http.Number<uint>("epoch", "an epoch"));
+
+    public static ulong Height(this HttpContext http) => http.Number<ulong>("height", "a height");
+
+    /// <summary>A number that fits <typeparamref name="T"/>; the refusal calls it <paramref name="noun"/>.</summary>
+    private static T Number<T>(this HttpContext http, string name, string noun) where T : struct, IBinaryInteger<T> =>
+        T.TryParse(Segment(http, name), NumberStyles.None, CultureInfo.InvariantCulture, out T value)
+            ? value
+            : throw RefusalException.Malformed($"the path does not hold {noun}");
+
     public static QuiltPatchId PatchId(this HttpContext http, string name) => QuiltPatchId.TryParse(Segment(http, name), out QuiltPatchId patch)
         ? patch
-        : throw new QueryException($"the path does not hold a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
+        : throw RefusalException.Malformed($"the path does not hold a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
 
     /// <summary>
     /// The quilt and the file that a path names. The rest of the path is the file's name, with or without <c>%2F</c> for its slashes, and decoded once:
     /// the server's own path lacks the segments <c>.</c> and <c>..</c>, and does not tell <c>%2F</c> from <c>%252F</c>.
     /// </summary>
-    /// <exception cref="QueryException">The path has no blob id.</exception>
-    public static (Core.Identifiers.BlobId Quilt, string Identifier) QuiltFile(this HttpContext http)
+    public static (BlobId Quilt, string Identifier) QuiltFile(this HttpContext http)
     {
         string sent = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         // Servers in memory have no request line.
@@ -39,7 +52,7 @@ internal static class PathReader
 
     private static string? Segment(HttpContext http, string name) => (string?)http.Request.RouteValues[name];
 
-    private static Core.Identifiers.BlobId ParseBlobId(string? text) => Core.Identifiers.BlobId.TryParse(text, out Core.Identifiers.BlobId blob)
+    private static BlobId ParseBlobId(string? text) => Core.Identifiers.BlobId.TryParse(text, out BlobId blob)
         ? blob
-        : throw new QueryException("the path does not hold a blob id: 43 characters of URL-safe base64");
+        : throw RefusalException.Malformed("the path does not hold a blob id: 43 characters of URL-safe base64");
 }

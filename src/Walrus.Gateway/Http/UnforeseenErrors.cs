@@ -33,25 +33,25 @@ public static partial class UnforeseenErrors
         catch (BadHttpRequestException malformed) when (!http.Response.HasStarted)
         {
             http.Response.Clear();
-            await Answer.TextAsync(http, malformed.StatusCode, malformed.Message);
+            await http.RefuseAsync(malformed.StatusCode, malformed.Message);
         }
         catch (LedgerBehindException unknownYet) when (!http.Response.HasStarted)
         {
             http.Response.Clear();
             http.Response.Headers.RetryAfter = "1";
-            await Answer.ErrorAsync(http, ErrorStatus.Unavailable, LedgerBehindException.Reason, unknownYet.Message, ErrorDomains.Ledger);
+            await http.ErrorAsync(ErrorStatus.Unavailable, LedgerBehindException.Reason, unknownYet.Message, ErrorDomains.Ledger);
         }
         catch (Exception lost) when (!http.Response.HasStarted && (LostActor.IsLost(lost) || lost is LedgerSilentException))
         {
             Log.Lost(logger, http.Request.Method, http.Request.Path, lost);
             http.Response.Clear();
-            await Answer.ErrorAsync(http, ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE", "a part of the service does not answer at the moment; please try again");
+            await http.ErrorAsync(ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE", "a part of the service does not answer at the moment; please try again");
         }
         catch (Exception failure) when (!http.Response.HasStarted)
         {
             Log.Failed(logger, http.Request.Method, http.Request.Path, http.TraceIdentifier, failure);
             http.Response.Clear();
-            await Answer.EnvelopeAsync(http, ErrorEnvelope.Internal(http.TraceIdentifier));
+            await http.ErrorAsync(ErrorEnvelope.Internal(http.TraceIdentifier));
         }
         catch (Exception failure)
         {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 using Walrus.Ledger;
@@ -18,17 +19,17 @@ internal sealed class AccountEndpoint(LedgerReads reads)
 
     private Task AnswerAsync(HttpContext http, QueryReader query)
     {
-        Address address = http.Address();
+        Address address = http.Address("address");
         ObjectId? after = query.Text("after") is not { } text ? null
             : ObjectId.TryParse(text, out ObjectId id) ? id
-            : throw LedgerRequestException.Invalid("'after' must be an object id");
+            : throw RefusalException.Malformed("'after' must be an object id");
         int limit = query.Limit(DefaultLimit);
         return reads.AnswerAsync(
             http,
             // Who was given objects and never WAL has no account of coins.
             machine => machine.FindAccount(address) ?? (machine.OwnedObjects(address).Any() ? new Account(Balance: 0, Nonce: 0) : null),
             (json, account, machine) => Write(json, account, address, [.. machine.OwnedObjects(address, after).Take(limit + 1)], limit, machine),
-            LedgerRequestException.NotFound("ACCOUNT_NOT_FOUND", $"nothing was ever sent to account {address}"));
+            Refusals.Ledger(ErrorStatus.NotFound, "ACCOUNT_NOT_FOUND", $"nothing was ever sent to account {address}"));
     }
 
     private static void Write(Utf8JsonWriter json, Account account, Address address, List<ObjectId> page, int limit, LedgerMachine machine)

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
@@ -14,26 +15,24 @@ namespace Walrus.Gateway.LedgerApi;
 /// <c>GET /v1/ledger/blocks/{height}</c>: header, transactions and events as JSON, or the block itself in BCS. Blocks of any age come from
 /// the journal, their events from this process's log; how their transactions ended is known until these expire.
 /// </summary>
-internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, LedgerArchive archive, LedgerHistory history) : IDisposable
+internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, LedgerArchive archive, LedgerHistory history)
 {
     private const int Running = 8;
-    private const int RunningAndWaiting = 64;
+    private const int Waiting = 56;
 
-    private readonly RequestGate _gate = new(Running, RunningAndWaiting);
+    private readonly ConcurrencyLimiter _limiter = Limiters.Create(Running, Waiting);
 
     public void Map(IEndpointRouteBuilder routes) => reads.Map(routes, "/v1/ledger/blocks/{height}", AnswerAsync);
-
-    public void Dispose() => _gate.Dispose();
 
     private async Task AnswerAsync(HttpContext http, QueryReader query)
     {
         ulong height = http.Height();
-        using IDisposable pass = await _gate.EnterAsync(http.RequestAborted)
-            ?? throw new LedgerRequestException(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many blocks are being read; try again later");
+        using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
+            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many blocks are being read; try again later");
         if (height > reads.Height)
             await replica.RequireCaughtUpAsync(http.RequestAborted);
         Block block = await archive.FindAsync(height, http.RequestAborted)
-            ?? throw LedgerRequestException.NotFound("BLOCK_NOT_FOUND", $"there is no block {height} yet");
+            ?? throw Refusals.Ledger(ErrorStatus.NotFound, "BLOCK_NOT_FOUND", $"there is no block {height} yet");
         if (LedgerReads.WantsBcs(http.Request))
         {
             await LedgerReads.AnswerBcsAsync(http, reads.Height, BcsFormat.ToBytes(block));

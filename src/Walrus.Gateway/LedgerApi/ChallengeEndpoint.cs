@@ -16,7 +16,7 @@ internal sealed class ChallengeEndpoint(LedgerReads reads, TranscriptKeeper tran
     {
         Epoch epoch = http.Epoch();
         await using Stream transcript = await transcripts.FindAsync(epoch, http.RequestAborted)
-            ?? throw LedgerRequestException.NotFound("CHALLENGE_NOT_FOUND", $"there is no transcript of epoch {epoch}: its challenge has not ended, was not held, or is too long ago");
+            ?? throw Refusals.Ledger(ErrorStatus.NotFound, "CHALLENGE_NOT_FOUND", $"there is no transcript of epoch {epoch}: its challenge has not ended, was not held, or is too long ago");
         LedgerReads.SetHeight(http, reads.Height);
         http.Response.ContentType = WalrusJson.MediaType;
         http.Response.ContentLength = transcript.Length;

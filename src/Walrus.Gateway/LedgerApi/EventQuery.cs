@@ -19,11 +19,11 @@ internal sealed class EventQuery
             return;
         _kinds = [.. text.Split(',').Select(static name => Enum.TryParse(name, out EventKind kind) && Enum.IsDefined(kind) && !char.IsAsciiDigit(name[0])
             ? kind
-            : throw LedgerRequestException.Invalid($"'{name}' is not a kind of event"))];
+            : throw RefusalException.Malformed($"'{name}' is not a kind of event"))];
     }
 
     /// <summary>Up to <paramref name="limit"/> events from a position on, and the position to go on with.</summary>
-    /// <exception cref="LedgerRequestException">They are not kept here, or cannot be read.</exception>
+    /// <exception cref="RefusalException">They are not kept here, or cannot be read.</exception>
     public async Task<(List<LedgerEvent> Events, ulong Next)> PageAsync(LedgerHistory history, ulong from, int limit, CancellationToken cancellation)
     {
         List<LedgerEvent> page = [];
@@ -48,7 +48,7 @@ internal sealed class EventQuery
         }
         catch (EventsNotKeptException gone)
         {
-            throw LedgerRequestException.NotFound("EVENTS_NOT_KEPT", $"events before position {gone.First} are not kept here; ask another gateway, or replay the blocks");
+            throw Refusals.Ledger(ErrorStatus.NotFound, "EVENTS_NOT_KEPT", $"events before position {gone.First} are not kept here; ask another gateway, or replay the blocks");
         }
         catch (EventsUnreadableException unreadable)
         {
@@ -57,5 +57,5 @@ internal sealed class EventQuery
     }
 
     /// <summary>What is answered when the log of events is damaged.</summary>
-    public static LedgerRequestException Unreadable(EventsUnreadableException failure) => new(ErrorStatus.Internal, "EVENTS_UNREADABLE", failure.Message);
+    public static RefusalException Unreadable(EventsUnreadableException failure) => Refusals.Ledger(ErrorStatus.Internal, "EVENTS_UNREADABLE", failure.Message);
 }

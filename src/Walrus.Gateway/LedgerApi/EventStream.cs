@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text;
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
+using Walrus.Gateway.Http;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Events;
@@ -17,10 +19,10 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
     public const string MediaType = "text/event-stream";
 
     private const int Together = 256;
-    private const int StreamsMax = 256;
+    private const int MaxStreams = 256;
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
-    private int _streams;
+    private readonly ConcurrencyLimiter _streams = Limiters.Create(MaxStreams);
 
     /// <summary>Follows from the event after <c>Last-Event-ID</c>, else from <paramref name="from"/>, else from now on.</summary>
     public async Task FollowAsync(HttpContext http, EventQuery events, ulong? from)
@@ -28,11 +30,8 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
         ulong position = LastEventId(http.Request) is { } last ? last + 1 : from ?? replica.Read(static machine => machine.NextEventPosition);
         // Refused before the answer begins, if it must be.
         _ = await events.PageAsync(history, position, 1, http.RequestAborted);
-        if (Interlocked.Increment(ref _streams) > StreamsMax)
-        {
-            Interlocked.Decrement(ref _streams);
-            throw new LedgerRequestException(ErrorStatus.ResourceExhausted, "TOO_MANY_STREAMS", "too many clients follow events here; try again later");
-        }
+        using IDisposable lease = _streams.TryEnter()
+            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_STREAMS", "too many clients follow events here; try again later");
 
         try
         {
@@ -42,10 +41,6 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
         catch (OperationCanceledException) when (stopping.IsCancellationRequested || http.RequestAborted.IsCancellationRequested)
         {
             // The client left, or this process stops: a stream has no other end.
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _streams);
         }
     }
 
@@ -77,7 +72,7 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
         {
             return await events.PageAsync(history, position, Together, end);
         }
-        catch (LedgerRequestException gone)
+        catch (RefusalException gone)
         {
             // The answer has begun: a broken connection tells the client, who learns the reason when it comes back.
             throw new IOException(gone.Message);
@@ -103,6 +98,6 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
             return null;
         return ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong last) && last < ulong.MaxValue
             ? last
-            : throw LedgerRequestException.Invalid("'Last-Event-ID' must be the position of an event");
+            : throw RefusalException.Malformed("'Last-Event-ID' must be the position of an event");
     }
 }

@@ -21,8 +21,6 @@ internal static class LedgerApiRoutes
         BlockEndpoint blocks = new(reads, replica, services.GetRequiredService<LedgerArchive>(), history);
         SubmitEndpoint submit = new(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock);
         SimulateEndpoint simulate = new(reads, replica, clock);
-        foreach (IDisposable endpoint in (IDisposable[])[blocks, submit, simulate])
-            lifetime.ApplicationStopped.Register(endpoint.Dispose);
         new LedgerInfoEndpoint(reads).Map(routes);
         new AccountEndpoint(reads).Map(routes);
         new ObjectEndpoint(reads).Map(routes);

@@ -30,7 +30,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     {
         QueryReader query = new(http.Request.Query);
         if (query.LongNumber(MinHeight) is { } height && !await replica.WaitForHeightAsync(height, HeightPatience, clock.Underlying, http.RequestAborted))
-            throw LedgerRequestException.Unavailable("HEIGHT_NOT_REACHED", $"block {height} has not come within {HeightPatience.TotalSeconds:F0} s");
+            throw Refusals.Ledger(ErrorStatus.Unavailable, "HEIGHT_NOT_REACHED", $"block {height} has not come within {HeightPatience.TotalSeconds:F0} s");
         await handler(http, query);
     }));
 
@@ -41,23 +41,19 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         {
             await handler(http);
         }
-        catch (QueryException malformed)
-        {
-            await RefuseAsync(http, LedgerRequestException.Invalid(malformed.Message));
-        }
-        catch (LedgerRequestException refused) when (!http.Response.HasStarted)
+        catch (RefusalException refused) when (!http.Response.HasStarted)
         {
             await RefuseAsync(http, refused);
         }
         catch (LedgerBehindException behind) when (!http.Response.HasStarted)
         {
-            await RefuseAsync(http, LedgerRequestException.Unavailable(LedgerBehindException.Reason, behind.Message));
+            await RefuseAsync(http, Refusals.Ledger(ErrorStatus.Unavailable, LedgerBehindException.Reason, behind.Message));
         }
     };
 
     /// <summary>Answers with what <paramref name="find"/> finds; when that is nothing, once more after catching up with the journal.</summary>
-    /// <exception cref="LedgerRequestException">It is not there: <paramref name="missing"/>.</exception>
-    public async Task AnswerAsync<T>(HttpContext http, Func<LedgerMachine, T?> find, Action<Utf8JsonWriter, T, LedgerMachine> write, LedgerRequestException missing)
+    /// <exception cref="RefusalException">It is not there: <paramref name="missing"/>.</exception>
+    public async Task AnswerAsync<T>(HttpContext http, Func<LedgerMachine, T?> find, Action<Utf8JsonWriter, T, LedgerMachine> write, RefusalException missing)
         where T : class
     {
         if (Try(find, write) is not { } answer)
@@ -99,12 +95,12 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
             ? (machine.Head.Height, WalrusJson.ToUtf8(json => write(json, found, machine)))
             : null);
 
-    private async Task RefuseAsync(HttpContext http, LedgerRequestException refused)
+    private async Task RefuseAsync(HttpContext http, RefusalException refused)
     {
         SetHeight(http, Height);
-        if (refused.Status == ErrorStatus.Unavailable)
+        if (refused.StatusCode == StatusCodes.Status503ServiceUnavailable)
             http.Response.Headers.RetryAfter = "1";
-        await Answer.ErrorAsync(http, refused.Status, refused.Reason, refused.Message, ErrorDomains.Ledger);
+        await http.ErrorAsync(refused.Envelope ?? new(ErrorStatus.InvalidArgument, "INVALID_REQUEST", ErrorDomains.Ledger, refused.Message));
     }
 
     private static async Task SendAsync(HttpContext http, (ulong Height, byte[] Body) answer)

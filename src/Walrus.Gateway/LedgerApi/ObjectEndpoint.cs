@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 
@@ -12,11 +13,11 @@ internal sealed class ObjectEndpoint(LedgerReads reads)
 
     private Task AnswerAsync(HttpContext http, QueryReader query)
     {
-        ObjectId id = http.ObjectId();
+        ObjectId id = http.ObjectId("id");
         return reads.AnswerAsync(
             http,
             machine => (object?)machine.FindObject(id) ?? machine.FindNode(id),
             static (json, item, _) => ObjectJson.Write(json, item),
-            LedgerRequestException.NotFound("OBJECT_NOT_FOUND", $"there is no object {id}: never, deleted, or wrapped in another"));
+            Refusals.Ledger(ErrorStatus.NotFound, "OBJECT_NOT_FOUND", $"there is no object {id}: never, deleted, or wrapped in another"));
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Http;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
@@ -30,7 +31,7 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
 
     private async Task ProveAsync(HttpContext http, QueryReader query)
     {
-        BlobId blob = http.BlobId();
+        BlobId blob = http.BlobId("blobId");
         AvailabilityProof proof;
         try
         {
@@ -38,7 +39,7 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
         }
         catch (ProofUnavailableException unavailable)
         {
-            throw LedgerRequestException.Unavailable("PROOF_UNAVAILABLE", unavailable.Message);
+            throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", unavailable.Message);
         }
 
         byte[] bytes = BcsFormat.ToBytes(proof);
@@ -53,7 +54,7 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
     {
         Epoch epoch = http.Epoch();
         CommitteeHandover handover = await keeper.WaitForHandoverAsync(epoch, HandoverPatience, http.RequestAborted)
-            ?? throw LedgerRequestException.NotFound("HANDOVER_NOT_FOUND", $"the committee of epoch {epoch} has not handed over, or that is not signed yet");
+            ?? throw Refusals.Ledger(ErrorStatus.NotFound, "HANDOVER_NOT_FOUND", $"the committee of epoch {epoch} has not handed over, or that is not signed yet");
         byte[] bytes = BcsFormat.ToBytes(handover);
         if (LedgerReads.WantsBcs(http.Request))
             await LedgerReads.AnswerBcsAsync(http, reads.Height, bytes);
@@ -65,7 +66,7 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
     {
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
         Checkpoint checkpoint = await keeper.CertifyAsync(head) ?? keeper.Newest
-            ?? throw LedgerRequestException.NotFound("CHECKPOINT_NOT_FOUND", "no block has been signed by its committee yet");
+            ?? throw Refusals.Ledger(ErrorStatus.NotFound, "CHECKPOINT_NOT_FOUND", "no block has been signed by its committee yet");
         byte[] bytes = BcsFormat.ToBytes(checkpoint);
         if (LedgerReads.WantsBcs(http.Request))
             await LedgerReads.AnswerBcsAsync(http, checkpoint.Header.Height, bytes);

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -16,21 +17,19 @@ namespace Walrus.Gateway.LedgerApi;
 /// <c>POST /v1/ledger/simulate</c>: effects and cost of a transaction, signed or not, if it came next; nothing is applied. Certificates are
 /// checked like in earnest, which takes time, so simulations run one after the other.
 /// </summary>
-internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica, NetworkClock clock) : IDisposable
+internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica, NetworkClock clock)
 {
-    private const int RunningAndWaiting = 32;
+    private const int Waiting = 31;
 
-    private readonly RequestGate _gate = new(1, RunningAndWaiting);
+    private readonly ConcurrencyLimiter _limiter = Limiters.Create(1, Waiting);
 
     public void Map(IEndpointRouteBuilder routes) => routes.MapPost("/v1/ledger/simulate", reads.Guard(SimulateAsync));
-
-    public void Dispose() => _gate.Dispose();
 
     private async Task SimulateAsync(HttpContext http)
     {
         byte[] bytes = await TransactionBody.ReadAsync(http);
-        using IDisposable pass = await _gate.EnterAsync(http.RequestAborted)
-            ?? throw new LedgerRequestException(ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many simulations are waiting; try again later");
+        using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
+            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many simulations are waiting; try again later");
         try
         {
             Transaction transaction = Read(bytes);
@@ -40,11 +39,11 @@ internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica,
         }
         catch (LedgerException refused)
         {
-            throw new LedgerRequestException(ErrorStatus.FailedPrecondition, refused.Reason, $"the ledger would refuse the transaction: {refused.Message}");
+            throw Refusals.Ledger(ErrorStatus.FailedPrecondition, refused.Reason, $"the ledger would refuse the transaction: {refused.Message}");
         }
         catch (ProtocolException malformed)
         {
-            throw new LedgerRequestException(ErrorStatus.InvalidArgument, "EMalformedTransaction", malformed.Message);
+            throw Refusals.Ledger(ErrorStatus.InvalidArgument, "EMalformedTransaction", malformed.Message);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -17,22 +18,20 @@ namespace Walrus.Gateway.LedgerApi;
 /// <c>POST /v1/ledger/transactions</c>: orders a signed transaction and answers its effects, whether it succeeded or aborted. The same
 /// transaction sent again is answered the same and applied once, so that a client which does not know the outcome just sends it again.
 /// </summary>
-internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock) : IDisposable
+internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock)
 {
     private const int Running = 1024;
     private static readonly TimeSpan UnknownOutcomeLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly RequestGate _gate = new(Running, Running);
+    private readonly ConcurrencyLimiter _limiter = Limiters.Create(Running);
 
     public void Map(IEndpointRouteBuilder routes) => routes.MapPost("/v1/ledger/transactions", reads.Guard(SubmitAsync));
 
-    public void Dispose() => _gate.Dispose();
-
     private async Task SubmitAsync(HttpContext http)
     {
-        using IDisposable pass = await _gate.EnterAsync(http.RequestAborted)
-            ?? throw new LedgerRequestException(ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are on their way; try again later");
+        using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
+            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are on their way; try again later");
         byte[] bytes = await TransactionBody.ReadAsync(http);
         RequireTransaction(bytes);
         SubmissionReply reply = await SendAsync(new LedgerSubmission(bytes), http.RequestAborted);
@@ -53,7 +52,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
         catch (ProtocolException malformed)
         {
             string reason = malformed is LedgerException refused ? refused.Reason : "EMalformedTransaction";
-            throw new LedgerRequestException(ErrorStatus.InvalidArgument, reason, malformed.Message);
+            throw Refusals.Ledger(ErrorStatus.InvalidArgument, reason, malformed.Message);
         }
     }
 
@@ -69,14 +68,14 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
             catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellation.IsCancellationRequested)
             {
                 if (clock.GetElapsedTime(started) > UnknownOutcomeLimit)
-                    throw LedgerRequestException.Unavailable("OUTCOME_UNKNOWN", $"the ledger did not answer; send the same transaction again to learn what became of it ({unknown.Message})");
+                    throw Refusals.Ledger(ErrorStatus.Unavailable, "OUTCOME_UNKNOWN", $"the ledger did not answer; send the same transaction again to learn what became of it ({unknown.Message})");
             }
 
             await Task.Delay(RetryPause, clock.Underlying, cancellation);
         }
     }
 
-    private static LedgerRequestException Refused(string reason) => reason == SubmissionRefusals.JournalFull ? NoRoom() : new(
+    private static RefusalException Refused(string reason) => reason == SubmissionRefusals.JournalFull ? NoRoom() : Refusals.Ledger(
         reason switch
         {
             SubmissionRefusals.ResourceExhausted => ErrorStatus.ResourceExhausted,
@@ -86,6 +85,6 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
         reason,
         $"the ledger refused the transaction, which has no effect: {reason}");
 
-    private static LedgerRequestException NoRoom() => LedgerRequestException.Unavailable(
-        SubmissionRefusals.JournalFull, "the disk of the ledger's journal is full; the transaction has no effect, and can be sent again when there is room");
+    private static RefusalException NoRoom() => Refusals.Ledger(
+        ErrorStatus.Unavailable, SubmissionRefusals.JournalFull, "the disk of the ledger's journal is full; the transaction has no effect, and can be sent again when there is room");
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
+using Walrus.Gateway.Http;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.LedgerApi;
@@ -17,7 +18,7 @@ internal static class TransactionBody
         if (type.Equals(WalrusJson.BcsMediaType, StringComparison.OrdinalIgnoreCase))
             return await ReadAsync(http, BytesMax);
         if (!type.Equals(WalrusJson.MediaType, StringComparison.OrdinalIgnoreCase))
-            throw LedgerRequestException.Invalid($"the body must be {WalrusJson.MediaType} or {WalrusJson.BcsMediaType}");
+            throw RefusalException.Malformed($"the body must be {WalrusJson.MediaType} or {WalrusJson.BcsMediaType}");
         byte[] json = await ReadAsync(http, JsonMax);
         try
         {
@@ -29,10 +30,10 @@ internal static class TransactionBody
         }
         catch (JsonException malformed)
         {
-            throw LedgerRequestException.Invalid($"the body is not JSON: {malformed.Message}");
+            throw RefusalException.Malformed($"the body is not JSON: {malformed.Message}");
         }
 
-        throw LedgerRequestException.Invalid("the body must be {\"transaction\": \"<base64>\"}");
+        throw RefusalException.Malformed("the body must be {\"transaction\": \"<base64>\"}");
     }
 
     private static async Task<byte[]> ReadAsync(HttpContext http, int limit)
@@ -52,6 +53,6 @@ internal static class TransactionBody
         return body.ToArray();
     }
 
-    private static LedgerRequestException TooLarge() => new(
+    private static RefusalException TooLarge() => Refusals.Ledger(
         ErrorStatus.SizeExceeded, Ledger.Errors.Reason.ETransactionTooLarge, $"a transaction has at most {TransactionLimits.MaxBytes} bytes");
 }

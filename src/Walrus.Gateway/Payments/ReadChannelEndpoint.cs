@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Payments;
-using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 
 namespace Walrus.Gateway.Payments;
@@ -12,18 +11,12 @@ namespace Walrus.Gateway.Payments;
 /// <summary><c>GET /v1/read-channels/{reader}</c>: what reading costs here, and where a reader's channel to this gateway stands.</summary>
 internal sealed class ReadChannelEndpoint(ReadPayments payments)
 {
-    public void Map(IEndpointRouteBuilder routes) => routes.MapMethods("/v1/read-channels/{reader}", [HttpMethods.Get, HttpMethods.Head], AnswerAsync);
+    public void Map(IEndpointRouteBuilder routes) => routes.MapMethods("/v1/read-channels/{reader}", [HttpMethods.Get, HttpMethods.Head], Refusals.Guard(AnswerAsync));
 
     private async Task AnswerAsync(HttpContext http)
     {
-        if (!Address.TryParse((string?)http.Request.RouteValues["reader"], out Address reader))
-        {
-            await Answer.TextAsync(http, StatusCodes.Status400BadRequest, "the path does not hold an address: 0x and hexadecimal digits");
-            return;
-        }
-
-        PaymentTerms terms = await payments.TermsForAsync(reader, http.RequestAborted);
-        await Answer.JsonAsync(http, json => Write(json, terms));
+        PaymentTerms terms = await payments.TermsForAsync(http.Address("reader"), http.RequestAborted);
+        await http.JsonAsync(json => Write(json, terms));
     }
 
     private static void Write(Utf8JsonWriter json, PaymentTerms terms)

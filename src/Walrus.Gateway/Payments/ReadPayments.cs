@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Http;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
@@ -21,8 +22,7 @@ internal sealed class ReadPayments(
     private static readonly TimeSpan SettlementLimit = TimeSpan.FromSeconds(30);
 
     /// <summary>Lets a read of <paramref name="bytes"/> unencoded bytes in; to be disposed when it has ended, however it did.</summary>
-    /// <exception cref="PaymentRequiredException">No voucher covers it.</exception>
-    /// <exception cref="ReadsUnsettledException">Too much stands unpaid, and the ledger does not take the settlement.</exception>
+    /// <exception cref="RefusalException">No voucher covers it; or too much stands unpaid, and the ledger does not take the settlement.</exception>
     public async ValueTask<PaidRead> AdmitAsync(HttpRequest request, long bytes, CancellationToken cancellation)
     {
         if (bytes == 0 || Now().Price == 0)
@@ -32,7 +32,7 @@ internal sealed class ReadPayments(
         {
             return await AdmitAsync(voucher, (ulong)bytes, cancellation);
         }
-        catch (PaymentRequiredException refused) when (refused.Reason is Reason.EChannelNotFound or Reason.EWrongChannel or Reason.EChannelOverdrawn)
+        catch (RefusalException refused) when (refused.Reason is Reason.EChannelNotFound or Reason.EWrongChannel or Reason.EChannelOverdrawn)
         {
             // The reader may have paid in a moment ago: a miss is only a miss after catching up (interfaces 7.3).
             await replica.RequireCaughtUpAsync(cancellation);
@@ -98,7 +98,7 @@ internal sealed class ReadPayments(
         for (int attempt = 1; !account.TryReserve(bytes); attempt++)
         {
             if (attempt > ReserveAttempts)
-                throw new ReadsUnsettledException();
+                throw Unsettled();
             try
             {
                 // Settling goes on when this reader loses patience: others wait for it too.
@@ -106,7 +106,7 @@ internal sealed class ReadPayments(
             }
             catch (Exception failed) when (failed is not OperationCanceledException)
             {
-                throw new ReadsUnsettledException(failed);
+                throw Unsettled(failed);
             }
         }
     }
@@ -119,8 +119,12 @@ internal sealed class ReadPayments(
         return VoucherHeader.TryParse(text, out SignedVoucher? voucher) ? voucher : throw Refuse(Reason.EInvalidVoucher, null, bytes);
     }
 
-    private PaymentRequiredException Refuse(string reason, ReaderAccount? account, ulong bytes) =>
-        new(reason, TermsFor(account, bytes), PaymentMessages.Of(reason));
+    private RefusalException Refuse(string reason, ReaderAccount? account, ulong bytes) =>
+        new(new ErrorEnvelope(ErrorStatus.PaymentRequired, reason, ErrorDomains.Daemon, PaymentMessages.Of(reason)) { Metadata = TermsFor(account, bytes).ToMetadata() });
+
+    private static RefusalException Unsettled(Exception? cause = null) => new(
+        new ErrorEnvelope(ErrorStatus.Unavailable, "READS_UNSETTLED", ErrorDomains.Daemon, "what was read here is not settled yet, and no more may stand unpaid; please try again later"),
+        cause);
 
     private PaymentTerms TermsFor(ReaderAccount? account, ulong bytes)
     {

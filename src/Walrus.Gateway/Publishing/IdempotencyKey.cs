@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway.Http;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Objects;
@@ -25,7 +24,7 @@ internal sealed record IdempotencyKey(string Hash)
     public static IdempotencyKey Random() => new(Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SHA256.HashSizeInBytes)));
 
     /// <summary>The key of a request; null when it has none.</summary>
-    /// <exception cref="QueryException">It is empty, too long, or given twice.</exception>
+    /// <exception cref="RefusalException">It is empty, too long, or given twice.</exception>
     public static IdempotencyKey? Of(HttpRequest request)
     {
         if (request.Headers[Header] is not { Count: > 0 } values)
@@ -33,7 +32,7 @@ internal sealed record IdempotencyKey(string Hash)
         string text = values.ToString();
         return values.Count == 1 && text.Length is > 0 and <= MaxLength
             ? new IdempotencyKey(Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text))))
-            : throw new QueryException($"{Header} must be given once, with 1 to {MaxLength} characters");
+            : throw RefusalException.Malformed($"{Header} must be given once, with 1 to {MaxLength} characters");
     }
 
     /// <summary>Adds the key to the attributes of a blob object.</summary>

@@ -1,5 +1,7 @@
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
+using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
@@ -24,7 +26,7 @@ namespace Walrus.Gateway.Publishing;
 /// </summary>
 internal sealed partial class Publisher(
     Func<BlobId, IBlobGrain> blobs, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitter submitter, BlobUploader uploader,
-    Places places, TimeProvider time, ILogger<Publisher> logger, Blocklist? blocked = null, bool burnsAfterStore = false)
+    ConcurrencyLimiter places, TimeProvider time, ILogger<Publisher> logger, Blocklist? blocked = null, bool burnsAfterStore = false)
 {
     private readonly StoresInProgress _stores = new();
     private readonly RecentStores _recent = new(time);
@@ -41,8 +43,7 @@ internal sealed partial class Publisher(
     /// <param name="request">What was asked for.</param>
     /// <param name="begun">The clock's timestamp when the request came.</param>
     /// <param name="cancellation">The client has gone.</param>
-    /// <exception cref="InvalidLifetimeException">The ledger does not sell so many epochs.</exception>
-    /// <exception cref="BlobDeniedException">The blob is blocked here.</exception>
+    /// <exception cref="RefusalException">The ledger does not sell so many epochs; or the blob is blocked here.</exception>
     public Task<StoreOutcome> StoreAsync(IBlobSource source, StoreRequest request, long begun, CancellationToken cancellation) =>
         StoreAsync(() => Task.FromResult(source), request, begun, cancellation);
 
@@ -51,11 +52,11 @@ internal sealed partial class Publisher(
     {
         RequireLifetime(request.Epochs);
         SharedStore store;
-        using (await places.TakeAsync(cancellation))
+        using (await places.AcquireAsync(1, cancellation))
         using (PreparedBlob prepared = await uploader.PrepareAsync(Parameters, await source(), cancellation))
         {
             if (blocked?.Contains(prepared.Metadata.BlobId) == true)
-                throw new BlobDeniedException(prepared.Metadata.BlobId);
+                throw Refusals.Blocked(prepared.Metadata.BlobId);
             StoreKey key = new(prepared.Metadata.BlobId, committees.Current.Epoch, request);
             store = _stores.Enter(key, out bool leads);
             if (leads)
@@ -65,12 +66,12 @@ internal sealed partial class Publisher(
         return await store.WaitAsync(cancellation);
     }
 
-    /// <exception cref="InvalidLifetimeException">The ledger does not sell so many epochs.</exception>
+    /// <exception cref="RefusalException">The ledger does not sell so many epochs.</exception>
     public void RequireLifetime(uint epochs)
     {
         uint most = replica.Read(static machine => machine.Genesis.MaxEpochsAhead);
         if (epochs < 1 || epochs > most)
-            throw new InvalidLifetimeException(epochs, most);
+            throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_EPOCHS", $"epochs must be from 1 to {most}, not {epochs}");
     }
 
     private async Task<StoreOutcome> LeadAsync(SharedStore store, StoreKey key, PreparedBlob prepared, long begun, CancellationToken cancellation)

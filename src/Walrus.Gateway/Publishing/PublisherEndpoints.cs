@@ -54,7 +54,7 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
             }
 
             StoreOutcome outcome = await publisher.StoreAsync(upload.Spool, request, upload.Begun, http.RequestAborted);
-            await Answer.JsonAsync(http, json => StoreOutcomeJson.Write(json, outcome), StoreOutcomeJson.CodeOf(outcome));
+            await http.JsonAsync(json => StoreOutcomeJson.Write(json, outcome), StoreOutcomeJson.CodeOf(outcome));
         });
     }
 
@@ -71,7 +71,7 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
             Quilt? quilt = null;
             // Packed when its turn comes: until then a quilt takes nothing but the room of its body.
             StoreOutcome outcome = await publisher.StoreAsync(PackAsync, request, upload.Begun, http.RequestAborted);
-            await Answer.JsonAsync(http, json => QuiltAnswer.Write(json, outcome, quilt!.Index.Patches), StoreOutcomeJson.CodeOf(outcome));
+            await http.JsonAsync(json => QuiltAnswer.Write(json, outcome, quilt!.Index.Patches), StoreOutcomeJson.CodeOf(outcome));
 
             async Task<IBlobSource> PackAsync()
             {
@@ -85,7 +85,7 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
     private async Task StoreBatchedAsync(HttpContext http, Upload upload, StoreRequest request)
     {
         (StoredBatch batch, string name) = await batches.StoreAsync(upload.Spool, request, upload.Begun);
-        await Answer.JsonAsync(http, json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), StoreOutcomeJson.CodeOf(batch.Outcome));
+        await http.JsonAsync(json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), StoreOutcomeJson.CodeOf(batch.Outcome));
     }
 
     /// <summary>Who names the file in <c>Content-Disposition</c> gets its name and type with the blob object.</summary>

@@ -22,17 +22,17 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
     private const int MaxHeaderBytes = 1 << 18;
 
     /// <summary>What separates the parts.</summary>
-    /// <exception cref="QueryException">The body is no form.</exception>
+    /// <exception cref="RefusalException">The body is no form.</exception>
     public static string BoundaryOf(HttpRequest request)
     {
         if (!MediaTypeHeaderValue.TryParse(request.ContentType, out MediaTypeHeaderValue? type) || !type.MediaType.Equals("multipart/form-data", StringComparison.OrdinalIgnoreCase))
-            throw new QueryException(Usage);
+            throw RefusalException.Malformed(Usage);
         string boundary = HeaderUtilities.RemoveQuotes(type.Boundary).ToString();
-        return boundary.Length is > 0 and <= MaxBoundaryLength ? boundary : throw new QueryException($"the Content-Type has no boundary; {Usage}");
+        return boundary.Length is > 0 and <= MaxBoundaryLength ? boundary : throw RefusalException.Malformed($"the Content-Type has no boundary; {Usage}");
     }
 
     /// <summary>The files, in the order of the form.</summary>
-    /// <exception cref="QuiltFormException">The form is damaged, has no file, or more than a quilt can hold.</exception>
+    /// <exception cref="RefusalException">The form is damaged, has no file, or more than a quilt can hold.</exception>
     /// <exception cref="QuiltRefusedException">Tags are too long, or name a key twice.</exception>
     public async Task<IReadOnlyList<QuiltInput>> ReadAsync(IBlobSource body, string boundary, CancellationToken cancellation)
     {
@@ -43,13 +43,13 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
             if (name == Metadata)
                 tags = QuiltFormTags.Read(contents);
             else if (files.Count == parameters.SecondarySymbols - 1)
-                throw new QuiltFormException($"a quilt of this network holds at most {files.Count} files");
+                throw Refusals.Invalid($"a quilt of this network holds at most {files.Count} files");
             else
                 files.Add((name, contents));
         }
 
         return files.Count == 0
-            ? throw new QuiltFormException($"the form has no file; {Usage}")
+            ? throw Refusals.Invalid($"the form has no file; {Usage}")
             : [.. files.Select(file => new QuiltInput(file.Name, file.Contents, tags.Of(file.Name)))];
     }
 
@@ -60,7 +60,7 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
         MultipartReader reader = new(boundary, stream) { HeadersLengthLimit = MaxHeaderBytes };
         while (await NextAsync(reader, cancellation) is { } part)
         {
-            string name = PartName.Read(part.ContentDisposition) ?? throw new QuiltFormException("a part of the form has no name");
+            string name = PartName.Read(part.ContentDisposition) ?? throw Refusals.Invalid("a part of the form has no name");
             long length = await LengthOfAsync(part, cancellation);
             yield return (name, new SourceSlice(body, part.BaseStreamOffset!.Value, length));
         }
@@ -74,7 +74,7 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
         }
         catch (Exception damaged) when (damaged is IOException or InvalidDataException)
         {
-            throw new QuiltFormException($"the form is damaged: {damaged.Message}");
+            throw Refusals.Invalid($"the form is damaged: {damaged.Message}");
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
         }
         catch (Exception damaged) when (damaged is IOException or InvalidDataException)
         {
-            throw new QuiltFormException($"the form is damaged: {damaged.Message}");
+            throw Refusals.Invalid($"the form is damaged: {damaged.Message}");
         }
     }
 }

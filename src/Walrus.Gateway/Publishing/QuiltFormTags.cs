@@ -19,12 +19,12 @@ internal sealed class QuiltFormTags
     /// <summary>No tags for any file.</summary>
     public static QuiltFormTags None { get; } = new();
 
-    /// <exception cref="QuiltFormException">The part is not what is expected.</exception>
+    /// <exception cref="RefusalException">The part is not what is expected.</exception>
     /// <exception cref="QuiltRefusedException">Tags are too long, or name a key twice.</exception>
     public static QuiltFormTags Read(IBlobSource part)
     {
         if (part.Length > MaxBytes)
-            throw new QuiltFormException($"_metadata has {part.Length} bytes, more than {MaxBytes}");
+            throw Refusals.Invalid($"_metadata has {part.Length} bytes, more than {MaxBytes}");
         byte[] bytes = new byte[part.Length];
         part.Read(0, bytes);
         QuiltFormTags tags = new();
@@ -47,7 +47,7 @@ internal sealed class QuiltFormTags
         if (entry.TryGetProperty("tags", out JsonElement given) && given.ValueKind != JsonValueKind.Null)
             tags = new QuiltTags(given.ValueKind == JsonValueKind.Object ? given.EnumerateObject().Select(ReadTag) : throw Malformed());
         if (!_tags.TryAdd(identifier, tags))
-            throw new QuiltFormException($"_metadata names '{identifier}' twice");
+            throw Refusals.Invalid($"_metadata names '{identifier}' twice");
     }
 
     private static KeyValuePair<string, string> ReadTag(JsonProperty tag)
@@ -67,9 +67,9 @@ internal sealed class QuiltFormTags
         }
         catch (JsonException malformed)
         {
-            throw new QuiltFormException($"_metadata is not JSON: {malformed.Message}");
+            throw Refusals.Invalid($"_metadata is not JSON: {malformed.Message}");
         }
     }
 
-    private static QuiltFormException Malformed() => new("_metadata must be a list such as [{\"identifier\":\"a.txt\",\"tags\":{\"key\":\"value\"}}]");
+    private static RefusalException Malformed() => Refusals.Invalid("_metadata must be a list such as [{\"identifier\":\"a.txt\",\"tags\":{\"key\":\"value\"}}]");
 }

@@ -4,8 +4,6 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Http;
 using Walrus.Client.Writing;
 using Walrus.Core.Quilts;
-using Walrus.Gateway.Aggregating;
-using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Ledger;
 using Walrus.Storage.Spooling;
@@ -25,50 +23,27 @@ internal sealed partial class StoreGuard(ILogger logger)
         {
             await store();
         }
-        catch (QueryException malformed)
+        catch (Exception failure) when (RefusalFor(failure) is { } refusal)
         {
-            await Answer.TextAsync(http, StatusCodes.Status400BadRequest, malformed.Message);
-        }
-        catch (UploadRefusedException refused)
-        {
-            await Answer.TextAsync(http, refused.StatusCode, refused.Message);
-        }
-        catch (MemoryBudgetException)
-        {
-            await Answer.TextAsync(http, StatusCodes.Status429TooManyRequests, "the publisher has no memory left to encode this blob; please try again later");
-        }
-        catch (SpoolFullException full)
-        {
-            if (full.IsDiskFull && !Interlocked.Exchange(ref _isDiskFull, true))
+            if (failure is SpoolFullException { IsDiskFull: true } && !Interlocked.Exchange(ref _isDiskFull, true))
                 Log.DiskFull(logger);
-            await Answer.ErrorAsync(
-                http, ErrorStatus.Unavailable, full.IsDiskFull ? "DISK_FULL" : "SPOOL_FULL", $"the gateway has no room for this upload: {full.Message}");
-        }
-        catch (TokenRefusedException refused)
-        {
-            await Answer.ErrorAsync(http, refused.Status, refused.Reason, refused.Message, ErrorDomains.PublisherAuthentication);
-        }
-        catch (LedgerRefusedException refused)
-        {
-            await Answer.EnvelopeAsync(http, refused.ToEnvelope());
-        }
-        catch (Exception refused) when (Explain(refused) is { } known)
-        {
-            await Answer.ErrorAsync(http, known.Status, known.Reason, refused.Message);
+            await http.RefuseAsync(refusal);
         }
     }
 
     /// <summary>A body has been taken in.</summary>
     public void NoteRoom() => Volatile.Write(ref _isDiskFull, false);
 
-    private static (ErrorStatus Status, string Reason)? Explain(Exception refused) => refused switch
+    /// <summary>The layers below the gateway know nothing of HTTP: this is what their failures mean to a writer.</summary>
+    private static RefusalException? RefusalFor(Exception failure) => failure switch
     {
-        ContradictoryPersistenceException => (ErrorStatus.InvalidArgument, "INVALID_BLOB_PERSISTENCE"),
-        InvalidLifetimeException => (ErrorStatus.InvalidArgument, "INVALID_EPOCHS"),
-        LifetimeOverException => (ErrorStatus.DeadlineExceeded, "LIFETIME_OVER"),
-        InsufficientConfirmationsException => (ErrorStatus.DeadlineExceeded, "INSUFFICIENT_CONFIRMATIONS"),
-        BlobDeniedException => (ErrorStatus.UnavailableForLegalReasons, "FORBIDDEN_BLOB"),
-        QuiltFormException or QuiltRefusedException => (ErrorStatus.InvalidArgument, "MALFORMED_REQUEST"),
+        RefusalException refusal => refusal,
+        MemoryBudgetException => new(StatusCodes.Status429TooManyRequests, "the publisher has no memory left to encode this blob; please try again later"),
+        SpoolFullException full => new(ErrorStatus.Unavailable, full.IsDiskFull ? "DISK_FULL" : "SPOOL_FULL", $"the gateway has no room for this upload: {full.Message}"),
+        LedgerRefusedException refused => new(refused.ToEnvelope()),
+        LifetimeOverException => new(ErrorStatus.DeadlineExceeded, "LIFETIME_OVER", failure.Message),
+        InsufficientConfirmationsException => new(ErrorStatus.DeadlineExceeded, "INSUFFICIENT_CONFIRMATIONS", failure.Message),
+        QuiltRefusedException => Refusals.Invalid(failure.Message),
         _ => null,
     };
 

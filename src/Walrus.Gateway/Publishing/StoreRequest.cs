@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 using Walrus.Ledger.Blobs;
@@ -37,8 +38,7 @@ internal sealed record StoreRequest
     public IdempotencyKey? Key { get; init; }
 
     /// <summary>Reads the strict query of <c>PUT /v1/blobs</c> and <c>PUT /v1/quilts</c>.</summary>
-    /// <exception cref="QueryException">A parameter is unknown, repeated or malformed.</exception>
-    /// <exception cref="ContradictoryPersistenceException">Both permanent and deletable were asked for.</exception>
+    /// <exception cref="RefusalException">A parameter is unknown, repeated or malformed; or both permanent and deletable were asked for.</exception>
     public static StoreRequest Parse(IQueryCollection query) => Parse(QueryReader.Strict(query, Parameters));
 
     /// <summary>As the other overload, of a query that may have more.</summary>
@@ -56,9 +56,11 @@ internal sealed record StoreRequest
             ReuseResources = read.Flag("reuse_resources") ?? false,
         };
         if (request.Share && request.Receiver is not null)
-            throw new QueryException("share and send_object_to exclude each other");
+            throw RefusalException.Malformed("share and send_object_to exclude each other");
         if (read.Text("encoding_type") is { } encoding && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
-            throw new QueryException($"encoding_type '{encoding}' is not supported; it must be RS2");
-        return permanent && deletable ? throw new ContradictoryPersistenceException() : request;
+            throw RefusalException.Malformed($"encoding_type '{encoding}' is not supported; it must be RS2");
+        return permanent && deletable
+            ? throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_BLOB_PERSISTENCE", "a blob cannot be both permanent and deletable")
+            : request;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class UploadBody
     }
 
     /// <summary>Reads the body, however slowly it comes.</summary>
-    /// <exception cref="UploadRefusedException">It exceeds the limit, or pauses for too long.</exception>
+    /// <exception cref="RefusalException">It exceeds the limit, or pauses for too long.</exception>
     /// <exception cref="SpoolFullException">There is no room for it.</exception>
     public Task CopyToAsync(BlobSpool spool, BodyLimit limit, TimeSpan silence, TimeProvider time) =>
         CopyToAsync(spool.WriteAsync, 0, limit, silence, time);
@@ -48,7 +48,7 @@ internal sealed class UploadBody
             {
                 length += read.Buffer.Length;
                 if (length > limit.Bytes)
-                    throw new UploadRefusedException(StatusCodes.Status413PayloadTooLarge, limit.Explain(null));
+                    throw new RefusalException(StatusCodes.Status413PayloadTooLarge, limit.Explain(null));
                 foreach (ReadOnlyMemory<byte> segment in read.Buffer)
                     await write(segment, _http.RequestAborted);
             }
@@ -70,7 +70,7 @@ internal sealed class UploadBody
         }
         catch (OperationCanceledException) when (pause.IsCancellationRequested && !_http.RequestAborted.IsCancellationRequested)
         {
-            throw new UploadRefusedException(StatusCodes.Status408RequestTimeout, $"nothing of the body came for {silence.TotalSeconds:0} seconds");
+            throw new RefusalException(StatusCodes.Status408RequestTimeout, $"nothing of the body came for {silence.TotalSeconds:0} seconds");
         }
     }
 

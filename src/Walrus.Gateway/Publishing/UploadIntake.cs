@@ -1,11 +1,11 @@
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
-using Walrus.Gateway.Http;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>Takes in bodies: so many at a time, and as many bytes as the spool has room for. Nothing else is held while a client sends.</summary>
-internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Places places, TimeSpan silence, TimeProvider time)
+internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, ConcurrencyLimiter places, TimeSpan silence, TimeProvider time)
 {
     private const int LargestInMemory = 32 << 20;
 
@@ -16,7 +16,7 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Places pla
     /// <param name="http">The request.</param>
     /// <param name="body">Its body.</param>
     /// <param name="admit">Refuses by throwing, when there is room and before anything is sent.</param>
-    /// <exception cref="UploadRefusedException">It is too long, comes too slowly, or there are too many.</exception>
+    /// <exception cref="RefusalException">It is too long, comes too slowly, or there are too many.</exception>
     /// <exception cref="SpoolFullException">There is no room for it.</exception>
     public async Task<Upload> ReceiveAsync(HttpContext http, UploadBody body, Func<ValueTask>? admit = null)
     {
@@ -43,7 +43,7 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Places pla
     /// <param name="body">The part.</param>
     /// <param name="write">Keeps it.</param>
     /// <param name="length">Bytes that came before.</param>
-    /// <exception cref="UploadRefusedException">The whole is too long, comes too slowly, or there are too many.</exception>
+    /// <exception cref="RefusalException">The whole is too long, comes too slowly, or there are too many.</exception>
     /// <exception cref="SpoolFullException">There is no room for it.</exception>
     public async Task AppendAsync(UploadBody body, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write, long length)
     {
@@ -53,17 +53,17 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Places pla
 
     /// <summary>Refuses a body that has no chance before it is sent.</summary>
     /// <param name="announced">Its length, if the client has said so.</param>
-    /// <exception cref="UploadRefusedException">It is too long.</exception>
+    /// <exception cref="RefusalException">It is too long.</exception>
     /// <exception cref="SpoolFullException">There is no room for it.</exception>
     public void RequireRoom(long? announced)
     {
         if (announced > limit.Bytes)
-            throw new UploadRefusedException(StatusCodes.Status413PayloadTooLarge, limit.Explain(announced));
+            throw new RefusalException(StatusCodes.Status413PayloadTooLarge, limit.Explain(announced));
         space.RequireDisk(announced > LargestInMemory ? announced.Value : 0);
     }
 
-    private IDisposable TakePlace() => places.TryTake()
-        ?? throw new UploadRefusedException(StatusCodes.Status429TooManyRequests, "the publisher is receiving too many requests; please try again later");
+    private IDisposable TakePlace() => places.TryEnter()
+        ?? throw new RefusalException(StatusCodes.Status429TooManyRequests, "the publisher is receiving too many requests; please try again later");
 }
 
 /// <summary>A body that is here; disposing makes room for another.</summary>

@@ -17,7 +17,7 @@ internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
     public void Map(IEndpointRouteBuilder routes, RequestTally stores)
     {
         // This relay takes no tip.
-        routes.MapMethods("/v1/tip-config", [HttpMethods.Get, HttpMethods.Head], static http => Answer.JsonAsync(http, static json => json.WriteStringValue("no_tip")));
+        routes.MapMethods("/v1/tip-config", [HttpMethods.Get, HttpMethods.Head], static http => http.JsonAsync(static json => json.WriteStringValue("no_tip")));
         routes.MapPost("/v1/blob-upload-relay", stores.Count(StoreAsync));
     }
 
@@ -29,21 +29,20 @@ internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
             RelayRequest request = RelayRequest.Parse(http.Request.Query);
             await using Upload upload = await intake.ReceiveAsync(http, body, () => relay.RequireRegisteredAsync(request, http.RequestAborted));
             ConfirmationCertificate certificate = await relay.StoreAsync(upload.Spool, request, http.RequestAborted);
-            await Answer.JsonAsync(http, json => Write(json, request, certificate));
+            await http.JsonAsync(json => Write(json, request, certificate));
         }
         catch (Exception refused) when (CodeOf(refused) is { } code)
         {
-            await Answer.TextAsync(http, code, code == StatusCodes.Status500InternalServerError ? $"internal client error: {refused.Message}" : refused.Message);
+            await http.RefuseAsync(code, code == StatusCodes.Status500InternalServerError ? $"internal client error: {refused.Message}" : refused.Message);
         }
     }
 
     private static int? CodeOf(Exception refused) => refused switch
     {
-        QueryException or OtherBlobException => StatusCodes.Status400BadRequest,
-        UploadRefusedException upload => upload.StatusCode,
+        RefusalException refusal => refusal.StatusCode,
         MemoryBudgetException => StatusCodes.Status429TooManyRequests,
         SpoolFullException => StatusCodes.Status503ServiceUnavailable,
-        UnregisteredBlobException or InsufficientConfirmationsException => StatusCodes.Status500InternalServerError,
+        InsufficientConfirmationsException => StatusCodes.Status500InternalServerError,
         _ => null,
     };
 

@@ -15,26 +15,31 @@ internal sealed record RelayRequest(BlobId Blob, BlobPersistence Persistence)
 {
     private const int NonceBytes = 32;
 
-    /// <exception cref="QueryException">A parameter is unknown, missing or malformed.</exception>
+    /// <exception cref="RefusalException">A parameter is unknown, missing or malformed.</exception>
     public static RelayRequest Parse(IQueryCollection query)
     {
         QueryReader read = QueryReader.Strict(query, "blob_id", "deletable_blob_object", "tx_id", "nonce", "encoding_type");
-        string id = read.Text("blob_id") ?? throw new QueryException("query parameter 'blob_id' is missing");
+        string id = read.Text("blob_id") ?? throw RefusalException.Malformed("query parameter 'blob_id' is missing");
         if (!BlobId.TryParse(id, out BlobId blob))
-            throw new QueryException($"query parameter 'blob_id' must be a blob id, not '{id}'");
+            throw RefusalException.Malformed($"query parameter 'blob_id' must be a blob id, not '{id}'");
         if (read.Text("encoding_type") is { } encoding && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
-            throw new QueryException($"encoding_type '{encoding}' is not supported; it must be RS2");
+            throw RefusalException.Malformed($"encoding_type '{encoding}' is not supported; it must be RS2");
         // No tip is asked for, so that a proof of one is not needed; a malformed one shows a mistake all the same.
         if (read.Text("tx_id") is { } transaction && !TransactionDigest.TryParse(transaction, out _))
-            throw new QueryException($"query parameter 'tx_id' must be a transaction digest, not '{transaction}'");
+            throw RefusalException.Malformed($"query parameter 'tx_id' must be a transaction digest, not '{transaction}'");
         if (read.Text("nonce") is { } nonce && !IsNonce(nonce))
-            throw new QueryException($"query parameter 'nonce' must be {NonceBytes} bytes in URL-safe base64, not '{nonce}'");
+            throw RefusalException.Malformed($"query parameter 'nonce' must be {NonceBytes} bytes in URL-safe base64, not '{nonce}'");
         return new RelayRequest(blob, read.Text("deletable_blob_object") is { } text ? BlobPersistence.Deletable(ParseObject(text)) : BlobPersistence.Permanent);
     }
 
+    /// <summary>The refusal for a blob that is not registered as the request says. Clients of the relay expect 500.</summary>
+    public RefusalException NotRegistered() => new(StatusCodes.Status500InternalServerError, Persistence.DeletableObject is { } deletable
+        ? $"blob {Blob} is not registered as the deletable object {deletable}"
+        : $"blob {Blob} is not registered as permanent; name the object of a deletable one in deletable_blob_object");
+
     private static ObjectId ParseObject(string text) => ObjectId.TryParse(text, out ObjectId id)
         ? id
-        : throw new QueryException($"query parameter 'deletable_blob_object' must be an object id, not '{text}'");
+        : throw RefusalException.Malformed($"query parameter 'deletable_blob_object' must be an object id, not '{text}'");
 
     private static bool IsNonce(string text)
     {

@@ -1,30 +1,22 @@
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
 using Walrus.Grains.Ledger;
 
 namespace Walrus.Gateway.Relaying;
 
-/// <summary>The body does not encode to the blob that it was announced as.</summary>
-internal sealed class OtherBlobException(BlobId blob, BlobId announced) : Exception($"the body is blob {blob}, not {announced}");
-
-/// <summary>The ledger does not know the blob as registered in the way that the client says.</summary>
-internal sealed class UnregisteredBlobException(RelayRequest request) : Exception(request.Persistence.DeletableObject is { } deletable
-    ? $"blob {request.Blob} is not registered as the deletable object {deletable}"
-    : $"blob {request.Blob} is not registered as permanent; name the object of a deletable one in deletable_blob_object");
-
 /// <summary>Encodes blobs that clients have registered, brings them to the nodes and returns the certificate; the client certifies (HTTP API 8).</summary>
 internal sealed partial class UploadRelay(
-    LedgerReplica replica, CommitteeDirectory committees, BlobUploader uploader, Places places, ILogger<UploadRelay> logger)
+    LedgerReplica replica, CommitteeDirectory committees, BlobUploader uploader, ConcurrencyLimiter places, ILogger<UploadRelay> logger)
 {
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
     /// <summary>Refuses what no node would confirm. It needs no body, so that none is sent for nothing.</summary>
-    /// <exception cref="UnregisteredBlobException">Nobody has registered the blob so.</exception>
+    /// <exception cref="RefusalException">Nobody has registered the blob so.</exception>
     /// <exception cref="LedgerBehindException">Whether somebody has cannot be said yet.</exception>
     public async ValueTask RequireRegisteredAsync(RelayRequest request, CancellationToken cancellation)
     {
@@ -32,18 +24,18 @@ internal sealed partial class UploadRelay(
             return;
         await replica.RequireCaughtUpAsync(cancellation);
         if (!IsRegistered(request))
-            throw new UnregisteredBlobException(request);
+            throw request.NotRegistered();
     }
 
     /// <summary>The quorum's confirmations.</summary>
-    /// <exception cref="OtherBlobException">The body is another blob.</exception>
+    /// <exception cref="RefusalException">The body is another blob.</exception>
     /// <exception cref="InsufficientConfirmationsException">Too few nodes confirmed.</exception>
     public async Task<ConfirmationCertificate> StoreAsync(IBlobSource source, RelayRequest request, CancellationToken cancellation)
     {
-        using IDisposable place = await places.TakeAsync(cancellation);
+        using IDisposable place = await places.AcquireAsync(1, cancellation);
         using PreparedBlob prepared = await uploader.PrepareAsync(committees.Current.Parameters, source, cancellation);
         if (prepared.Metadata.BlobId != request.Blob)
-            throw new OtherBlobException(prepared.Metadata.BlobId, request.Blob);
+            throw RefusalException.Malformed($"the body is blob {prepared.Metadata.BlobId}, not {request.Blob}");
         return await _committeeWork.RunAsync(
             async (committee, stop) => (await uploader.UploadAsync(prepared, committee, request.Persistence, uploader.Deadline, stop)).Certificate,
             ended => Log.EpochChanged(logger, request.Blob, ended),

@@ -47,7 +47,7 @@ internal sealed class ResumableEndpoints(
         token?.RequireRequest(request);
         long? length = UploadHeaders.Number(http.Request, UploadHeaders.TotalLength);
         intake.RequireRoom(length);
-        token?.Spend(length ?? throw new QueryException($"with a token, the whole length must be announced: {UploadHeaders.TotalLength}"));
+        token?.Spend(length ?? throw RefusalException.Malformed($"with a token, the whole length must be announced: {UploadHeaders.TotalLength}"));
         ResumableUpload upload = uploads.Begin(new UploadRecord
         {
             Query = http.Request.QueryString.ToString(),
@@ -64,9 +64,9 @@ internal sealed class ResumableEndpoints(
     private Task AppendAsync(HttpContext http) => GuardAsync(http, async (upload, body) =>
     {
         if (!string.Equals(http.Request.ContentType, UploadHeaders.PartType, StringComparison.OrdinalIgnoreCase))
-            throw new UploadRefusedException(StatusCodes.Status415UnsupportedMediaType, $"a part is sent with Content-Type: {UploadHeaders.PartType}");
-        bool isLast = UploadHeaders.IsLast(http.Request) ?? throw new QueryException($"{UploadHeaders.Complete} must be ?1 with the last part, otherwise ?0");
-        long offset = UploadHeaders.Number(http.Request, UploadHeaders.Offset) ?? throw new QueryException($"{UploadHeaders.Offset} must be the number of bytes before this part");
+            throw new RefusalException(StatusCodes.Status415UnsupportedMediaType, $"a part is sent with Content-Type: {UploadHeaders.PartType}");
+        bool isLast = UploadHeaders.IsLast(http.Request) ?? throw RefusalException.Malformed($"{UploadHeaders.Complete} must be ?1 with the last part, otherwise ?0");
+        long offset = UploadHeaders.Number(http.Request, UploadHeaders.Offset) ?? throw RefusalException.Malformed($"{UploadHeaders.Offset} must be the number of bytes before this part");
         using UploadTurn turn = await upload.TakeAsync(http.RequestAborted);
         if (offset != turn.Length)
             throw new UploadMismatchException(turn.Length, offset);
@@ -181,7 +181,7 @@ internal sealed class ResumableEndpoints(
             if (uploads.Find(id) is { } upload)
                 await ExplainAsync(http, () => work(upload, body));
             else if (others is null || !await others.TryAnswerAsync(http, id, body))
-                await Answer.TextAsync(http, StatusCodes.Status404NotFound, "there is no such upload: it was cancelled, or its client has not come for long");
+                await http.RefuseAsync(StatusCodes.Status404NotFound, "there is no such upload: it was cancelled, or its client has not come for long");
         });
     }
 

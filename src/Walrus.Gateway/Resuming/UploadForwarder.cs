@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
-using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
 
 namespace Walrus.Gateway.Resuming;
@@ -39,8 +38,8 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
             // It has just gone, or its connection broke in the middle of the part: the client asks how much is there.
         }
 
-        await Answer.ErrorAsync(
-            http, ErrorStatus.Unavailable, "UPLOAD_UNAVAILABLE", "the gateway that has this upload does not answer; continue when it is back, or start the upload again");
+        await http.ErrorAsync(
+            ErrorStatus.Unavailable, "UPLOAD_UNAVAILABLE", "the gateway that has this upload does not answer; continue when it is back, or start the upload again");
         return true;
     }
 

@@ -39,7 +39,7 @@ public static class ChallengeEndpoints
     private static T Number<T>(HttpContext context, string name, TryParse<T> parse) =>
         parse(context.GetRouteValue(name) as string, NumberStyles.None, CultureInfo.InvariantCulture, out T? value)
             ? value
-            : throw PlainTextRefusalException.Malformed($"Invalid URL: the {name} is not a whole number in range");
+            : throw RefusalException.Malformed($"Invalid URL: the {name} is not a whole number in range");
 
     private delegate bool TryParse<T>(string? text, NumberStyles styles, IFormatProvider? format, out T value);
 }

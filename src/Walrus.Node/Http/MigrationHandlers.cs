@@ -29,7 +29,7 @@ internal sealed class MigrationHandlers(IStorageNode node, RequestBodies bodies,
     {
         string? header = context.Request.Headers.Authorization;
         if (string.IsNullOrEmpty(header))
-            throw new PlainTextRefusalException(StatusCodes.Status401Unauthorized, "the Authorization header with the sender's public key is missing");
+            throw new RefusalException(StatusCodes.Status401Unauthorized, "the Authorization header with the sender's public key is missing");
         byte[] key = new byte[BlsPublicKey.Length];
         try
         {
@@ -53,10 +53,10 @@ internal sealed class MigrationHandlers(IStorageNode node, RequestBodies bodies,
         }
         catch (ProtocolException malformed)
         {
-            throw PlainTextRefusalException.Malformed($"the body is not a signed message: {malformed.Message}");
+            throw RefusalException.Malformed($"the body is not a signed message: {malformed.Message}");
         }
     }
 
-    private static PlainTextRefusalException NoKey() =>
-        PlainTextRefusalException.Malformed("the Authorization header is not a public key in base64");
+    private static RefusalException NoKey() =>
+        RefusalException.Malformed("the Authorization header is not a public key in base64");
 }

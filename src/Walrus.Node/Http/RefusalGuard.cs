@@ -33,7 +33,10 @@ internal sealed partial class RefusalGuard(ILogger logger)
         }
         catch (Exception e) when (!context.Response.HasStarted)
         {
-            await AnswerAsync(context, e);
+            RefusalException refusal = RefusalFor(context, e);
+            if (refusal.StatusCode is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
+                context.Response.Headers.RetryAfter = "1";
+            await (refusal.Envelope is { } envelope ? context.ErrorAsync(envelope) : context.TextAsync(refusal.StatusCode, refusal.Message));
         }
         catch (Exception e)
         {
@@ -43,28 +46,28 @@ internal sealed partial class RefusalGuard(ILogger logger)
         }
     };
 
-    private Task AnswerAsync(HttpContext context, Exception exception)
+    private RefusalException RefusalFor(HttpContext context, Exception exception)
     {
         switch (exception)
         {
             case StorageNodeRefusalException refusal:
-                return context.ErrorAsync(EnvelopeOf(refusal, context.Request.Method));
-            case PlainTextRefusalException refusal:
-                return context.TextAsync(refusal.HttpStatus, refusal.Message);
+                return new(EnvelopeOf(refusal, context.Request.Method));
+            case RefusalException refusal:
+                return refusal;
             case BadHttpRequestException refusal:
-                return context.TextAsync(refusal.StatusCode, refusal.Message);
+                return new(refusal.StatusCode, refusal.Message);
             case StoreUnwritableException refusal:
                 // Readers are still served; writers find other nodes, or this one later.
                 if (!_isUnwritable)
                     LogUnwritable(logger, refusal.Message.TrimEnd('.'));
                 _isUnwritable = true;
-                return context.ErrorAsync(StorageNodeReasons.Unwritable);
+                return new(StorageNodeReasons.Unwritable);
             case var silent when IsSilence(silent):
                 LogSilence(logger, context.Request.Method, context.Request.Path, silent);
-                return context.ErrorAsync(EnvelopeOf(new StorageNodeRefusalException(StorageNodeReason.Unavailable, Silence), context.Request.Method));
+                return new(EnvelopeOf(new StorageNodeRefusalException(StorageNodeReason.Unavailable, Silence), context.Request.Method));
             default:
                 LogFailure(logger, context.Request.Method, context.Request.Path, context.TraceIdentifier, exception);
-                return context.ErrorAsync(ErrorEnvelope.Internal(context.TraceIdentifier));
+                return new(ErrorEnvelope.Internal(context.TraceIdentifier));
         }
     }
 

@@ -79,7 +79,7 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         }
         catch (MemoryBudgetException)
         {
-            throw new PlainTextRefusalException(
+            throw new RefusalException(
                 StatusCodes.Status429TooManyRequests, "the storage node is receiving too many requests; please try again later");
         }
     }
@@ -101,6 +101,6 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         return buffer;
     }
 
-    private static PlainTextRefusalException TooLarge(int limit) =>
+    private static RefusalException TooLarge(int limit) =>
         new(StatusCodes.Status413PayloadTooLarge, $"the request body exceeds the limit of {limit} bytes");
 }

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Walrus.Client.StorageNodes;
 
 namespace Walrus.Node.Http;
@@ -5,21 +6,13 @@ namespace Walrus.Node.Http;
 /// <summary>Limits how many costly requests of one kind run at a time; the next is refused at once (HTTP API 7.5).</summary>
 internal sealed class RequestSlots(int count)
 {
-    private readonly int _count = count;
-    private int _free = count;
+    private readonly ConcurrencyLimiter _limiter = Limiters.Create(count);
+    private readonly string _refusal = $"this node is answering {count} such requests already; please try again later";
 
     /// <exception cref="StorageNodeRefusalException">Unavailable.</exception>
     public async Task UseAsync(Func<Task> request)
     {
-        try
-        {
-            if (Interlocked.Decrement(ref _free) < 0)
-                throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, $"this node is answering {_count} such requests already; please try again later");
-            await request();
-        }
-        finally
-        {
-            Interlocked.Increment(ref _free);
-        }
+        using IDisposable lease = _limiter.TryEnter() ?? throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, _refusal);
+        await request();
     }
 }

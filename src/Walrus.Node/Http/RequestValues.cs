@@ -13,24 +13,24 @@ internal static class RequestValues
     public static BlobId Blob(this HttpContext context) =>
         BlobId.TryParse(Segment(context, "blob_id"), out BlobId blob)
             ? blob
-            : throw PlainTextRefusalException.Malformed("Invalid URL: the blob id is not 43 characters of URL-safe base64");
+            : throw RefusalException.Malformed("Invalid URL: the blob id is not 43 characters of URL-safe base64");
 
     public static ObjectId Object(this HttpContext context) =>
         ObjectId.TryParse(Segment(context, "object_id"), out ObjectId id)
             ? id
-            : throw PlainTextRefusalException.Malformed("Invalid URL: the object id is not 0x and hexadecimal digits");
+            : throw RefusalException.Malformed("Invalid URL: the object id is not 0x and hexadecimal digits");
 
     public static Axis Axis(this HttpContext context) => Segment(context, "sliver_type") switch
     {
         "primary" => Core.Identifiers.Axis.Primary,
         "secondary" => Core.Identifiers.Axis.Secondary,
-        _ => throw PlainTextRefusalException.Malformed("Invalid URL: the sliver type is neither primary nor secondary"),
+        _ => throw RefusalException.Malformed("Invalid URL: the sliver type is neither primary nor secondary"),
     };
 
     public static SliverPairIndex Pair(this HttpContext context, RedStuffParameters parameters)
     {
         if (!ushort.TryParse(Segment(context, "sliver_pair_index"), NumberStyles.None, CultureInfo.InvariantCulture, out ushort pair))
-            throw PlainTextRefusalException.Malformed("Invalid URL: the sliver pair index is not a number of 16 bits");
+            throw RefusalException.Malformed("Invalid URL: the sliver pair index is not a number of 16 bits");
         return pair < parameters.Shards
             ? new SliverPairIndex(pair)
             : throw new StorageNodeRefusalException(
@@ -43,21 +43,21 @@ internal static class RequestValues
         null => null,
         "primary" => Core.Identifiers.Axis.Primary,
         "secondary" => Core.Identifiers.Axis.Secondary,
-        _ => throw PlainTextRefusalException.Malformed($"Failed to deserialize query string: {name} is neither primary nor secondary"),
+        _ => throw RefusalException.Malformed($"Failed to deserialize query string: {name} is neither primary nor secondary"),
     };
 
     /// <summary>Sliver indices in the query, as often as the name occurs.</summary>
     public static IEnumerable<SliverIndex> Indices(this HttpContext context, string name) => context.Request.Query[name].Select(text =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort index)
             ? new SliverIndex(index)
-            : throw PlainTextRefusalException.Malformed($"Failed to deserialize query string: {name} is not a number of 16 bits"));
+            : throw RefusalException.Malformed($"Failed to deserialize query string: {name} is not a number of 16 bits"));
 
     /// <summary>A boolean that is false when absent.</summary>
     public static bool Flag(this HttpContext context, string name) => Query(context, name) switch
     {
         null or "false" => false,
         "true" => true,
-        _ => throw PlainTextRefusalException.Malformed($"Failed to deserialize query string: {name} is neither true nor false"),
+        _ => throw RefusalException.Malformed($"Failed to deserialize query string: {name} is neither true nor false"),
     };
 
     /// <summary>A number of milliseconds, or null when absent.</summary>
@@ -66,7 +66,7 @@ internal static class RequestValues
         if (Query(context, name) is not { } text)
             return null;
         if (!ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong milliseconds))
-            throw PlainTextRefusalException.Malformed($"Failed to deserialize query string: {name} is not a whole number");
+            throw RefusalException.Malformed($"Failed to deserialize query string: {name} is not a whole number");
         return TimeSpan.FromMilliseconds(Math.Min(milliseconds, int.MaxValue));
     }
 
@@ -79,7 +79,7 @@ internal static class RequestValues
         {
             0 => null,
             1 => values[0],
-            _ => throw PlainTextRefusalException.Malformed($"Failed to deserialize query string: duplicate field {name}"),
+            _ => throw RefusalException.Malformed($"Failed to deserialize query string: duplicate field {name}"),
         };
     }
 }

@@ -18,7 +18,7 @@ internal sealed class SymbolHandlers(IStorageNode node, RequestSlots slots)
     public Task DecodingAsync(HttpContext context)
     {
         BlobId blob = context.Blob();
-        Axis axis = context.AxisOf("targetType") ?? throw PlainTextRefusalException.Malformed("Failed to deserialize query string: missing field targetType");
+        Axis axis = context.AxisOf("targetType") ?? throw RefusalException.Malformed("Failed to deserialize query string: missing field targetType");
         SliverIndex[] targets = [.. context.Indices("targetSlivers")];
         return slots.UseAsync(async () => await context.BcsAsync(await node.GetDecodingSymbolsAsync(blob, axis, targets, context.RequestAborted)));
     }
@@ -33,11 +33,11 @@ internal sealed class SymbolHandlers(IStorageNode node, RequestSlots slots)
         if (cells.Length > 0)
             return new SymbolFilter.Cells(cells, proofAxis);
         if (target.Length != 1 || targetType is not { } axis)
-            throw PlainTextRefusalException.Malformed("Failed to deserialize query string: expected id, or targetSliver with targetType");
+            throw RefusalException.Malformed("Failed to deserialize query string: expected id, or targetSliver with targetType");
         return new SymbolFilter.Target(axis, target[0], proofAxis);
     }
 
     private static SymbolId Parse(string? text) => SymbolId.TryParse(text, out SymbolId id)
         ? id
-        : throw PlainTextRefusalException.Malformed("Failed to deserialize query string: id is not two indices joined by a hyphen");
+        : throw RefusalException.Malformed("Failed to deserialize query string: id is not two indices joined by a hyphen");
 }

@@ -16,9 +16,9 @@ internal static class Layers
         ["Walrus.Cli"] = ["Walrus.Client", "Walrus.Storage"],
         ["Walrus.Grains.Contracts"] = ["Walrus.Core", "Walrus.Ledger"],
         ["Walrus.Grains"] = ["Walrus.Storage", "Walrus.Grains.Contracts", "Walrus.Client"],
-        ["Walrus.OpenApi"] = [],
-        ["Walrus.Node"] = ["Walrus.Grains", "Walrus.OpenApi"],
-        ["Walrus.Gateway"] = ["Walrus.Grains", "Walrus.OpenApi", "ServiceDefaults"],
+        ["Walrus.Http"] = ["Walrus.Client"],
+        ["Walrus.Node"] = ["Walrus.Grains", "Walrus.Http"],
+        ["Walrus.Gateway"] = ["Walrus.Grains", "Walrus.Http", "ServiceDefaults"],
         ["Walrus.Dashboard"] = ["Walrus.Grains", "ServiceDefaults"],
         ["ServiceDefaults"] = [],
         ["Walrus.Hosting"] =

@@ -3,6 +3,7 @@ using System.Text;
 using NSec.Cryptography;
 using Walrus.Client.Http;
 using Walrus.Gateway.Authentication;
+using Walrus.Http;
 
 namespace Walrus.Gateway.Tests.Authentication;
 
@@ -74,8 +75,8 @@ public sealed class TokenKeyTests
 
     private static void Refused(string reason, ErrorStatus status, string token, TokenKey? key)
     {
-        TokenRefusedException refused = Assert.Throws<TokenRefusedException>(() => UploadToken.Parse(token, key));
-        Assert.Equal((reason, status), (refused.Reason, refused.Status));
+        RefusalException refused = Assert.Throws<RefusalException>(() => UploadToken.Parse(token, key));
+        Assert.Equal((reason, status), (refused.Reason, refused.Envelope!.Status));
     }
 
     private static (string Secret, Func<byte[], byte[]> Sign) KeyFor(TokenAlgorithm algorithm)

@@ -1,5 +1,6 @@
 using Walrus.Client.Http;
 using Walrus.Gateway.Authentication;
+using Walrus.Http;
 
 namespace Walrus.Gateway.Tests.Authentication;
 
@@ -22,7 +23,7 @@ public sealed class UsedTokensTests
 
     private static (ErrorStatus, string) Refuse(UsedTokens used, string token, ulong now)
     {
-        TokenRefusedException refused = Assert.Throws<TokenRefusedException>(() => used.Take(token, lastSecond: 200, now));
-        return (refused.Status, refused.Reason);
+        RefusalException refused = Assert.Throws<RefusalException>(() => used.Take(token, lastSecond: 200, now));
+        return (refused.Envelope!.Status, refused.Envelope.Reason);
     }
 }

@@ -5,6 +5,7 @@ using Walrus.Client.Http;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
+using Walrus.Http;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Publishing;
@@ -20,7 +21,7 @@ public sealed class FullDiskTests(GatewayFixture fixture)
     public async Task An_upload_is_refused_at_once_with_the_cause_and_logged_once()
     {
         UploadIntake intake = new(
-            new BodyLimit(100_000, new RedStuffParameters(10)), new SpoolSpace("nowhere", freeBytes: _ => _free), new Places(1), TimeSpan.FromMinutes(1), TimeProvider.System);
+            new BodyLimit(100_000, new RedStuffParameters(10)), new SpoolSpace("nowhere", freeBytes: _ => _free), Limiters.Create(1), TimeSpan.FromMinutes(1), TimeProvider.System);
         PublisherEndpoints endpoint = new TestPublisher(fixture.Network).Endpoints(intake, _log);
         for (int upload = 0; upload < 3; upload++)
         {

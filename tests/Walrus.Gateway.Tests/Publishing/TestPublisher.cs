@@ -13,6 +13,7 @@ using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Resuming;
 using Walrus.Grains.Contracts.Blobs;
 using Walrus.Grains.Ledger;
+using Walrus.Http;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
@@ -47,7 +48,7 @@ internal sealed class TestPublisher
             committees,
             services.GetRequiredService<AccountSubmitters>().For(Account),
             uploader,
-            new Places(8),
+            Limiters.Create(8, waiting: int.MaxValue),
             TimeProvider.System,
             NullLogger<Publisher>.Instance);
     }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
+using Walrus.Http;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Tests.Publishing;
@@ -42,7 +43,7 @@ public sealed class UploadBodyTests : IAsyncDisposable
         Assert.True(SpinWait.SpinUntil(() => _spool.Length == 10, TimeSpan.FromSeconds(30)));
         _time.Advance(Silence);
         _time.Advance(Silence);
-        UploadRefusedException refused = await Assert.ThrowsAsync<UploadRefusedException>(() => receiving);
+        RefusalException refused = await Assert.ThrowsAsync<RefusalException>(() => receiving);
         Assert.Equal(StatusCodes.Status408RequestTimeout, refused.StatusCode);
     }
 

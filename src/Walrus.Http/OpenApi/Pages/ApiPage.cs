@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Scalar.AspNetCore;
+using Walrus.Http;
 
 namespace Walrus.OpenApi.Pages;
 
@@ -24,8 +25,8 @@ public static class ApiPage
     {
         Lazy<ApiDocument> document = new(describe);
         Lazy<byte[]> json = new(() => document.Value.ToUtf8()), page = new(() => Render(document.Value));
-        routes.MapMethods(DocumentPath, Reading, (RequestDelegate)(http => SendAsync(http, "application/json", json.Value)));
-        routes.MapMethods(PagePath, Reading, (RequestDelegate)(http => SendAsync(http, "text/html; charset=utf-8", page.Value)));
+        routes.MapMethods(DocumentPath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "application/json", json.Value)));
+        routes.MapMethods(PagePath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "text/html; charset=utf-8", page.Value)));
         // Brings the script. Its own page answers with a redirect first, which clients of the interface do not expect.
         routes.MapScalarApiReference(PagePath, Configure);
     }
@@ -57,12 +58,5 @@ public static class ApiPage
         page.HideClientButton = true;
         page.Agent = new ScalarAgentOptions { Disabled = true };
         page.Mcp = new ScalarMcpOptions { Disabled = true };
-    }
-
-    private static async Task SendAsync(HttpContext http, string mediaType, byte[] body)
-    {
-        http.Response.ContentType = mediaType;
-        http.Response.ContentLength = body.Length;
-        await http.Response.Body.WriteAsync(body, http.RequestAborted);
     }
 }
