@@ -8,7 +8,7 @@ using Microsoft.Net.Http.Headers;
 namespace Walrus.ServiceDefaults;
 
 /// <summary>
-/// What the Walrus HTTP interfaces do on every path: they are open to scripts of every origin, and every <c>OPTIONS</c>
+/// Conventions for every path of the Walrus HTTP interfaces: they are open to scripts of every origin, and every <c>OPTIONS</c>
 /// request succeeds. The stock CORS middleware does neither without an <c>Origin</c> header.
 /// </summary>
 public static class HttpConventions

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Primitives;
 namespace Walrus.ServiceDefaults;
 
 /// <summary>
-/// The user who runs this server, on the same machine. What only that user may do is refused to everybody whom a proxy lets in: a request that
-/// comes through one looks local, but the system knows whose connection it is, and most proxies leave a trace.
+/// The user who runs this server, on the same machine. Owner-only operations are refused to clients that come through a proxy: a request
+/// that comes through one looks local, but the system knows whose connection it is, and most proxies leave a trace.
 /// </summary>
 public static class ServerOwner
 {

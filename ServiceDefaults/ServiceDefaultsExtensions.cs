@@ -11,7 +11,7 @@ using OpenTelemetry.Resources;
 
 namespace Walrus.ServiceDefaults;
 
-/// <summary>What every host of Walrus.Cloud has in common: telemetry, health, discovery and resilience.</summary>
+/// <summary>The services that every Walrus.Cloud host shares: telemetry, health, discovery and resilience.</summary>
 public static class ServiceDefaultsExtensions
 {
     /// <summary>

@@ -23,7 +23,9 @@ internal static class SocketOwners
     public static bool IsOwn(IPEndPoint other, IPEndPoint here) =>
         Self.Value is not { } self || (Find(other, here) is { } owner && (owner == self || owner == Root));
 
-    /// <summary>The user whom a line of the list names for a connection; null when it is about another one, or about one that nobody has any more.</summary>
+    /// <summary>
+    /// The user that a line of the list names for a connection; null for another connection, or for one that has no owner left.
+    /// </summary>
     public static uint? Read(string line, string ends)
     {
         if (!line.Contains(ends, StringComparison.Ordinal))

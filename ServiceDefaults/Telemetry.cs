@@ -45,7 +45,9 @@ internal static class Telemetry
             telemetry.WithTracing(static traces => traces.SetSampler(new ParentBasedSampler(new RequestSampler())));
     }
 
-    /// <summary>Only for a collector: a blob is sent in hundreds of requests, and an account of each that nobody sees would still cost its time.</summary>
+    /// <summary>
+    /// Only for a collector: a blob is sent in hundreds of requests, and recording each of them takes time even if nothing is exported.
+    /// </summary>
     private static void AddTraces(TracerProviderBuilder traces) => traces
         .AddSource("Microsoft.Orleans.*", OwnInstruments)
         .AddAspNetCoreInstrumentation(requests => requests.Filter = IsWorthATrace)
@@ -58,7 +60,7 @@ internal static class Telemetry
         && !context.Request.Path.StartsWithSegments(NodeHealth)
         && !context.Request.Path.StartsWithSegments(DefaultEndpoints.Metrics);
 
-    /// <summary>Begins a trace with a request alone: timers, reminders and the pings of the cluster would bury those that somebody looks for.</summary>
+    /// <summary>Starts traces for requests only: timers, reminders and the pings of the cluster would bury the interesting ones.</summary>
     private sealed class RequestSampler : Sampler
     {
         private const string Request = "Microsoft.AspNetCore.Hosting.HttpRequestIn";

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Walrus.Cli.Options;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli;
@@ -37,4 +36,35 @@ internal static class UsageErrors
 
     private static IEnumerable<Option> OptionsOf(CommandResult result) =>
         result.Parent is CommandResult parent ? result.Command.Options.Concat(OptionsOf(parent).Where(static option => option.Recursive)) : result.Command.Options;
+}
+
+/// <summary>Guesses what a user meant to type.</summary>
+internal static class Spelling
+{
+    /// <summary>The name that is closest to a text, or null if none is close.</summary>
+    public static string? FindClosest(string text, IEnumerable<string> names)
+    {
+        int letters = text.TrimStart('-').Length;
+        int most = letters < 2 ? 0 : (letters + 2) / 3;
+        return names.Select(name => (Name: name, Distance: Distance(text, name))).Where(found => found.Distance <= most).OrderBy(static found => found.Distance).FirstOrDefault().Name;
+    }
+
+    /// <summary>The fewest letters to insert, remove or replace, to make one text of the other.</summary>
+    private static int Distance(string from, string to)
+    {
+        int[] row = [.. Enumerable.Range(0, to.Length + 1)];
+        for (int i = 1; i <= from.Length; i++)
+        {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j <= to.Length; j++)
+            {
+                int replaced = diagonal + (from[i - 1] == to[j - 1] ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.Min(replaced, 1 + Math.Min(row[j], row[j - 1]));
+            }
+        }
+
+        return row[^1];
+    }
 }

@@ -37,7 +37,7 @@ public static class DashboardApp
         ArgumentNullException.ThrowIfNull(services);
         services.AddParts(process, options);
         services.AddHostedService(static viewer => viewer.GetRequiredService<NetworkTrends>());
-        // Nothing that the pages protect outlives the process: a browser that comes back loads them anew.
+        // Nothing that the pages protect outlives the process: a browser that comes back reloads them.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         services.AddRazorComponents().AddInteractiveServerComponents(static circuits =>
         {

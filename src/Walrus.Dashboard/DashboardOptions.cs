@@ -1,6 +1,6 @@
 namespace Walrus.Dashboard;
 
-/// <summary>What the dashboard knows of its surroundings.</summary>
+/// <summary>The settings that the host gives the dashboard.</summary>
 /// <param name="GatewayPort">Port of the gateway in this process, where browsers get blobs; null when it has none.</param>
 public sealed record DashboardOptions(int? GatewayPort)
 {

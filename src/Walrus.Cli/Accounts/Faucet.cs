@@ -20,7 +20,7 @@ internal static class Faucet
         {
             throw new CommandFailedException(
                 "The gateway has no faucet: only a development network on this machine gives WAL away.",
-                $"Somebody who has WAL can send it: walrus send-wal --to {account} --amount WAL");
+                $"An account that has WAL can send it: walrus send-wal --to {account} --amount WAL");
         }
     }
 }

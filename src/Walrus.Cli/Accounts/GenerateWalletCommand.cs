@@ -22,8 +22,8 @@ internal static class GenerateWalletCommand
         Option<string> faucet = Flag.Create("--use-faucet", $"Get {Gift} WAL for the account, from the faucet of a development network.");
         Option<string> url = NetworkOptions.Url();
         Option<string> network = new("--sui-network") { Description = "Accepted and ignored: an account works in every network.", HelpName = "NAME" };
-        Option<string> patience = new("--faucet-timeout") { Hidden = true };
-        Command command = new("generate-wallet", "Makes a new account and writes its key file.") { path, faucet, url, network, patience };
+        Option<string> timeout = new("--faucet-timeout") { Hidden = true };
+        Command command = new("generate-wallet", "Makes a new account and writes its key file.") { path, faucet, url, network, timeout };
         command.Aliases.Add("generate-sui-wallet");
         command.SetAction(parsed =>
         {

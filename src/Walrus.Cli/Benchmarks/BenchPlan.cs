@@ -2,7 +2,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Benchmarks;
 
-/// <summary>What to measure.</summary>
+/// <summary>The parameters of a benchmark.</summary>
 /// <param name="Operation">The operation by its name on the command line.</param>
 /// <param name="Parameters">The network's parameters.</param>
 /// <param name="Size">Bytes of the blob.</param>

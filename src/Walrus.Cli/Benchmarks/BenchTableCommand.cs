@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Diagnostics;
+using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text.Json;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 
@@ -36,5 +39,82 @@ internal static class BenchTableCommand
         string? model = File.Exists(Processors) ? File.ReadLines(Processors).FirstOrDefault(line => line.StartsWith(Model, StringComparison.Ordinal)) : null;
         string name = model is null ? RuntimeInformation.ProcessArchitecture.ToString() : model[(model.IndexOf(':') + 1)..].Trim();
         return $"{name}, {Environment.ProcessorCount} processors, {RuntimeInformation.OSDescription}, {RuntimeInformation.FrameworkDescription}";
+    }
+}
+
+/// <summary>Goals as a table, in a form that can be pasted into a document.</summary>
+/// <param name="machine">What the figures were measured on.</param>
+/// <param name="goals">The rows.</param>
+internal sealed class GoalTable(string machine, IReadOnlyList<Goal> goals) : IReport
+{
+    /// <inheritdoc/>
+    public void WriteText(TextWriter output)
+    {
+        output.WriteLine(machine);
+        output.WriteLine();
+        output.WriteLine("| row | measured | floor | aim | reached |");
+        output.WriteLine("|---|---|---|---|---|");
+        foreach (Goal goal in goals)
+            output.WriteLine($"| {goal.Row} | {Text(goal.Value)} | {Text(goal.Floor)} | {Text(goal.Aim)} | {goal.Reached} |");
+    }
+
+    /// <inheritdoc/>
+    public void WriteJson(Utf8JsonWriter json)
+    {
+        json.WriteStartObject();
+        json.WriteString("machine", machine);
+        json.WriteStartArray("goals");
+        foreach (Goal goal in goals)
+        {
+            json.WriteStartObject();
+            json.WriteString("row", goal.Row);
+            json.WriteNumber("measured", goal.Value);
+            json.WriteNumber("floor", goal.Floor);
+            json.WriteNumber("aim", goal.Aim);
+            json.WriteString("reached", goal.Reached);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
+
+    private static string Text(double value) => value.ToString(value < 10 ? "0.###" : "0.#", CultureInfo.InvariantCulture);
+}
+
+/// <summary>Runs the executable file of this process.</summary>
+internal sealed class ProcessBenchRunner : IBenchRunner
+{
+    /// <inheritdoc/>
+    public JsonElement Bench(string arguments, params string[] withoutInstructions) =>
+        JsonDocument.Parse(Run(["bench", .. arguments.Split(' '), "--json"], withoutInstructions)).RootElement;
+
+    /// <inheritdoc/>
+    public double BlobIdMilliseconds(string file)
+    {
+        long start = Stopwatch.GetTimestamp();
+        Run(["blob-id", file, "--n-shards", "1000"], []);
+        return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+    }
+
+    private static string Run(string[] arguments, string[] withoutInstructions)
+    {
+        using Process process = Process.Start(Prepare(arguments, withoutInstructions))!;
+        string output = process.StandardOutput.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode == ExitCodes.Done
+            ? output
+            : throw new CommandFailedException($"'walrus {string.Join(' ', arguments)}' failed with exit code {process.ExitCode}.", "See its message above.");
+    }
+
+    private static ProcessStartInfo Prepare(string[] arguments, string[] withoutInstructions)
+    {
+        string program = Environment.ProcessPath!;
+        // Started as "dotnet walrus.dll", the process is that of the host.
+        bool isHosted = Path.GetFileNameWithoutExtension(program) == "dotnet";
+        ProcessStartInfo start = new(program, isHosted ? [Environment.GetCommandLineArgs()[0], .. arguments] : arguments) { RedirectStandardOutput = true };
+        foreach (string name in withoutInstructions)
+            start.Environment[$"DOTNET_Enable{name}"] = "0";
+        return start;
     }
 }

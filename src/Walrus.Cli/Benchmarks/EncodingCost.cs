@@ -2,7 +2,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Benchmarks;
 
-/// <summary>What encoding a blob takes by the protocol, whoever does it (data plane 3, 5).</summary>
+/// <summary>The work that the protocol requires of any encoder (data plane 3, 5).</summary>
 internal static class EncodingCost
 {
     private const int BlockSize = 128;

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Walrus.Cli.Benchmarks;
 
 /// <summary>
-/// What encoding and decoding should cost at 1000 shards, row by row. Times are of the processor, the least of several runs, so that
+/// The goals for encoding and decoding at 1000 shards, row by row. Times are of the processor, the least of several runs, so that
 /// other work on the machine matters little; floors and aims are for one Zen 4 core at 3.4 GHz with AVX-512 and GFNI.
 /// </summary>
 /// <param name="runner">Runs the measurements.</param>

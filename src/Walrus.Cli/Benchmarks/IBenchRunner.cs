@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Walrus.Cli.Benchmarks;
 
-/// <summary>Runs this program anew, so that one measurement leaves nothing behind for the next.</summary>
+/// <summary>Runs this program in a new process, so that one measurement leaves nothing behind for the next.</summary>
 internal interface IBenchRunner
 {
     /// <summary>The report of one <c>walrus bench</c>, which must succeed.</summary>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Walrus.Cli.Benchmarks;
 
-/// <summary>What one run of an operation cost.</summary>
+/// <summary>The cost of one run of an operation.</summary>
 /// <param name="Wall">Time on the clock.</param>
 /// <param name="Cpu">Processor time of all threads.</param>
 /// <param name="AllocatedBytes">Managed memory allocated by all threads.</param>

@@ -1,7 +1,11 @@
 using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 
@@ -35,5 +39,60 @@ internal static class BlobIdCommand
         using ProgressLine? progress = ProgressLine.Start(console, "Computing the blob id", file.Source.Length);
         VerifiedBlobMetadata metadata = new BlobEncoder(parameters).ComputeMetadata(file.Source, Work.Options(progress));
         return new BlobIdReport(metadata.BlobId, path, metadata.UnencodedLength, metadata.Metadata.EncodingType);
+    }
+}
+
+/// <summary>The blob id of a file.</summary>
+/// <param name="BlobId">The id.</param>
+/// <param name="File">The file as it was named.</param>
+/// <param name="UnencodedLength">Bytes of the file.</param>
+/// <param name="EncodingType">How the blob is encoded.</param>
+internal sealed record BlobIdReport(BlobId BlobId, string File, long UnencodedLength, EncodingType EncodingType) : IReport
+{
+    /// <inheritdoc/>
+    public void WriteText(TextWriter output) => output.WriteLine(BlobId);
+
+    /// <inheritdoc/>
+    public void WriteJson(Utf8JsonWriter json) => new FieldReport()
+        .Add("blobId", BlobId.ToString())
+        .Add("file", File)
+        .Add("unencodedLength", UnencodedLength)
+        .Add("encodingType", EncodingType.ToString())
+        .WriteJson(json);
+}
+
+/// <summary>The gateway that other commands would use if none is named: `walrus store` stores a file under the id of its network.</summary>
+internal static class LocalGateway
+{
+    /// <summary>The parameters of its network, or null if no gateway runs here.</summary>
+    public static RedStuffParameters? FindShards(CommandConsole console)
+    {
+        Uri url = new(NetworkOptions.DefaultUrl);
+        if (console.Network is null && !Listens(url))
+            return null;
+        try
+        {
+            return NetworkShards.Fetch(url, console);
+        }
+        catch (CommandFailedException)
+        {
+            // Something else listens there. The command says which network it computes for.
+            return null;
+        }
+    }
+
+    /// <summary>Asks the system alone, which takes a fraction of what an HTTP client takes to start.</summary>
+    private static bool Listens(Uri url)
+    {
+        using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Connect(IPAddress.Parse(url.Host), url.Port);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 }

@@ -4,7 +4,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Walrus.Cli.Configuration;
 
-/// <summary>What this command takes from a configuration of the official client, whose other fields are of other ledgers.</summary>
+/// <summary>The fields that this command reads from the official client's configuration; the others concern other ledgers.</summary>
 /// <param name="Gateway">The first of its <c>rpc_urls</c>.</param>
 /// <param name="KeyFile">Its <c>wallet_config</c>.</param>
 internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
@@ -66,4 +66,14 @@ internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
         string text = node.AsText(Urls);
         return NetworkOptions.Find(text) ?? throw new YamlException(node.Start, node.End, $"invalid value '{text}' for {Urls}: expected {NetworkOptions.UrlForm}");
     }
+}
+
+/// <summary>Paths in configuration files, where no shell replaces the <c>~</c> of the home folder.</summary>
+internal static class HomePath
+{
+    /// <summary>The path from the home folder, or from <paramref name="folder"/> on.</summary>
+    public static string Resolve(string path, string folder) =>
+        path == "~" || path.StartsWith("~/", StringComparison.Ordinal)
+            ? Path.Join(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), path[1..])
+            : Path.Combine(folder, path);
 }

@@ -15,7 +15,7 @@ internal static class GenesisCommand
 {
     private const int DefaultNodes = 10;
     private const int DefaultShards = 301;
-    private const int MostNodes = 150;
+    private const int MaxNodes = 150;
     private const int FirstPort = 9185;
     private const string DefaultCapacity = "1000GB";
     private static readonly TimeSpan ShortestEpoch = TimeSpan.FromMilliseconds(500);
@@ -25,13 +25,13 @@ internal static class GenesisCommand
         Option<string> output = new("--out") { Description = "The genesis file to write.", HelpName = "FILE", Required = true };
         Option<string> keys = new("--keys") { Description = "Folder of the key files, which are made where they are missing, mode 0600.", HelpName = "DIR", Required = true };
         Option<string> name = new("--name") { Description = "Name of the network; walrus if not given.", HelpName = "NAME" };
-        Option<string> nodes = NumberOption.Create("--nodes", "N", $"Storage nodes, called node-0 and so on; {DefaultNodes} if not given.", 1, MostNodes);
+        Option<string> nodes = NumberOption.Create("--nodes", "N", $"Storage nodes, called node-0 and so on; {DefaultNodes} if not given.", 1, MaxNodes);
         Option<string[]> urls = new("--node-url") { Description = "URL of a storage node, once for each, in order; http://127.0.0.1:9185 and so on if not given.", HelpName = "URL" };
         Option<string> shards = NumberOption.Create(
             "--n-shards", "N", $"Shards of the network; {DefaultShards} if not given.", RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
         Option<string> epoch = QuantityOption("--epoch", "TIME", "Epoch duration: 60s, 1h, 14d; 1d if not given.", static text => EpochOf(text) is not null, $"a duration of at least {ShortestEpoch.TotalMilliseconds} ms");
         Option<string> capacity = QuantityOption("--capacity", "BYTES", $"Encoded bytes that each node is willing to store; {DefaultCapacity} if not given.", static text => CapacityOf(text) is not null, "a size such as 500GB");
-        Option<string> gateways = NumberOption.Create("--gateways", "N", "Gateways with a funded account of their own, called gateway, gateway-1 and so on; 1 if not given.", 1, MostNodes);
+        Option<string> gateways = NumberOption.Create("--gateways", "N", "Gateways with a funded account of their own, called gateway, gateway-1 and so on; 1 if not given.", 1, MaxNodes);
         Option<string> development = Flag.Create("--development", "Fund a development account, too.");
         Command command = new("genesis", "Writes a network's genesis file and the keys of its nodes and gateways.")
         {

@@ -33,8 +33,8 @@ internal static class BlobStatusCommand
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
             string? path = parsed.GetValue(file);
             BlobId id = path is null ? BlobId.Parse(parsed.GetValue(blob)!) : NetworkBlobId.Compute(path, network.Info, console, cancellation);
-            _ = Quantity.TryParseDuration(parsed.GetValue(timeout) ?? DefaultTimeout, out TimeSpan patience);
-            using NodeConnections nodes = new(console, network.Info, patience);
+            _ = Quantity.TryParseDuration(parsed.GetValue(timeout) ?? DefaultTimeout, out TimeSpan nodeTimeout);
+            using NodeConnections nodes = new(console, network.Info, nodeTimeout);
             BlobStatus status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, id, cancellation)
                 ?? throw new CommandFailedException("Too few storage nodes gave the same answer.", "`walrus health` shows which are down. To wait longer, use --timeout.");
             Epoch? until = await FindEndAsync(gateway, id, status, network, cancellation);

@@ -8,7 +8,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Cli.Information;
 
-/// <summary>Who stores, and how many of them may fail.</summary>
+/// <summary>The storage nodes, and how many of them may fail.</summary>
 internal static class CommitteeInfo
 {
     public static readonly InfoSection Section = new(

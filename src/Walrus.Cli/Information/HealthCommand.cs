@@ -11,9 +11,9 @@ namespace Walrus.Cli.Information;
 /// <summary><c>walrus health</c>: what the storage nodes say of themselves.</summary>
 internal static class HealthCommand
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
 
-    private static readonly Dictionary<string, Func<NodeReport, string?>> Orders = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Func<NodeHealthReport, string?>> Orders = new(StringComparer.Ordinal)
     {
         ["status"] = static node => node.Status,
         ["name"] = static node => node.Name,
@@ -43,8 +43,8 @@ internal static class HealthCommand
         {
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
             IReadOnlyList<(string? Id, string? Name, Uri Url)> wanted = parsed.Has(active) ? ListActive(network) : Choose(network.Info, parsed.GetValue(ids) ?? [], parsed.GetValue(urls) ?? []);
-            using NodeConnections nodes = new(console, network.Info, Patience);
-            NodeReport[] reports = await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellation);
+            using NodeConnections nodes = new(console, network.Info, NodeTimeout);
+            NodeHealthReport[] reports = await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellation);
             if (parsed.Has(SharedOptions.Json))
                 reports = await Task.WhenAll(reports.Select(report => AddKeyAsync(report, gateway.Ledger, cancellation)));
             reports = [.. reports.OrderBy(Orders[parsed.GetValue(order) ?? "name"], StringComparer.OrdinalIgnoreCase)];
@@ -70,27 +70,27 @@ internal static class HealthCommand
 
     private static (string? Id, string? Name, Uri Url) Describe(LedgerMember? member, Uri url) => (member?.Node.ToString(), member?.Name, url);
 
-    private static async Task<NodeReport[]> AskAsync(
+    private static async Task<NodeHealthReport[]> AskAsync(
         IReadOnlyList<(string? Id, string? Name, Uri Url)> wanted, StorageNodeClients nodes, bool detailed, int atOnce, CancellationToken cancellation)
     {
-        NodeReport[] reports = new NodeReport[wanted.Count];
+        NodeHealthReport[] reports = new NodeHealthReport[wanted.Count];
         ParallelOptions options = new() { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellation };
         await Parallel.ForAsync(0, wanted.Count, options, async (index, stop) =>
         {
             (string? id, string? name, Uri url) = wanted[index];
-            reports[index] = await NodeReport.AskAsync(id, name, url, nodes, detailed, stop);
+            reports[index] = await NodeHealthReport.AskAsync(id, name, url, nodes, detailed, stop);
         });
         return reports;
     }
 
-    private static async Task<NodeReport> AddKeyAsync(NodeReport report, LedgerClient ledger, CancellationToken cancellation) =>
+    private static async Task<NodeHealthReport> AddKeyAsync(NodeHealthReport report, LedgerClient ledger, CancellationToken cancellation) =>
         report.Id is { } id ? report with { NetworkKey = (await ledger.GetNodeAsync(ObjectId.Parse(id), cancellation))?.Profile.NetworkKey } : report;
 
-    private static Report ToReport(NodeReport[] reports, LedgerInfo network, bool detailed) => new(
+    private static Report ToReport(NodeHealthReport[] reports, LedgerInfo network, bool detailed) => new(
         output =>
         {
             TextTable table = new("NAME", "STATUS", "SHARDS", "READY", "EPOCH", "URL");
-            foreach (NodeReport node in reports)
+            foreach (NodeHealthReport node in reports)
             {
                 ShardStatusSummary? shards = node.Health?.ShardSummary;
                 table.Add(node.Name ?? "", node.Status, $"{shards?.Owned}", $"{shards?.Ready}", $"{node.Health?.Epoch}", node.Url.ToString().TrimEnd('/'));
@@ -104,18 +104,18 @@ internal static class HealthCommand
         {
             json.WriteStartObject();
             json.WriteStartArray("healthInfo");
-            foreach (NodeReport node in reports)
+            foreach (NodeHealthReport node in reports)
                 node.WriteJson(json);
             json.WriteEndArray();
             json.WriteNumber("latestSeq", network.HeadHeight);
             json.WriteEndObject();
         });
 
-    private static void WriteShards(TextWriter output, NodeReport[] reports)
+    private static void WriteShards(TextWriter output, NodeHealthReport[] reports)
     {
         output.WriteLine();
         TextTable table = new("NAME", "SHARD", "STATUS");
-        foreach (NodeReport node in reports)
+        foreach (NodeHealthReport node in reports)
         {
             foreach (ShardHealth shard in node.Health?.ShardDetail?.Owned ?? [])
                 table.Add(node.Name ?? "", $"{shard.Shard}", $"{shard.Status}");

@@ -12,11 +12,11 @@ internal sealed class NodeConnections : IDisposable
 
     /// <param name="console">Names another way than sockets, if there is one.</param>
     /// <param name="network">The nodes' network.</param>
-    /// <param name="patience">How long a node may take to answer.</param>
-    public NodeConnections(CommandConsole console, LedgerInfo network, TimeSpan patience)
+    /// <param name="timeout">How long a node may take to answer.</param>
+    public NodeConnections(CommandConsole console, LedgerInfo network, TimeSpan timeout)
     {
-        _connector = console.Network is { } handler ? new OneHandler(handler) : new SocketNodeConnector(connectTimeout: patience);
-        Clients = new StorageNodeClients(_connector, Gateway.ParametersOf(network), console.Clock, new StorageNodeClientOptions { RequestTimeout = patience });
+        _connector = console.Network is { } handler ? new OneHandler(handler) : new SocketNodeConnector(connectTimeout: timeout);
+        Clients = new StorageNodeClients(_connector, Gateway.ParametersOf(network), console.Clock, new StorageNodeClientOptions { RequestTimeout = timeout });
     }
 
     public StorageNodeClients Clients { get; }

@@ -8,7 +8,7 @@ using Walrus.Ledger.Accounting;
 
 namespace Walrus.Cli.Information;
 
-/// <summary>What storing costs.</summary>
+/// <summary>The prices of storage.</summary>
 internal static class PriceInfo
 {
     public static readonly InfoSection Section = new("price", "priceInfo", WriteText, WriteJson);

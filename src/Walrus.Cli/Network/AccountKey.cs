@@ -12,17 +12,17 @@ internal static class AccountKey
 
     public static Option<string> Option() => new("--wallet") { Description = Describe("that signs and pays"), HelpName = "FILE" };
 
-    /// <summary>What the option is for, where the account does something else than sign and pay.</summary>
+    /// <summary>The option's description, for commands in which the account does not just sign and pay.</summary>
     public static string Describe(string role) => $"Key file of the account {role}; {Variable} or {DevelopmentKey} if not given.";
 
-    /// <summary>What a key file holds.</summary>
+    /// <summary>The text of a key file.</summary>
     public static string ToText(ReadOnlySpan<byte> seed) => Convert.ToBase64String([0, .. seed]);
 
     /// <summary>The account of the file given, or of the environment or the configuration, or of the development network started in this folder.</summary>
     /// <exception cref="CommandFailedException">The file does not exist, or is not a key file.</exception>
     public static Ed25519Account Load(ParseResult parsed, Option<string> option) => Read(PathOf(parsed, option) ?? DevelopmentKey);
 
-    /// <summary>The same, or null where nobody named a file and no development network was started in this folder.</summary>
+    /// <summary>The same, or null if no file was given and no development network was started in this folder.</summary>
     /// <inheritdoc cref="Load"/>
     public static Ed25519Account? Find(ParseResult parsed, Option<string> option) =>
         (PathOf(parsed, option) ?? (File.Exists(DevelopmentKey) ? DevelopmentKey : null)) is { } path ? Read(path) : null;

@@ -15,7 +15,7 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account)
 
     public Ed25519Account Account => account;
 
-    /// <summary>What the account owns.</summary>
+    /// <summary>The objects that the account owns.</summary>
     public OwnedObjects Owned { get; } = new(gateway.Ledger, account.Address);
 
     /// <summary>Has the ledger carry out commands: all of them, or none.</summary>

@@ -21,6 +21,6 @@ internal static class PastBlobs
         }
     }
 
-    /// <summary>What became of it, as the end of a sentence.</summary>
+    /// <summary>The blob's fate, as the end of a sentence.</summary>
     public static string Describe(this BlobEnd end) => $"{(end.IsDeleted ? "was deleted" : "expired")} at {HumanText.Time(end.Time)}, epoch {end.Epoch}";
 }

@@ -34,7 +34,7 @@ internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint E
     }
 }
 
-/// <summary>What a registration came to.</summary>
+/// <summary>The result of a registration.</summary>
 /// <param name="Blob">The new blob object.</param>
 /// <param name="Cost">FROST that the account paid.</param>
 /// <param name="Transaction">The transaction.</param>

@@ -57,7 +57,7 @@ internal static class NodeAdminCommand
     {
         Option<string> id = NodeOptions.Id();
         Option<string> account = new Option<string>("--address") { Description = "This account.", HelpName = "ADDRESS" }.AcceptAddress();
-        Option<string> item = new Option<string>("--object") { Description = "Whoever owns this object.", HelpName = "ID" }.AcceptObjectId();
+        Option<string> item = new Option<string>("--object") { Description = "The owner of this object.", HelpName = "ID" }.AcceptObjectId();
         Command command = new(name, description) { id, account, item };
         command.Validators.Add(result =>
         {

@@ -10,7 +10,7 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
 
-/// <summary>What an operator changes about a registered storage node, with the account that registered it.</summary>
+/// <summary>The changes that an operator makes to a registered storage node, with the account that registered it.</summary>
 internal static class NodeChanges
 {
     public static Command CreateSetUrl(CommandConsole console)

@@ -20,7 +20,7 @@ internal static class NodeOptions
     /// <summary>The id given.</summary>
     public static ObjectId Node(this ParseResult parsed, Option<string> id) => ObjectId.Parse(parsed.GetValue(id)!);
 
-    /// <summary>What the ledger knows of the node.</summary>
+    /// <summary>The ledger's record of the node.</summary>
     /// <exception cref="CommandFailedException">There is no such node.</exception>
     public static async Task<LedgerNode> RequireNodeAsync(this AccountSession session, ObjectId id, CancellationToken cancellation)
     {

@@ -27,8 +27,8 @@ internal static class BlobObjects
         json.WriteEndArray();
     }
 
-    /// <summary>Shows blob objects, and asks whether to go on with what cannot be undone.</summary>
-    /// <exception cref="CommandFailedException">Nobody is there to answer.</exception>
+    /// <summary>Shows blob objects, and asks for confirmation of an irreversible step.</summary>
+    /// <exception cref="CommandFailedException">There is no terminal to ask at.</exception>
     public static bool ConfirmLoss(this CommandConsole console, string verb, IReadOnlyCollection<LedgerBlob> blobs, NetworkDetails network)
     {
         if (console.ReadAnswer is not null)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Walrus.Cli.Blobs;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
@@ -36,7 +37,7 @@ internal static class DeleteCommand
             foreach (string id in parsed.GetValue(objects) ?? [])
                 found.Add(await search.FindObjectAsync(ObjectId.Parse(id), cancellation));
             bool agreed = parsed.Has(yes) || Confirm(console, found, network);
-            using Remains? remains = agreed && !parsed.Has(noCheck) ? new Remains(network, console) : null;
+            using RemainingCopies? remains = agreed && !parsed.Has(noCheck) ? new RemainingCopies(network, console) : null;
             List<Deletion> done = [];
             foreach (Deletion deletion in found)
                 done.Add(agreed ? await deletion.CarryOutAsync(session, remains, cancellation) : deletion with { IsAborted = true });
@@ -79,8 +80,44 @@ internal static class DeleteCommand
         foreach (Deletion deletion in done.Where(static deletion => deletion.Refusal is null))
         {
             output.WriteLine(deletion.IsAborted ? $"kept     {deletion.Name.Visible()}" : $"deleted  {deletion.Name.Visible()}");
-            if (Remains.IsStored(deletion.Status))
+            if (RemainingCopies.IsStored(deletion.Status))
                 output.WriteLine("         The network still stores the blob, because other blob objects have the same content.");
         }
+    }
+}
+
+/// <summary>Finds the blob objects that a user wants to be deleted.</summary>
+internal sealed class DeletionSearch(AccountSession session, NetworkDetails network, CommandConsole console)
+{
+    /// <summary>All objects of a file's content.</summary>
+    public Task<Deletion> FindFileAsync(string path, CancellationToken cancellation) =>
+        FindBlobAsync("file", path, NetworkBlobId.Compute(path, network.Info, console, cancellation), cancellation);
+
+    /// <summary>All objects of a blob.</summary>
+    public Task<Deletion> FindBlobAsync(BlobId blob, CancellationToken cancellation) => FindBlobAsync("blobId", blob.ToString(), blob, cancellation);
+
+    /// <summary>One object.</summary>
+    public async Task<Deletion> FindObjectAsync(ObjectId id, CancellationToken cancellation)
+    {
+        LedgerBlob? found = await session.Gateway.Ledger.FindBlobAsync(id, cancellation);
+        return Create("objectId", id.ToString(), found?.BlobId, found is null ? [] : [found], "There is no such blob object.");
+    }
+
+    private async Task<Deletion> FindBlobAsync(string named, string name, BlobId blob, CancellationToken cancellation)
+    {
+        List<LedgerBlob> owned = [];
+        await foreach (LedgerBlob found in session.Owned.GetBlobsAsync(blob, cancellation))
+            owned.Add(found);
+        return Create(named, name, blob, owned, "The account owns no blob object with this blob id.");
+    }
+
+    private Deletion Create(string named, string name, BlobId? blob, List<LedgerBlob> found, string missing)
+    {
+        LedgerBlob[] deletable = [.. found.Where(item => item.Deletable && !item.IsOver(network))];
+        string? refusal = deletable.Length > 0 ? null
+            : found.Count == 0 ? missing
+            : found.All(item => item.IsOver(network)) ? "It has expired."
+            : "It was stored as permanent, and stays until it expires.";
+        return new Deletion(named, name, blob, deletable, refusal);
     }
 }

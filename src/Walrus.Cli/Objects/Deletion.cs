@@ -19,11 +19,11 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
     /// <summary>Whether the user decided against it.</summary>
     public bool IsAborted { get; init; }
 
-    /// <summary>What the storage nodes say of the blob after the deletion; null if they were not asked, or did not agree.</summary>
+    /// <summary>The blob's status at the storage nodes after the deletion; null if they were not asked, or did not agree.</summary>
     public BlobStatus? Status { get; init; }
 
     /// <summary>Deletes the objects, and says what became of it.</summary>
-    public async Task<Deletion> CarryOutAsync(AccountSession session, Remains? remains, CancellationToken cancellation)
+    public async Task<Deletion> CarryOutAsync(AccountSession session, RemainingCopies? remains, CancellationToken cancellation)
     {
         if (Objects.Count == 0 || Blob is not { } blob || remains is null)
             return await DeleteAsync(session, cancellation);

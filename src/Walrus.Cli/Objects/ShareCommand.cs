@@ -10,14 +10,16 @@ using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary><c>walrus share</c> and <c>walrus fund-shared-blob</c>: blobs without an owner, which live on funds that anybody can add to.</summary>
+/// <summary>
+/// <c>walrus share</c> and <c>walrus fund-shared-blob</c>: blobs without an owner, which live on funds that any account can add to.
+/// </summary>
 internal static class ShareCommand
 {
     public static Command CreateShare(CommandConsole console)
     {
         Option<string> blob = SharedOptions.BlobObject();
         Option<string> amount = WalOption.Create("--amount", "WAL to fund the blob with.");
-        return new Command("share", "Makes a blob public for good: anybody can extend it, and nobody can delete it.") { blob, amount }.Signs(console, async (session, parsed, cancellation) =>
+        return new Command("share", "Makes a blob public for good: any account can extend it, and it cannot be deleted.") { blob, amount }.Signs(console, async (session, parsed, cancellation) =>
         {
             ulong? funds = parsed.Frost(amount);
             TransactionBuilder transaction = new TransactionBuilder().Add(new ShareBlob(ObjectId.Parse(parsed.GetValue(blob)!)), out ObjectArgument shared);

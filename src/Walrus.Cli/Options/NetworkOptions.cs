@@ -9,7 +9,7 @@ internal static class NetworkOptions
     public const string DefaultUrl = "http://127.0.0.1:31415";
     public const string UrlVariable = "WALRUS_URL";
 
-    /// <summary>What an address looks like.</summary>
+    /// <summary>The expected format of an address.</summary>
     public const string UrlForm = "a URL that begins with http:// or https://";
 
     /// <summary>The gateway's address.</summary>

@@ -22,7 +22,7 @@ internal static class SharedOptions
     /// <summary>The file that a command works on.</summary>
     public static Argument<string> File(string description) => new Argument<string>("FILE") { Description = description }.AcceptFile();
 
-    /// <summary>Go on without a question.</summary>
+    /// <summary>Skips the confirmation.</summary>
     public static Option<string> Yes() => Flag.Create("--yes", "Do not ask.");
 
     /// <summary>The blob object that a command works on.</summary>

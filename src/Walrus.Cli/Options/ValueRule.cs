@@ -48,7 +48,9 @@ internal static class ValueRule
         return argument;
     }
 
-    /// <summary>Refuses everything but whole addresses. A shorter one is an address, too: of nobody, if digits were lost on the way here.</summary>
+    /// <summary>
+    /// Refuses everything but whole addresses. A shorter one would parse, but has probably lost digits and so has no owner.
+    /// </summary>
     public static Option<string> AcceptAddress(this Option<string> option) =>
         option.Accept(static text => text.Length == AddressLength && Address.TryParse(text, out _), "an address, 0x and 64 hexadecimal digits");
 

@@ -6,7 +6,7 @@ namespace Walrus.Cli.Options;
 /// <summary>Options whose value is an amount of WAL, with up to nine decimals; commands work with FROST.</summary>
 internal static class WalOption
 {
-    /// <summary>What an amount looks like.</summary>
+    /// <summary>The expected format of an amount.</summary>
     public const string Form = "an amount of WAL above 0, such as 1.5";
 
     private const int Decimals = 9;

@@ -1,11 +1,14 @@
+using System.Buffers;
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 
 namespace Walrus.Cli.Output;
 
 /// <summary>The surroundings of a command: it writes results to one stream and everything else to the other.</summary>
 /// <param name="output">Standard output: the result and nothing else.</param>
 /// <param name="error">Standard error: progress, warnings and errors.</param>
-/// <param name="errorIsTerminal">Whether somebody watches <paramref name="error"/>.</param>
+/// <param name="errorIsTerminal">Whether <paramref name="error"/> is a terminal.</param>
 /// <param name="clock">Tells how long work takes.</param>
 /// <param name="bytes">Standard output for binary results; null where there is none.</param>
 internal sealed class CommandConsole(TextWriter output, TextWriter error, bool errorIsTerminal, TimeProvider clock, Stream? bytes = null) : IDisposable
@@ -21,7 +24,7 @@ internal sealed class CommandConsole(TextWriter output, TextWriter error, bool e
 
     public bool ErrorIsTerminal { get; } = errorIsTerminal;
 
-    /// <summary>Whether somebody watches standard output.</summary>
+    /// <summary>Whether standard output is a terminal.</summary>
     public bool OutputIsTerminal { get; init; }
 
     public TimeProvider Clock { get; } = clock;
@@ -29,7 +32,7 @@ internal sealed class CommandConsole(TextWriter output, TextWriter error, bool e
     /// <summary>Carries requests to gateways; null for sockets.</summary>
     public HttpMessageHandler? Network { get; init; }
 
-    /// <summary>Reads a line that the user types; null where nobody is at a terminal.</summary>
+    /// <summary>Reads a line that the user types; null without a terminal.</summary>
     public Func<string?>? ReadAnswer { get; init; }
 
     /// <summary>Opens standard input.</summary>
@@ -63,5 +66,20 @@ internal sealed class CommandConsole(TextWriter output, TextWriter error, bool e
     {
         Out.Dispose();
         Error.Dispose();
+    }
+}
+
+/// <summary>Reports as JSON. A class of its own, so that nothing of JSON is loaded before it is wanted.</summary>
+internal static class JsonText
+{
+    // For terminals and pipes, not for web pages: file names may be read as they are.
+    private static readonly JsonWriterOptions Format = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public static string Of(IReport report)
+    {
+        ArrayBufferWriter<byte> buffer = new();
+        using (Utf8JsonWriter json = new(buffer, Format))
+            report.WriteJson(json);
+        return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 }

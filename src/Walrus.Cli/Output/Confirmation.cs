@@ -6,7 +6,7 @@ namespace Walrus.Cli.Output;
 internal static class Confirmation
 {
     /// <summary>Whether the user agrees.</summary>
-    /// <exception cref="CommandFailedException">Nobody is there to answer.</exception>
+    /// <exception cref="CommandFailedException">There is no terminal to ask at.</exception>
     public static bool Ask(this CommandConsole console, string question)
     {
         if (console.ReadAnswer is not { } read)

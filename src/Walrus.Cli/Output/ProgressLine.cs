@@ -7,7 +7,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
 {
     private const int MaxWidth = 79;
     // Work that is done by then needs no progress.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private readonly TextWriter _terminal;
@@ -19,7 +19,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
     private readonly long _start;
     private readonly Lock _writing = new();
     private long _furthest;
-    private TimeSpan _next = Patience;
+    private TimeSpan _next = InitialDelay;
     private int _width;
 
     private ProgressLine(TextWriter terminal, TimeProvider clock, string label, long total, bool isUpload, Func<long, string>? amount = null)
@@ -33,7 +33,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
         _amount = amount ?? (static bytes => HumanText.Size((ulong)bytes));
     }
 
-    /// <summary>A line, if somebody watches; otherwise nothing.</summary>
+    /// <summary>A progress line at a terminal; otherwise nothing.</summary>
     public static ProgressLine? Start(CommandConsole console, string label, long total) =>
         console.ErrorIsTerminal ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false) : null;
 

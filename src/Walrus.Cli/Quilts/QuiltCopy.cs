@@ -24,7 +24,7 @@ internal sealed class QuiltCopy : IDisposable
         Index = _reader.ReadIndex(Columns(new QuiltColumns(new SliverIndex(0), new SliverIndex(_reader.CountIndexColumns(Column(new SliverIndex(0)))))));
     }
 
-    /// <summary>What is in it.</summary>
+    /// <summary>The quilt's index.</summary>
     public QuiltIndex Index { get; }
 
     /// <summary>Fetches a quilt.</summary>

@@ -1,6 +1,8 @@
+using System.IO.Enumeration;
 using System.Text.Json;
 using Walrus.Cli.Output;
 using Walrus.Client.Quilts;
+using Walrus.Client.Text;
 using Walrus.Core.Quilts;
 
 namespace Walrus.Cli.Quilts;
@@ -13,7 +15,7 @@ internal sealed record QuiltFile(string Path, string Identifier, QuiltTags Given
 {
     private const string Form = """Expected {"path":"FILE","identifier":"NAME","tags":{"KEY":"VALUE"}}; identifier and tags are optional.""";
 
-    /// <summary>What the user says of it, and otherwise the type that its name has.</summary>
+    /// <summary>The tags that the user gave; the content type defaults to that of the file name.</summary>
     public QuiltTags Tags => Given.Entries.Any(static tag => tag.Key.Equals(FileTypes.Tag, StringComparison.OrdinalIgnoreCase)) || (FileTypes.Find(Identifier) ?? FileTypes.Find(Path)) is not { } type
         ? Given
         : new QuiltTags([.. Given.Entries, new(FileTypes.Tag, type)]);
@@ -45,4 +47,29 @@ internal sealed record QuiltFile(string Path, string Identifier, QuiltTags Given
         KeyValuePair.Create(tag.Name, tag.Value.ValueKind == JsonValueKind.String ? tag.Value.GetString()! : tag.Value.GetRawText())));
 
     private static string NameBelow(string folder, string file) => System.IO.Path.GetRelativePath(folder, file).Replace(System.IO.Path.DirectorySeparatorChar, '/');
+}
+
+/// <summary>The files of a folder and of those below it.</summary>
+internal static class FolderFiles
+{
+    private static readonly EnumerationOptions Everything = new() { RecurseSubdirectories = true, AttributesToSkip = 0, IgnoreInaccessible = false };
+
+    /// <summary>Lists the files. Links to folders are left out, with a warning: they may lead back to where they are.</summary>
+    public static IEnumerable<string> List(string folder, CommandConsole console)
+    {
+        FileSystemEnumerable<(string Path, bool IsFolder)> entries = new(folder, static (ref entry) => (entry.ToSpecifiedFullPath(), entry.IsDirectory), Everything)
+        {
+            ShouldRecursePredicate = static (ref entry) => !IsLink(ref entry),
+            ShouldIncludePredicate = static (ref entry) => !entry.IsDirectory || IsLink(ref entry),
+        };
+        foreach ((string path, bool isFolder) in entries)
+        {
+            if (isFolder)
+                console.Error.WriteLine($"Warning: '{path.Visible()}' is left out, because it is a link to a folder.");
+            else
+                yield return path;
+        }
+    }
+
+    private static bool IsLink(ref FileSystemEntry entry) => entry.Attributes.HasFlag(FileAttributes.ReparsePoint);
 }

@@ -3,7 +3,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Cli.Quilts;
 
-/// <summary>Writes files of a quilt under their identifiers, which somebody else chose.</summary>
+/// <summary>Writes files of a quilt under their identifiers, which are untrusted input.</summary>
 internal static class QuiltFolder
 {
     private const int PieceBytes = 1 << 20;

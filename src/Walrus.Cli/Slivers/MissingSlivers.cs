@@ -6,7 +6,7 @@ namespace Walrus.Cli.Slivers;
 /// <summary>Says which slivers a folder lacks.</summary>
 internal static class MissingSlivers
 {
-    private const int MostRanges = 40;
+    private const int MaxRanges = 40;
 
     /// <summary>The failure of a folder with too few slivers, <paramref name="sound"/> giving how many of each axis are good.</summary>
     public static CommandFailedException Explain(SliverFolder folder, Func<Axis, int> sound)
@@ -36,7 +36,7 @@ internal static class MissingSlivers
             int end = start + 1;
             while (end < numbers.Length && numbers[end] == numbers[end - 1] + 1)
                 end++;
-            if (ranges.Count == MostRanges)
+            if (ranges.Count == MaxRanges)
             {
                 ranges.Add($"and {numbers.Length - start} more");
                 break;

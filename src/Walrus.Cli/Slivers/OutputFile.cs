@@ -5,7 +5,7 @@ namespace Walrus.Cli.Slivers;
 
 /// <summary>
 /// A file that is written under another name beside its own, and takes its own name, and place, when it is finished. A link stays and leads
-/// to it; whoever may read and write the file that was there may do so with the new one.
+/// to it; the new file keeps the permissions of the one it replaces.
 /// </summary>
 internal sealed class OutputFile : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class OutputFile : IDisposable
     {
         if (IsNameOfOpenFile(path))
             throw new CommandFailedException($"'{path}' is not a regular file: it stands for a file that is open.", "Choose another name.");
-        // From a bare name the library would go on in the root folder.
+        // The library would resolve a bare name against the root folder.
         _path = new FileInfo(path).LinkTarget is null ? path : File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)!.FullName;
         RequirePlainFile(_path);
         _temporaryPath = $"{_path}.{Path.GetRandomFileName()}.part";

@@ -20,7 +20,7 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
         RedStuffParameters parameters = encoder.Parameters;
         long pairBytes = parameters.SliverLength(Axis.Primary, source.Length) + (long)parameters.SliverLength(Axis.Secondary, source.Length);
         int pairs = (int)Math.Clamp(batchBytes / pairBytes, 1, parameters.Shards);
-        SliverBatch batch = new(parameters, source.Length, pairs);
+        SliverFileBatch batch = new(parameters, source.Length, pairs);
         int[] starts = [.. Enumerable.Range(0, (parameters.Shards + pairs - 1) / pairs).Select(i => i * pairs)];
         using PairDigests digests = new(parameters, source.Length);
         foreach (int first in starts)
@@ -47,7 +47,7 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
         private readonly IncrementalHash _pairs = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         private readonly int _symbolSize = parameters.SymbolSize(blobSize);
 
-        public void AppendPairs(SliverBatch batch)
+        public void AppendPairs(SliverFileBatch batch)
         {
             for (int p = batch.Pairs.Start.Value; p < batch.Pairs.End.Value; p++)
             {
@@ -58,7 +58,7 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
             }
         }
 
-        public void AppendSecondary(SliverBatch batch)
+        public void AppendSecondary(SliverFileBatch batch)
         {
             for (int p = batch.Pairs.End.Value - 1; p >= batch.Pairs.Start.Value; p--)
                 _secondary.AppendData(batch.Data(new SliverPairIndex(p), Axis.Secondary));
@@ -76,7 +76,7 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
 
         private static string Hex(IncrementalHash hash) => Convert.ToHexStringLower(hash.GetHashAndReset());
 
-        private void AppendBcs(SliverBatch batch, SliverPairIndex pair, Axis axis)
+        private void AppendBcs(SliverFileBatch batch, SliverPairIndex pair, Axis axis)
         {
             byte[] data = batch.Data(pair, axis);
             _pairs.AppendData(SliverFormat.Header(data.Length));

@@ -10,7 +10,7 @@ internal static class SliverFormat
 
     public static string NameOf(SliverPairIndex pair, Axis axis) => $"pair-{pair}.{(axis == Axis.Primary ? "primary" : "secondary")}.bcs";
 
-    /// <summary>What stands before the data: their length.</summary>
+    /// <summary>The prefix of the data: its length.</summary>
     public static byte[] Header(int dataLength)
     {
         BcsWriter writer = new(8);
@@ -18,7 +18,7 @@ internal static class SliverFormat
         return writer.ToArray();
     }
 
-    /// <summary>What stands behind the data: symbol size and index.</summary>
+    /// <summary>The suffix of the data: symbol size and index.</summary>
     public static byte[] Trailer(int symbolSize, SliverIndex index)
     {
         BcsWriter writer = new(4);

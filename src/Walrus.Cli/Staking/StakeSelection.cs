@@ -10,7 +10,7 @@ namespace Walrus.Cli.Staking;
 /// <param name="startsWithNode">Whether the first argument is a storage node, whose only stake need not be named.</param>
 internal sealed class StakeSelection(bool startsWithNode)
 {
-    /// <summary>What the ledger API calls a stake.</summary>
+    /// <summary>The ledger API's name for a stake.</summary>
     public const string StakeType = "stakedWal";
 
     private readonly Option<string[]> _option = new Option<string[]>("--staked-wal-ids", "--staked-wal-id")

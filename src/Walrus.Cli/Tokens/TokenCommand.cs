@@ -15,7 +15,7 @@ internal sealed class TokenCommand
 {
     private const string DefaultLife = "1h";
     private const string DefaultAlgorithm = "HS256";
-    private const int MostTokens = 10_000;
+    private const int MaxTokens = 10_000;
     private const int IdBytes = 16;
 
     private readonly Option<string> _secret = new("--secret") { Description = "File with the secret that the gateway has as --jwt-decode-secret; - for standard input.", HelpName = "FILE", Required = true };
@@ -25,7 +25,7 @@ internal sealed class TokenCommand
     private readonly Option<string> _epochs = NumberOption.Create("--max-epochs", "N", "Longest lifetime of what is stored.", 1, uint.MaxValue);
     private readonly Option<string> _size = NumberOption.Create("--max-size", "BYTES", "Size of the largest file.", 0, long.MaxValue);
     private readonly Option<string> _receiver = new Option<string>("--send-object-to") { Description = "The account that has to get the blob object.", HelpName = "ADDRESS" }.AcceptAddress();
-    private readonly Option<string> _count = NumberOption.Create("--count", "N", "Number of tokens, as each is good for one file; 1 if not given.", 1, MostTokens);
+    private readonly Option<string> _count = NumberOption.Create("--count", "N", "Number of tokens, as each is good for one file; 1 if not given.", 1, MaxTokens);
 
     private TokenCommand() => _algorithm.AcceptOnlyFromAmong(DefaultAlgorithm, "HS384", "HS512");
 

@@ -5,7 +5,7 @@ using Walrus.Cli.Output;
 namespace Walrus.Cli.Tokens;
 
 /// <summary>
-/// The tokens with which a gateway stores that wants some, each good for one file. They come from a file or the environment, as everybody can
+/// Upload tokens for gateways that require them, each good for one file. They come from a file or the environment, because other users can
 /// read the command line of a process; no message repeats them.
 /// </summary>
 internal sealed class UploadTokens
@@ -33,7 +33,7 @@ internal sealed class UploadTokens
         return new UploadTokens(tokens);
     }
 
-    /// <summary>What a file with a secret holds, or standard input for the name <c>-</c>.</summary>
+    /// <summary>Reads a secret from a file, or standard input for the name <c>-</c>.</summary>
     /// <exception cref="CommandFailedException">There is no such file.</exception>
     public static string ReadSecret(Option<string> option, string file, CommandConsole console)
     {
@@ -45,7 +45,7 @@ internal sealed class UploadTokens
 
         // It may be the secret itself.
         return File.Exists(file) ? File.ReadAllText(file) : throw new CommandFailedException(
-            $"There is no file of the name that {option.Name} gives.", "Expected the name of a file: what stands on a command line is no secret.");
+            $"There is no file of the name that {option.Name} gives.", "Expected the name of a file: other users can see a command line.");
     }
 
     /// <summary>The token for the next file; the last one again when there are no more, and null without any.</summary>

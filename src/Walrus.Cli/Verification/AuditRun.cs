@@ -9,7 +9,7 @@ namespace Walrus.Cli.Verification;
 /// <param name="findHandover">What the outgoing committee signed at a change of the epoch, if it is there.</param>
 internal sealed class AuditRun(LedgerAudit audit, Func<EpochTurn, Task<CommitteeHandover?>> findHandover)
 {
-    /// <summary>What a progress line says.</summary>
+    /// <summary>The text of the progress line.</summary>
     public const string Label = "Checking the ledger";
 
     // Enough to keep all processors busy, and few enough to show progress.

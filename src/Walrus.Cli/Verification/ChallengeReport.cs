@@ -5,7 +5,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary>What an audit of a challenge found: the whole, then a line for each shard.</summary>
+/// <summary>The result of a challenge audit: a summary, then a line for each shard.</summary>
 internal sealed class ChallengeReport(ChallengeAuditReport report) : IReport
 {
     private readonly FieldReport _summary = new FieldReport()

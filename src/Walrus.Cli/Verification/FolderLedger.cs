@@ -24,7 +24,7 @@ internal static class FolderLedger
             throw new CommandFailedException($"There is no ledger in '{folder}'.", "Expected the data folder of a server, or the URL of a gateway.");
         string checkpointFolder = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(journalFolder))!, CheckpointFolder);
         await using ICheckpointStore checkpoints = Directory.Exists(checkpointFolder) ? new LocalCheckpointStore(checkpointFolder) : new MemoryCheckpointStore();
-        // Read before the journal: a server that runs goes on signing what is appended meanwhile.
+        // Read before the journal: a running server keeps signing the blocks that it appends.
         byte[]? newest = await checkpoints.FindNewestAsync(cancellation);
         await using ILedgerJournal journal = new LocalLedgerJournal(journalFolder);
         if (await journal.FindAsync(0, cancellation) is not { } first || BcsFormat.FromBytes<JournalEntry>(first.Bytes.Span) is not JournalEntry.Founding founding)

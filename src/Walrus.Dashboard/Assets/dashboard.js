@@ -1,4 +1,4 @@
-// Local time for whoever points at a time.
+// Local time on hover.
 document.addEventListener('pointerover', event => {
   const time = event.target.closest?.('time[datetime]');
   if (time) time.title = `${new Date(time.dateTime).toLocaleString()} your time`;

@@ -9,7 +9,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Dashboard.Auditing;
 
-/// <summary>What came of checking a transcript.</summary>
+/// <summary>The result of checking a transcript.</summary>
 /// <param name="Report">What the audit found; null when the transcript does not hold.</param>
 /// <param name="Contradiction">Why it does not hold.</param>
 public sealed record TranscriptVerdict(ChallengeAuditReport? Report, string? Contradiction);

@@ -3,7 +3,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Dashboard.Contents;
 
-/// <summary>What somebody sees who looks into a blob.</summary>
+/// <summary>The preview of a blob.</summary>
 public abstract record BlobInsight
 {
     private BlobInsight() { }

@@ -37,7 +37,7 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
     /// <param name="known">What the nodes said.</param>
     /// <param name="isArriving">Whether slivers are on their way to them.</param>
     /// <param name="changed">The network changes.</param>
-    /// <param name="cancellation">Nobody wants to know any more.</param>
+    /// <param name="cancellation">Cancels the survey.</param>
     public async Task PauseAsync(IEnumerable<NodeSlivers> known, bool isArriving, Task changed, CancellationToken cancellation)
     {
         bool isRepaired = known.All(static node => node.Present is not { } present || present.Length == node.Shards.Length);

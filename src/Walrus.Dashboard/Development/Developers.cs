@@ -6,8 +6,8 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Dashboard.Development;
 
 /// <summary>
-/// Who may use the development controls: the user who runs the server, at this machine. The request that opens a page's connection counts, as
-/// the buttons work over it. A page of another origin is nobody.
+/// Restricts the development controls to the user who runs the server, at this machine. The request that opens a page's connection counts,
+/// as the buttons work over it. A page of another origin is refused.
 /// </summary>
 internal static class Developers
 {

@@ -27,7 +27,7 @@ public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
         return TryAsync(() => grains.GetGrain<INodeControlGrain>(node).InjectAsync(fault.Name, fault.HasRate ? rate : 1, seed: 0));
     }
 
-    /// <summary>Moves the clock until the next epoch has begun.</summary>
+    /// <summary>Moves the clock until the next epoch has started.</summary>
     public Task<string?> AdvanceEpochAsync(CancellationToken cancellation) => TryAsync(() => clock.AdvanceEpochsAsync(1, cancellation));
 
     /// <summary>Moves the clock by a while.</summary>

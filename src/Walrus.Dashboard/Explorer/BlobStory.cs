@@ -4,7 +4,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>What happened to a blob, as far as the newest events tell: those that the ledger has in memory.</summary>
+/// <summary>The history of a blob, as far as the newest events tell: those that the ledger has in memory.</summary>
 public static class BlobStory
 {
     /// <summary>Its last events, oldest first. Called under the replica's lock.</summary>

@@ -3,7 +3,7 @@ using Walrus.Ledger.Commands;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>What commands do, in words: the sender is the subject.</summary>
+/// <summary>Describes commands in words, with the sender as the subject.</summary>
 public static class CommandWords
 {
     /// <summary>One command. A kind that has no words of its own goes by its name.</summary>

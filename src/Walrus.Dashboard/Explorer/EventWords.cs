@@ -3,7 +3,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>What events say, in words.</summary>
+/// <summary>Describes events in words.</summary>
 public static class EventWords
 {
     /// <summary>One event. A kind that has no words of its own goes by its name.</summary>
@@ -23,7 +23,7 @@ public static class EventWords
         InvalidBlobID e => $"Blob {e.BlobId} was encoded wrongly, and cannot be read.",
         BlobBurned e => $"Its owner gave up blob {e.BlobId}.",
         BlobAttributesChanged e => $"The attributes of blob {e.BlobId} changed.",
-        BlobShared e => $"Blob {e.BlobId} is public: anybody can pay for it.",
+        BlobShared e => $"Blob {e.BlobId} is public: any account can pay for it.",
         SharedBlobFunded e => $"{e.Sender} gave {Words.Wal(e.Amount)} to keep shared blob {e.SharedObjectId}.",
         RegisterDenyListUpdate e => $"{e.NodeId} announced a new deny list.",
         DenyListUpdate e => $"The deny list of {e.NodeId} is in effect.",

@@ -72,7 +72,7 @@ public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, Led
         }
     }
 
-    /// <summary>What the newest events say of a blob, oldest first; of a blob whose time is over the ledger itself knows nothing.</summary>
+    /// <summary>A blob's recent events, oldest first; the ledger's state has no record of an expired blob.</summary>
     /// <exception cref="EventsUnreadableException">The log of events is damaged, or its device fails.</exception>
     public async Task<IReadOnlyList<LedgerEvent>> RecallAsync(BlobId blob, CancellationToken cancellation)
     {

@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>Finds the page of whatever somebody typed or pasted.</summary>
+/// <summary>Finds the page for a search term.</summary>
 public static class LedgerLookup
 {
     /// <summary>Address of the page; null when the text names nothing of a ledger. Called under the replica's lock.</summary>

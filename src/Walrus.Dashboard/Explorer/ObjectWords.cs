@@ -4,7 +4,7 @@ using Walrus.Ledger.Pools;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>What objects of the ledger are, in words.</summary>
+/// <summary>Describes ledger objects in words.</summary>
 public static class ObjectWords
 {
     /// <summary>One object. A kind that has no words of its own goes by its name.</summary>

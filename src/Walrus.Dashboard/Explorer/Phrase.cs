@@ -19,7 +19,7 @@ public sealed class Phrase(int literalLength, int formattedCount)
     /// <summary>Its pieces.</summary>
     public IReadOnlyList<PhrasePart> Parts => _parts;
 
-    /// <summary>What stands between the names.</summary>
+    /// <summary>The text between the names.</summary>
     public void AppendLiteral(string text) => _parts.Add(new PhrasePart(text));
 
     /// <summary>Text from a user or a number in words.</summary>

@@ -13,7 +13,7 @@ public sealed class Say : ComponentBase
     [Parameter, EditorRequired]
     public Phrase Phrase { get; set; } = null!;
 
-    /// <summary>Who knows the names.</summary>
+    /// <summary>The source of the names.</summary>
     [CascadingParameter]
     public NetworkView View { get; set; } = null!;
 

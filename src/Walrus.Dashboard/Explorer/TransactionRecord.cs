@@ -11,7 +11,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <param name="Events">What it emitted; null when this process has no events as old.</param>
 public sealed record TransactionRecord(SignedTransaction Signed, BlockHeader Header, TransactionEffects? Effects, IReadOnlyList<LedgerEvent>? Events)
 {
-    /// <summary>Whether it took effect; null when nobody remembers. What did not take effect has no events.</summary>
+    /// <summary>Whether it took effect; null once the ledger has forgotten. A failed transaction has no events.</summary>
     public bool? HasTakenEffect => Effects?.Status.IsOk ?? (Events is { Count: > 0 } ? true : null);
 
     /// <summary>Where its page is: with the block, so that it is found after it has expired.</summary>

@@ -66,7 +66,7 @@ public static class EmbeddedFiles
             ".css" => "text/css; charset=utf-8",
             ".js" => "text/javascript; charset=utf-8",
             ".svg" => "image/svg+xml",
-            string other => throw new InvalidOperationException($"Nobody knows what a file with the extension {other} is."),
+            string other => throw new InvalidOperationException($"No content type is known for the extension {other}."),
         };
 
         private byte[] Pack()

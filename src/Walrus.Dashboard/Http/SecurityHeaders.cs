@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Dashboard.Http;
 
-/// <summary>What browsers may do with the dashboard's pages: nothing comes from elsewhere, and nobody frames them.</summary>
+/// <summary>The security headers of the dashboard's pages: no content from other origins, and no framing.</summary>
 internal static class SecurityHeaders
 {
     // MudBlazor gives some elements a style attribute. Style sheets and scripts come from here alone.

@@ -17,7 +17,7 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Ends">First epoch without it; null when it is gone.</param>
 public sealed record BlobView(BlobId Id, Level Level, string State, ulong? Size, ulong? Encoded, uint? Registered, uint? Certified, uint? Ends)
 {
-    /// <summary>What its attributes say of the file that it was.</summary>
+    /// <summary>The original file, as the blob's attributes describe it.</summary>
     public FileLabel Label { get; init; } = new(Name: null, Type: null);
 
     /// <summary>Whether it can be read.</summary>
@@ -32,7 +32,7 @@ public sealed record BlobView(BlobId Id, Level Level, string State, ulong? Size,
         bool isCertified = machine.IsCertified(id);
         (Level level, string state) = info switch
         {
-            { Invalid: not null } => (Level.Alarm, "It was encoded wrongly, and cannot be read by anybody."),
+            { Invalid: not null } => (Level.Alarm, "It was encoded wrongly, and cannot be read."),
             _ when isCertified => (Level.Good, "A quorum of the nodes confirmed that they hold it."),
             _ when machine.IsRegistered(id) => (Level.Notice, "It is paid for, but not on the nodes yet."),
             _ => (Level.Unknown, "Its time is over, or it was denied."),

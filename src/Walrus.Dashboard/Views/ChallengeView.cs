@@ -47,7 +47,7 @@ public sealed record ChallengeView(
     private static int MembersOf(NetworkMoment moment, ChallengeStory story) =>
         story.Settled?.Members.Length ?? moment.Ledger.Current.Members.Count;
 
-    /// <summary>The rounds that were held, and the next one if anybody still needs it.</summary>
+    /// <summary>The rounds that were held, and the next one if a member still needs it.</summary>
     private static ImmutableArray<RoundView> RoundsOf(NetworkMoment moment, ChallengeSchedule schedule, ChallengeStory story)
     {
         RoundView[] all = [.. Enumerable.Range(0, schedule.Rounds).Select(number => RoundView.Of(moment, schedule, story, number))];
@@ -62,7 +62,7 @@ public sealed record ChallengeView(
     {
         int shards = nodes.Sum(static node => node.Shards), proven = nodes.Sum(static node => node.Proven);
         if (!applied)
-            return (Level.Alarm, $"Only {proven} of {shards} shards were proven. That is no sign of cheating but of trouble, so nobody lost anything.");
+            return (Level.Alarm, $"Only {proven} of {shards} shards were proven. That points to an outage rather than cheating, so no node was penalized.");
         return proven == shards
             ? (Level.Good, $"All {nodes.Length} nodes proved that they hold what they are paid for.")
             : (Level.Warning, $"{proven} of {shards} shards were proven. The others earned nothing.");
@@ -84,7 +84,7 @@ public sealed record ChallengeView(
         if (answered > 0)
         {
             return story.Disputes.IsEmpty
-                ? (Level.Good, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} committed to answers, and nobody disputes them.")
+                ? (Level.Good, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} committed to answers, and none is disputed.")
                 : (Level.Warning, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} committed to answers. Some are disputed.");
         }
 

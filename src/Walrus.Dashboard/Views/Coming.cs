@@ -25,7 +25,7 @@ public sealed record Coming(string Title, string Meaning, DateTimeOffset? At)
         string when = ledger.IsNextChosen ? "" : " as stake is now";
         int moving = ShardMap.CountMoves(ledger.Current, next);
         if (moving == 0)
-            return $"The same nodes go on, and no shard moves{when}.";
+            return $"The same nodes continue, and no shard moves{when}.";
         string[] joining = [.. next.Except(ledger.Current).Select(ledger.NameOf)];
         string[] leaving = [.. ledger.Current.Except(next).Select(ledger.NameOf)];
         return $"{Words.Count(moving, "shard moves", "shards move")}{when}{Part(joining, "joins", "join")}{Part(leaving, "leaves", "leave")}.";

@@ -5,7 +5,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>Who disputes whose answers. Nodes that take no part in a dispute are left out.</summary>
+/// <summary>The disputes between nodes. Nodes that take no part in a dispute are left out.</summary>
 /// <param name="By">Who disputes, by name.</param>
 /// <param name="Against">Whose answers, by name.</param>
 /// <param name="Shards">How many shards of the second are disputed by the first.</param>

@@ -11,12 +11,12 @@ public sealed class EpochCalendar(NetworkMoment moment)
 
     private TimeSpan Length => TimeSpan.FromMilliseconds(moment.Ledger.Genesis.EpochDurationMs);
 
-    // While shards are moved, the time of the epoch has not begun.
+    // While shards are moved, the time of the epoch has not started.
     private DateTimeOffset End => moment.Ledger.Status.EndMs is { } end ? Words.At(end) : moment.Now + Length;
 
     /// <summary>When an epoch begins, or began; null when that is too long ago to be known.</summary>
     public DateTimeOffset? BeginOf(uint epoch) => epoch > Now ? End + (epoch - Now - 1) * Length : moment.History.Find(epoch - 1)?.Ended;
 
-    /// <summary>Epochs that a file is kept for unless somebody wants it otherwise, this one included: seven days, or as long as the network allows.</summary>
+    /// <summary>Epochs that a file is kept for by default, this one included: seven days, or as long as the network allows.</summary>
     public uint UsualEpochs => (uint)Math.Clamp(1 + Math.Ceiling((moment.Now + UsualLife - End) / Length), 1, moment.Ledger.Genesis.MaxEpochsAhead);
 }

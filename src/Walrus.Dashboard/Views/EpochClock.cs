@@ -4,7 +4,7 @@ using Walrus.Ledger.Challenges;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>What an epoch's time is for.</summary>
+/// <summary>The stages of an epoch.</summary>
 public enum StageKind
 {
     /// <summary>Stake and votes still count for the next epoch.</summary>
@@ -16,7 +16,7 @@ public enum StageKind
     /// <summary>Nodes prove that they hold what they are paid for.</summary>
     Challenge,
 
-    /// <summary>What the nodes proved can still be disputed, until the epoch ends.</summary>
+    /// <summary>The nodes' answers can still be disputed, until the epoch ends.</summary>
     Closing,
 }
 
@@ -33,7 +33,7 @@ public sealed record EpochStage(StageKind Kind, string Title, string Meaning, do
 /// <param name="Epoch">Its number.</param>
 /// <param name="Title">What happens now, in a few words.</param>
 /// <param name="Meaning">The same in a sentence.</param>
-/// <param name="Stages">Its stretches; none while shards are moved, for its time has not begun.</param>
+/// <param name="Stages">Its stretches; none while shards are moved, for its time has not started.</param>
 /// <param name="Fraction">How much of it has passed, from 0 to 1.</param>
 /// <param name="Ends">When it ends; null while shards are moved.</param>
 /// <param name="Left">Time until then.</param>

@@ -3,7 +3,7 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>What the attributes of a blob say of the file that it was.</summary>
+/// <summary>The original file, as a blob's attributes describe it.</summary>
 /// <param name="Name">Its name; null when they do not tell.</param>
 /// <param name="Type">Its media type, or "quilt"; null when they do not tell.</param>
 public sealed record FileLabel(string? Name, string? Type)

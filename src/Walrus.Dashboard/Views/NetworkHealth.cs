@@ -16,10 +16,10 @@ public enum Level
     /// <summary>Worth knowing; nothing is lost by waiting.</summary>
     Notice,
 
-    /// <summary>Somebody should look.</summary>
+    /// <summary>An operator should look.</summary>
     Warning,
 
-    /// <summary>Somebody must act.</summary>
+    /// <summary>An operator must act.</summary>
     Alarm,
 }
 

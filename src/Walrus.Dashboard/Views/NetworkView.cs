@@ -3,7 +3,9 @@ using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>What people see at one moment. Each part is computed when a viewer first wants it, and then shared by all.</summary>
+/// <summary>
+/// The network as the pages show it at one moment. Each part is computed when a viewer first wants it, and then shared by all.
+/// </summary>
 public sealed class NetworkView(NetworkMoment moment)
 {
     private readonly Lazy<EpochClock> _clock = new(() => EpochClock.Of(moment));
@@ -15,7 +17,7 @@ public sealed class NetworkView(NetworkMoment moment)
 
     private readonly ConcurrentDictionary<uint, ChallengeView?> _challenges = new();
 
-    /// <summary>What it is computed from.</summary>
+    /// <summary>The data that it is computed from.</summary>
     public NetworkMoment Moment => moment;
 
     /// <summary>Where the epoch stands.</summary>
@@ -27,13 +29,13 @@ public sealed class NetworkView(NetworkMoment moment)
     /// <summary>Whether data is safe.</summary>
     public NetworkHealth Health => _health.Value;
 
-    /// <summary>What needs somebody's attention, the worst first.</summary>
+    /// <summary>The problems that need attention, worst first.</summary>
     public IReadOnlyList<Notice> Notices => _notices.Value;
 
     /// <summary>How much there is of everything.</summary>
     public IReadOnlyList<Figure> Figures => _figures.Value;
 
-    /// <summary>Who holds which shards.</summary>
+    /// <summary>The assignment of shards to nodes.</summary>
     public ShardMap Shards => _shards.Value;
 
     /// <summary>The storage nodes, members first.</summary>

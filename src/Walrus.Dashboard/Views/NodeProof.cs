@@ -5,7 +5,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>What a node proved in a storage challenge.</summary>
+/// <summary>A node's result in a storage challenge.</summary>
 /// <param name="Node">Its id.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Round">The round in which it answered, from 1; null if it has not.</param>

@@ -6,7 +6,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>What a node proved in the storage challenge of an epoch, and what it earned.</summary>
+/// <summary>A node's challenge result and earnings in one epoch.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Reward">FROST that it got.</param>
 /// <param name="Outcome">What the challenge found; null if none was held.</param>
@@ -28,7 +28,7 @@ public sealed record NodeRecord(uint Epoch, ulong Reward, ChallengeOutcome? Outc
 /// <summary>A storage node.</summary>
 public sealed record NodeView
 {
-    /// <summary>What the ledger knows of it.</summary>
+    /// <summary>The ledger's record of it.</summary>
     public required NodeFacts Facts { get; init; }
 
     /// <summary>Its id.</summary>
@@ -37,7 +37,7 @@ public sealed record NodeView
     /// <summary>Its name.</summary>
     public string Name => Facts.Name;
 
-    /// <summary>How it is.</summary>
+    /// <summary>The node's condition.</summary>
     public required Level Level { get; init; }
 
     /// <summary>The same in a word or two.</summary>
@@ -49,19 +49,19 @@ public sealed record NodeView
     /// <summary>Its shards in the next.</summary>
     public int NextShards { get; init; }
 
-    /// <summary>What it showed when it was asked last.</summary>
+    /// <summary>The result of its latest probe.</summary>
     public NodeSign? Sign { get; init; }
 
     /// <summary>Past epochs in which it was a member, newest first.</summary>
     public required ImmutableArray<NodeRecord> Records { get; init; }
 
-    /// <summary>What needs attention.</summary>
+    /// <summary>The problems that need attention.</summary>
     public required ImmutableArray<Notice> Notices { get; init; }
 
     /// <summary>Encoded bytes that it can hold, as it voted.</summary>
     public ulong Capacity => Facts.Node.Votes.NodeCapacity;
 
-    /// <summary>What changes for it with the next epoch.</summary>
+    /// <summary>The changes for this node in the next epoch.</summary>
     public string Change => (Shards, NextShards) switch
     {
         (0, 0) => "stays outside",

@@ -31,7 +31,7 @@ public static class Notices
     /// <summary>Where a node's page is.</summary>
     public static string LinkOf(ObjectId node) => $"nodes/{node}";
 
-    /// <summary>What concerns one member: that it is away, repairs, or risks its rewards.</summary>
+    /// <summary>Notices about one member: that it is away, repairs, or risks its rewards.</summary>
     public static IEnumerable<Notice> OfMember(NetworkMoment moment, CommitteeMember member)
     {
         ArgumentNullException.ThrowIfNull(moment);
@@ -40,7 +40,7 @@ public static class Notices
         (string name, string link) = (ledger.NameOf(member.Node), LinkOf(member.Node));
         NodeSign? sign = moment.SignOf(member.Node);
         if (sign is { Answers: false })
-            yield return new(Level.Warning, $"{name} does not answer. Its {Words.Count(member.Weight, "shard")} are read from other nodes meanwhile.", link);
+            yield return new(Level.Warning, $"{name} does not answer. Its {Words.Count(member.Weight, "shard")} are read from other nodes.", link);
         if (sign?.Report is { Backlog: > 0 } report)
             yield return new(Level.Notice, $"{name} rebuilds what it lacks of {Words.Count(report.Backlog, "blob")}.", link);
         if (sign?.Scrub is { Damaged: > 0 } scrub)

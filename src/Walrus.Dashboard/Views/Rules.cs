@@ -16,12 +16,12 @@ public static class Rules
                select (NameOf(parameter.Bounds.Parameter), ValueOf(parameter.Bounds.Parameter, parameter.Value));
     }
 
-    /// <summary>What a proposal would change.</summary>
+    /// <summary>Describes a proposed change.</summary>
     public static string Describe(GovernedChange change) => change switch
     {
         GovernedChange.SetParameter set => $"{NameOf(set.Parameter)}: {ValueOf(set.Parameter, set.Value)}",
         GovernedChange.Activate activate => $"Feature {activate.Feature} is switched on",
-        _ => throw new ArgumentException($"Nobody knows a change of the kind {change?.GetType().Name}.", nameof(change)),
+        _ => throw new ArgumentException($"Unknown kind of change: {change?.GetType().Name}.", nameof(change)),
     };
 
     private static string NameOf(GovernedParameter parameter) => parameter switch

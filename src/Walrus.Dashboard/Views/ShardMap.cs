@@ -17,7 +17,7 @@ namespace Walrus.Dashboard.Views;
 public sealed record ShardHolder(
     ObjectId Node, string Name, ulong Stake, ImmutableArray<int> Shards, ImmutableArray<int> Arriving, int Next, bool? Answers);
 
-/// <summary>Who holds which shards, and what moves.</summary>
+/// <summary>The assignment of shards to nodes, and the shards that move.</summary>
 /// <param name="Shards">All shards.</param>
 /// <param name="Holders">The members by name; then who joins with the next epoch.</param>
 /// <param name="Moved">Shards that changed hands with this epoch.</param>

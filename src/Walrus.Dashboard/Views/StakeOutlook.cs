@@ -5,13 +5,13 @@ using Walrus.Ledger.Queries;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>What a stake would do, and what the same stake would have earned lately: computed by the ledger's own rules.</summary>
+/// <summary>The forecast for a stake, and what the same stake would have earned lately: computed by the ledger's own rules.</summary>
 /// <param name="Forecast">What it would change.</param>
 /// <param name="Epochs">Past epochs that are looked at.</param>
 /// <param name="Earned">FROST that it would have earned in them.</param>
 public sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong Earned)
 {
-    private const uint MostEpochs = 10;
+    private const uint MaxEpochs = 10;
 
     /// <summary>Computes it. Called under the replica's lock.</summary>
     /// <exception cref="LedgerException">The ledger would refuse the stake.</exception>
@@ -19,7 +19,7 @@ public sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong Ear
     {
         ArgumentNullException.ThrowIfNull(machine);
         StakeForecast forecast = machine.ForecastStake(node, amount);
-        uint since = Math.Max(machine.FindPool(node)!.ActivationEpoch.Value, machine.Epoch.Value > MostEpochs ? machine.Epoch.Value - MostEpochs : 1);
+        uint since = Math.Max(machine.FindPool(node)!.ActivationEpoch.Value, machine.Epoch.Value > MaxEpochs ? machine.Epoch.Value - MaxEpochs : 1);
         uint epochs = machine.Epoch.Value > since ? machine.Epoch.Value - since : 0;
         return new StakeOutlook(forecast, epochs, machine.StakingRewards(node, amount, new Epoch(since), machine.Epoch));
     }

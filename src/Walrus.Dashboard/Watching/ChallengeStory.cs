@@ -8,13 +8,13 @@ namespace Walrus.Dashboard.Watching;
 /// <param name="Epoch">The epoch.</param>
 public sealed record ChallengeStory(uint Epoch)
 {
-    /// <summary>The rounds in which somebody revealed a nonce, in their order.</summary>
+    /// <summary>The rounds in which a member revealed a nonce, in their order.</summary>
     public ImmutableArray<RoundStory> Rounds { get; private init; } = [];
 
-    /// <summary>Who said that whose answers are wrong, in the order in which they said it.</summary>
+    /// <summary>The disputes, in the order in which they were raised.</summary>
     public ImmutableArray<ChallengeDisputed> Disputes { get; private init; } = [];
 
-    /// <summary>What came of it; null until the epoch has ended.</summary>
+    /// <summary>The outcome; null until the epoch has ended.</summary>
     public ChallengeSettled? Settled { get; private init; }
 
     /// <summary>The answers of all rounds.</summary>
@@ -60,7 +60,7 @@ public sealed record RoundStory(byte Number)
     /// <summary>The nodes that revealed a nonce.</summary>
     public ImmutableArray<ObjectId> Nonces { get; init; } = [];
 
-    /// <summary>What it asks; null until it is opened.</summary>
+    /// <summary>The round's question; null until it is opened.</summary>
     public ChallengeOpened? Opening { get; init; }
 
     /// <summary>The block that opened it.</summary>

@@ -5,8 +5,8 @@ using Walrus.Ledger.Events;
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>
-/// Reads from the ledger's events how past epochs ended, how storage challenges go, and where figures changed last. It goes on where it
-/// stopped; after a long time it looks at the newest events alone, so that nobody waits for all of history.
+/// Reads from the ledger's events how past epochs ended, how storage challenges go, and where figures changed last. It resumes where it
+/// stopped; after a long time it looks at the newest events alone, so that no page waits for all of history.
 /// </summary>
 public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history, LedgerArchive archive)
 {
@@ -17,7 +17,7 @@ public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history,
     private ulong _next;
     private bool _isWhole = true;
 
-    /// <summary>What has happened until now.</summary>
+    /// <summary>The history so far.</summary>
     /// <param name="known">What it returned last: the same again when nothing has happened since.</param>
     /// <param name="cancellation">Ends it between two pages.</param>
     /// <exception cref="EventsUnreadableException">The log of events is damaged, or its device fails.</exception>

@@ -10,7 +10,7 @@ public enum LedgerFigure
     /// <summary>WAL that was destroyed, and with it the supply.</summary>
     Burned,
 
-    /// <summary>What was paid for storage of this epoch and those ahead.</summary>
+    /// <summary>The payments for storage of this epoch and those ahead.</summary>
     Sales,
 
     /// <summary>Prices of storing and writing.</summary>
@@ -28,11 +28,11 @@ public enum LedgerFigure
     /// <summary>A proposal and the votes for it.</summary>
     Proposal,
 
-    /// <summary>What the subsidy pool has and pays.</summary>
+    /// <summary>The subsidy pool's balance and rates.</summary>
     Subsidies,
 }
 
-/// <summary>Where figures changed last: the block that anybody can look at. Immutable.</summary>
+/// <summary>The block in which each figure last changed. Immutable.</summary>
 /// <param name="IsWhole">Whether it was followed from the ledger's beginning on, so that what has no block here is as the genesis made it.</param>
 /// <param name="Heights">Blocks by figure, and by the object it belongs to where there are many of the kind.</param>
 public sealed record FigureTrail(bool IsWhole, ImmutableDictionary<(LedgerFigure Figure, ObjectId Of), ulong> Heights)

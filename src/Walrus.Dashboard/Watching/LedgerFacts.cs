@@ -13,10 +13,13 @@ using Walrus.Ledger.Queries;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>What the dashboard shows of the ledger, as of one block. Its parts are the ledger's own immutable records, so that taking them is quick.</summary>
+/// <summary>
+/// The ledger data that the dashboard shows, as of one block. Its parts are the ledger's own immutable records, so that taking them is
+/// quick.
+/// </summary>
 public sealed record LedgerFacts
 {
-    /// <summary>What the network started with.</summary>
+    /// <summary>The network's genesis.</summary>
     public required Genesis Genesis { get; init; }
 
     /// <summary>The last block.</summary>
@@ -46,7 +49,7 @@ public sealed record LedgerFacts
     /// <summary>When the rounds of the storage challenge are; null while there are none.</summary>
     public ChallengeSchedule? Schedule { get; init; }
 
-    /// <summary>What has happened in them.</summary>
+    /// <summary>The state of this epoch's challenge.</summary>
     public required EpochChallenge Challenge { get; init; }
 
     /// <summary>The round that runs; null between them.</summary>
@@ -61,7 +64,7 @@ public sealed record LedgerFacts
     /// <summary>Encoded bytes that may be sold for each epoch.</summary>
     public ulong Capacity { get; init; }
 
-    /// <summary>What this epoch and those ahead were sold for.</summary>
+    /// <summary>The sales of this epoch and those ahead.</summary>
     public required IReadOnlyList<RingEntry> Buckets { get; init; }
 
     /// <summary>FROST that exists.</summary>
@@ -76,7 +79,7 @@ public sealed record LedgerFacts
     /// <summary>Governed parameters with their values.</summary>
     public required ImmutableArray<(GovernedParameterBounds Bounds, ulong Value)> Parameters { get; init; }
 
-    /// <summary>What is voted on in this epoch.</summary>
+    /// <summary>The open votes of this epoch.</summary>
     public required ImmutableArray<(Proposal Proposal, ProposalTally Tally)> Proposals { get; init; }
 
     /// <summary>Adopted changes that wait for their epoch.</summary>
@@ -130,13 +133,13 @@ public sealed record LedgerFacts
         }
         catch (LedgerException)
         {
-            // Nobody has stake that counts.
+            // No node has stake that counts.
             return null;
         }
     }
 }
 
-/// <summary>What the ledger knows of a storage node.</summary>
+/// <summary>The ledger's record of a storage node.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Stake">FROST that counts for it in the next selection.</param>
 /// <param name="Pool">The stake behind it, and what it earned.</param>

@@ -12,7 +12,7 @@ public sealed record NetworkMoment
     /// <summary>The ledger.</summary>
     public required LedgerFacts Ledger { get; init; }
 
-    /// <summary>What the nodes showed when they were asked last; null while they are asked for the first time.</summary>
+    /// <summary>The latest probe results; null until the first round ends.</summary>
     public ImmutableDictionary<ObjectId, NodeSign>? Nodes { get; init; }
 
     /// <summary>Blobs read and stored; null while nothing is measured.</summary>
@@ -21,15 +21,15 @@ public sealed record NetworkMoment
     /// <summary>Whether a gateway runs in this process, whose traffic can be counted.</summary>
     public bool HasGateway { get; init; }
 
-    /// <summary>What went on since the process started, oldest first.</summary>
+    /// <summary>The activity since the process started, oldest first.</summary>
     public ImmutableArray<TrendPoint> Trends { get; init; } = [];
 
     /// <summary>Epochs that have ended.</summary>
     public EpochHistory History { get; init; } = EpochHistory.Empty;
 
-    /// <summary>What keeps this process from following the ledger; null while nothing does.</summary>
+    /// <summary>The reason why this process cannot follow the ledger, or null.</summary>
     public string? Trouble { get; init; }
 
-    /// <summary>What a node showed; null when it was not asked yet, or is in no committee.</summary>
+    /// <summary>A node's probe result; null when it was not asked yet, or is in no committee.</summary>
     public NodeSign? SignOf(ObjectId node) => Nodes?.GetValueOrDefault(node);
 }

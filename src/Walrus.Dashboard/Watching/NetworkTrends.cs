@@ -6,7 +6,7 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>What happened in a stretch of time.</summary>
+/// <summary>The activity in one interval.</summary>
 /// <param name="Ended">When it ended.</param>
 /// <param name="Length">How long it was.</param>
 /// <param name="Reads">Reads that the gateway answered.</param>
@@ -25,7 +25,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
 {
     private const int MaxPoints = 180;
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(8);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromMinutes(8);
 
     /// <summary>The points, oldest first.</summary>
     public ImmutableArray<TrendPoint> Points { get; private set; } = [];
@@ -37,7 +37,7 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
         points = points is [.., var last] && last.Length < points[0].Length ? points.SetItem(points.Length - 1, last.With(next)) : points.Add(next);
         if (points.Length <= MaxPoints)
             return points;
-        return points[0].Length >= Longest
+        return points[0].Length >= MaxInterval
             ? points.RemoveAt(0)
             : [.. points.Chunk(2).Select(static pair => pair.Length == 1 ? pair[0] : pair[0].With(pair[1]))];
     }

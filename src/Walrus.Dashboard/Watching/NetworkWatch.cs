@@ -10,7 +10,7 @@ namespace Walrus.Dashboard.Watching;
 
 /// <summary>
 /// Watches the network once for all viewers of this process: it turns what the ledger and the nodes do into views, and tells the viewers at
-/// most twice a second. While nobody looks it does nothing.
+/// most twice a second. Without viewers it does nothing.
 /// </summary>
 public sealed partial class NetworkWatch(
     LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger, NetworkTrends? trends = null)
@@ -20,7 +20,7 @@ public sealed partial class NetworkWatch(
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BetweenProbes = TimeSpan.FromSeconds(2);
 
-    // Between the page that a browser gets and its live connection nobody watches for a moment.
+    // There is briefly no viewer between serving a page and opening its live connection.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
@@ -40,7 +40,7 @@ public sealed partial class NetworkWatch(
     /// <summary>How many look at present.</summary>
     public int Viewers => _viewers.Count;
 
-    /// <summary>The newest view; if nobody watched until now, one is made.</summary>
+    /// <summary>The newest view; if there was no viewer until now, one is made.</summary>
     public Task<NetworkView> LookAsync()
     {
         lock (_lock)
@@ -93,7 +93,7 @@ public sealed partial class NetworkWatch(
         {
             if (!_ending.IsCancellationRequested && (_viewers.Count > 0 || clock.Underlying.GetElapsedTime(_lastViewer) < Linger))
                 return true;
-            // Whoever comes next begins anew, with a fresh view.
+            // The next viewer starts with a fresh view.
             _watching = Task.CompletedTask;
             _first = NewSignal();
             (_current, _signs, _asking) = (null, null, null);
@@ -114,7 +114,7 @@ public sealed partial class NetworkWatch(
             }
             catch (Exception failure) when (!_ending.IsCancellationRequested)
             {
-                // The next round may succeed; until then the last view stays, without what nobody checks.
+                // The next round may succeed; until then the last view stays, without the parts that are no longer checked.
                 LogFailure(logger, failure);
                 if (_current is { } last)
                     _current = new NetworkView(last.Moment with { Nodes = null, Trouble = "The dashboard cannot look at the network. The log of its server has the reason." });

@@ -19,7 +19,7 @@ public interface INodeProbe
 /// <summary>Asks the storage nodes of the committee whether they answer, by HTTP as readers do, and those of this cluster how they are.</summary>
 public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(3);
 
     // A report asks every shard of a node; one that repairs is asked every time.
     private static readonly TimeSpan BetweenReports = TimeSpan.FromSeconds(10);
@@ -40,7 +40,7 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
             _reported = clock.Underlying.GetTimestamp();
         }
 
-        using CancellationTokenSource limit = new(Patience, clock.Underlying);
+        using CancellationTokenSource limit = new(NodeTimeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         KeyValuePair<ObjectId, NodeSign>[] signs = await Task.WhenAll(committees.Current.Members.Select(async member =>
             KeyValuePair.Create(member.NodeId, await AskAsync(member, either.Token))));
@@ -58,7 +58,7 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
             await clients.For(member.Url).GetHealthAsync(detailed: false, cancellation);
             times = times.With(clock.Underlying.GetElapsedTime(start));
         }
-        // Whatever it is, a node of which nothing sensible comes back serves nobody.
+        // Whatever the cause, a node without a valid answer counts as down.
         catch (Exception)
         {
             return new NodeSign(Answers: false);

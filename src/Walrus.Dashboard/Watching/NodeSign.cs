@@ -2,7 +2,7 @@ using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>What a storage node showed of itself when it was asked last.</summary>
+/// <summary>The result of the latest probe of a storage node.</summary>
 /// <param name="Answers">Whether it answered readers and writers.</param>
 /// <param name="Report">How it is; null when it does not say, as a node of another cluster.</param>
 /// <param name="Scrub">How far it is in reading over what it holds; null when it does not say.</param>

@@ -13,7 +13,7 @@ public sealed record PastEpoch(EpochRewardsPaid Rewards, ChallengeSettled? Chall
     public uint Number => Rewards.Epoch.Value;
 }
 
-/// <summary>What the ledger's events tell of the past.</summary>
+/// <summary>The network's history, derived from the ledger's events.</summary>
 /// <param name="Epochs">Epochs that have ended, newest first.</param>
 public sealed record EpochHistory(ImmutableArray<PastEpoch> Epochs)
 {

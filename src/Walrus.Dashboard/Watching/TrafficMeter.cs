@@ -19,7 +19,7 @@ public readonly record struct RequestTotal(long Count, double Seconds)
     /// <summary>Both together.</summary>
     public static RequestTotal operator +(RequestTotal one, RequestTotal other) => new(one.Count + other.Count, one.Seconds + other.Seconds);
 
-    /// <summary>What came since.</summary>
+    /// <summary>The difference from an earlier reading.</summary>
     public static RequestTotal operator -(RequestTotal one, RequestTotal before) => new(one.Count - before.Count, one.Seconds - before.Seconds);
 }
 
@@ -69,7 +69,9 @@ public sealed class TrafficMeter : IDisposable
         }
     }
 
-    /// <summary>What passed in the last ten seconds, or since it listens; null without a gateway in this process, and in the first second.</summary>
+    /// <summary>
+    /// The traffic of the last ten seconds, or since it listens; null without a gateway in this process, and in the first second.
+    /// </summary>
     public Traffic? Read()
     {
         if (!_hasGateway)

@@ -51,7 +51,7 @@ public sealed class TokenCommandTests : IDisposable
         foreach (string[] wrong in (string[][])[["store", file, "--token", "hush.hush.hush"], ["token", "--secret", "hush"]])
         {
             CliRun run = CliRun.Of(gateway, wrong);
-            run.AssertFails(1, "There is no file", "what stands on a command line is no secret");
+            run.AssertFails(1, "There is no file", "other users can see a command line");
             Assert.DoesNotContain("hush", run.Error, StringComparison.Ordinal);
         }
 

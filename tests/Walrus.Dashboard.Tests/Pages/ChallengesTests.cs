@@ -20,5 +20,5 @@ public sealed class ChallengesTests(LiveNetwork live) : PageContext(live)
 
     [Fact]
     public async Task An_epoch_to_come_has_none() =>
-        Assert.Contains("has not begun", (await ShowAsync<Challenges>(parameters => parameters.Add(static page => page.Number, 999))).Find("header").TextContent, StringComparison.Ordinal);
+        Assert.Contains("has not started", (await ShowAsync<Challenges>(parameters => parameters.Add(static page => page.Number, 999))).Find("header").TextContent, StringComparison.Ordinal);
 }

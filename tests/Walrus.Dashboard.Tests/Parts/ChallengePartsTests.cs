@@ -32,7 +32,7 @@ public sealed class ChallengePartsTests : BunitContext
     public void Disputes_stand_where_both_sides_meet()
     {
         _bench.Hold(0);
-        Assert.Contains("Nobody disputes", ShowDisputes().Markup, StringComparison.Ordinal);
+        Assert.Contains("No answer is disputed", ShowDisputes().Markup, StringComparison.Ordinal);
         _bench.Ok(Node(0), _bench.Dispute(Node(0), Node(3)));
         _bench.Ok(Node(1), _bench.Dispute(Node(1), Node(2)));
         IRenderedComponent<DisputeTable> table = ShowDisputes();

@@ -26,7 +26,7 @@ public sealed class ChallengeViewTests
 
         _bench.Hold(1);
         ChallengeView held = See(1);
-        Assert.Equal((Level.Good, "4 of 4 nodes committed to answers, and nobody disputes them."), (held.Level, held.Sentence));
+        Assert.Equal((Level.Good, "4 of 4 nodes committed to answers, and none is disputed."), (held.Level, held.Sentence));
         Assert.Equal([null, 5ul], held.Rounds.Select(static round => round.Story.Opening?.Eligible));
         Assert.All(held.Nodes, static node => Assert.Equal((10, 2, null), (node.Proven, node.Round, node.Reason)));
     }

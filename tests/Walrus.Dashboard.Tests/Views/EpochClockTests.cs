@@ -45,7 +45,7 @@ public sealed class EpochClockTests
         _ledger.Sync();
         EpochClock clock = At(0.6);
         Assert.Equal(["Storage challenge", "Epoch 2 begins"], clock.Next.Select(static coming => coming.Title));
-        Assert.StartsWith("The same nodes go on, and no shard moves", clock.Next[^1].Meaning, StringComparison.Ordinal);
+        Assert.StartsWith("The same nodes continue, and no shard moves", clock.Next[^1].Meaning, StringComparison.Ordinal);
     }
 
     private StageKind StageAt(double fraction) => At(fraction).Stage!.Kind;

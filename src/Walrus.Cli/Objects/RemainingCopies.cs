@@ -7,14 +7,14 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary>Asks the storage nodes what is left of a deleted blob: they keep it as long as anybody's blob object needs it.</summary>
-internal sealed class Remains(NetworkDetails network, CommandConsole console) : IDisposable
+/// <summary>Asks the storage nodes what is left of a deleted blob: they keep it as long as any blob object needs it.</summary>
+internal sealed class RemainingCopies(NetworkDetails network, CommandConsole console) : IDisposable
 {
-    private const int MostQuestions = 10;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private const int MaxAttempts = 10;
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    private readonly NodeConnections _nodes = new(console, network.Info, Patience);
+    private readonly NodeConnections _nodes = new(console, network.Info, NodeTimeout);
 
     /// <summary>Whether the nodes still store the blob.</summary>
     public static bool IsStored(BlobStatus? status) => status is BlobStatus.Permanent { IsCertified: true } or BlobStatus.Deletable { DeletableCounts.Certified: > 0 };
@@ -27,7 +27,7 @@ internal sealed class Remains(NetworkDetails network, CommandConsole console) : 
     public async Task<BlobStatus?> AskAfterAsync(BlobId blob, BlobStatus? before, CancellationToken cancellation)
     {
         BlobStatus? after = await AskAsync(blob, cancellation);
-        for (int asked = 1; before is not null && after == before && asked < MostQuestions; asked++)
+        for (int asked = 1; before is not null && after == before && asked < MaxAttempts; asked++)
         {
             await Task.Delay(Interval, console.Clock, cancellation);
             after = await AskAsync(blob, cancellation);

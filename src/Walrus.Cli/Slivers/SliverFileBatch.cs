@@ -8,12 +8,12 @@ namespace Walrus.Cli.Slivers;
 /// Keeps the slivers of some neighbouring pairs in memory, of other ones later in the same memory: to go through all slivers of a
 /// blob in order without ever holding them all.
 /// </summary>
-internal sealed class SliverBatch : ISliverSink
+internal sealed class SliverFileBatch : ISliverSink
 {
     private readonly byte[][] _primary;
     private readonly byte[][] _secondary;
 
-    public SliverBatch(RedStuffParameters parameters, long blobSize, int pairs)
+    public SliverFileBatch(RedStuffParameters parameters, long blobSize, int pairs)
     {
         _primary = [.. Enumerable.Range(0, pairs).Select(_ => NewSliver(Axis.Primary))];
         _secondary = [.. Enumerable.Range(0, pairs).Select(_ => NewSliver(Axis.Secondary))];

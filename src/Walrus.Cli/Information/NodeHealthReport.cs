@@ -3,29 +3,29 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Cli.Information;
 
-/// <summary>What a storage node says of itself, or why it says nothing.</summary>
+/// <summary>A storage node's health report, or the reason why there is none.</summary>
 /// <param name="Id">Its id on the ledger, if it is known.</param>
 /// <param name="Name">Its name, if it is known.</param>
 /// <param name="Url">Where it listens.</param>
 /// <param name="Health">What it says.</param>
 /// <param name="Failure">Why it says nothing.</param>
-internal sealed record NodeReport(string? Id, string? Name, Uri Url, NodeHealth? Health, string? Failure)
+internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeHealth? Health, string? Failure)
 {
-    /// <summary>The public key of its transport, as the ledger has it: empty if the node has none, null if nobody looked.</summary>
+    /// <summary>The public key of its transport, as the ledger has it: empty if the node has none, null if it was not looked up.</summary>
     public ReadOnlyMemory<byte>? NetworkKey { get; init; }
 
     /// <summary>One word or two for people.</summary>
     public string Status => Health?.NodeStatus ?? "does not answer";
 
-    public static async Task<NodeReport> AskAsync(string? id, string? name, Uri url, StorageNodeClients nodes, bool detailed, CancellationToken cancellation)
+    public static async Task<NodeHealthReport> AskAsync(string? id, string? name, Uri url, StorageNodeClients nodes, bool detailed, CancellationToken cancellation)
     {
         try
         {
-            return new NodeReport(id, name, url, await nodes.For(url).GetHealthAsync(detailed, cancellation), null);
+            return new NodeHealthReport(id, name, url, await nodes.For(url).GetHealthAsync(detailed, cancellation), null);
         }
         catch (StorageNodeException failed)
         {
-            return new NodeReport(id, name, url, null, failed.Message);
+            return new NodeHealthReport(id, name, url, null, failed.Message);
         }
     }
 
