@@ -1,4 +1,4 @@
-# Prometheus rules for a Walrus.Cloud network. docs/watching.md says what to do when one fires.
+# Prometheus rules for a Walrus.Cloud network. docs/reference/metrics.md says what to do when one fires.
 groups:
   - name: walrus
     rules:

@@ -3,7 +3,7 @@ using Walrus.Server.Tests;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Pages stay quick when the network is large. The figures are printed, for docs/dashboard.md.</summary>
+/// <summary>Pages stay quick when the network is large. The figures are printed, for docs/reference/dashboard.md.</summary>
 public sealed class LargeNetworkTests(Browser browser)
 {
     private const int ViewersPerBatch = 7;

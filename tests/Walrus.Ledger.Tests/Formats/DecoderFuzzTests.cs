@@ -83,7 +83,7 @@ public sealed class DecoderFuzzTests
         Check<Block>([writer.ToArray()]);
     }
 
-    private static byte[] Example(string type) => FormatDocument.Bytes(FormatDocument.Rows("Blocks").Single(row => row[0] == type)[2]);
+    private static byte[] Example(string type) => FormatDocument.Bytes(FormatDocument.Rows("Types").Single(row => row[0] == type)[2]);
 
     private static void Check<T>(byte[][] samples) where T : IBcs<T>
     {

@@ -16,7 +16,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Tests.Formats;
 
-/// <summary>The bytes that others rely on are those of docs/ledger-format.md, in both directions.</summary>
+/// <summary>The bytes that others rely on are those of docs/spec/ledger-format.md, in both directions.</summary>
 public sealed class FormatTests
 {
     private static readonly NetworkId Network = new(Samples.Repeated(0x77));
@@ -144,7 +144,7 @@ public sealed class FormatTests
         Assert.Equal("0x5fd12590797a87fd95a4e6ae32213ad655e14d1b9c6b04ab25878b38acc5851a", NetworkId.Of(genesis).ToString());
     }
 
-    private static string Example(string type) => FormatDocument.Rows("Blocks").Concat(FormatDocument.Rows("Checkpoints and proofs")).Single(row => row[0] == type)[2];
+    private static string Example(string type) => FormatDocument.Rows("Types").Concat(FormatDocument.Rows("Checkpoints and proofs")).Single(row => row[0] == type)[2];
 
     private static int Number(string cell) => int.Parse(cell, CultureInfo.InvariantCulture);
 

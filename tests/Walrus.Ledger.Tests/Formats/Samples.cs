@@ -13,7 +13,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Tests.Formats;
 
-/// <summary>One value of every command and event: those of the examples in docs/ledger-format.md.</summary>
+/// <summary>One value of every command and event: those of the examples in docs/spec/ledger-format.md.</summary>
 internal static class Samples
 {
     public static readonly ObjectId First = new(Repeated(0x11));

@@ -31,7 +31,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     public async Task Every_metric_that_is_exported_has_its_line_on_the_page()
     {
         await network.StoreAndReadAsync(seed: 2);
-        string page = await File.ReadAllTextAsync(FileOf("docs/watching.md"));
+        string page = await File.ReadAllTextAsync(FileOf("docs/metrics.md"));
         IEnumerable<string> exported = (await Scrape.TakeAsync(network.Gateway)).Names
             .Where(static name => name.StartsWith("walrus_", StringComparison.Ordinal))
             .Select(static name => Kinds.FirstOrDefault(kind => name.EndsWith(kind, StringComparison.Ordinal)) is { } kind ? name[..^kind.Length] : name);
@@ -41,7 +41,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     [Fact]
     public async Task Every_alert_has_its_line_on_the_page()
     {
-        string page = await File.ReadAllTextAsync(FileOf("docs/watching.md"));
+        string page = await File.ReadAllTextAsync(FileOf("docs/metrics.md"));
         Assert.All(Alerts().Matches(await File.ReadAllTextAsync(Rules)), rule => Assert.Contains($"| `{rule.Groups["name"].Value}` |", page, StringComparison.Ordinal));
     }
 
