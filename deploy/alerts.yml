@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: The process {{ $labels.instance }} does not answer Prometheus.
 
-      # The rules below look at what processes say about themselves. This one notices that none says anything.
+      # The rules below use metrics that the processes report. This one fires when there are none.
       - alert: WalrusGatewaysDown
         expr: absent(walrus_node_up)
         for: 2m

@@ -36,7 +36,7 @@ spec:
       labels:
         app: gateway
     spec:
-      # 5 seconds until no request comes any more, and 10 in which the server drains and stops.
+      # 5 seconds for new requests to stop, and 10 for the server to drain.
       terminationGracePeriodSeconds: 25
       topologySpreadConstraints:
         - maxSkew: 1

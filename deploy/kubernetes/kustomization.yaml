@@ -34,7 +34,7 @@ secretGenerator:
       - secrets/keys/node-2.protocol.key
       - secrets/keys/node-3.account.key
       - secrets/keys/node-3.protocol.key
-  # Each gateway pays with an account of its own, which is called like its pod.
+  # Each gateway pays with its own account, named after its pod.
   - name: gateway-keys
     files:
       - gateway-0.account.key=secrets/keys/gateway.account.key

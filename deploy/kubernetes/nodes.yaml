@@ -1,11 +1,11 @@
-# Four storage nodes. Their pods are called like the nodes of the genesis: node-0 to node-3.
+# Four storage nodes. Their pods are named after the nodes of the genesis: node-0 to node-3.
 apiVersion: v1
 kind: Service
 metadata:
   name: node
 spec:
   clusterIP: None
-  # A node is asked for what it has while it still starts.
+  # Peers must reach a node while it is still starting.
   publishNotReadyAddresses: true
   selector:
     app: node
@@ -83,7 +83,7 @@ spec:
               containerPort: 9185
             - name: silo
               containerPort: 11111
-          # A start executes what the node missed of the ledger: up to an hour.
+          # A start replays the blocks that the node missed, which may take an hour.
           startupProbe:
             httpGet:
               path: /alive

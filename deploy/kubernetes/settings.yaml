@@ -1,4 +1,4 @@
-# What all processes of the cluster have in common. Each option of the server can stand here: Walrus__ScrubRate for --scrub-rate.
+# Settings that all processes of the cluster share. Any server option can be set here: Walrus__ScrubRate for --scrub-rate.
 apiVersion: v1
 kind: ConfigMap
 metadata:
