@@ -27,6 +27,25 @@ internal static class Bytes
 
     public static SliverKey Key(byte blob, int shard = 0, Axis axis = Axis.Primary) => new(Blob(blob), new ShardIndex(shard), axis);
 
+    /// <summary>The first slivers of a blob, pair by pair.</summary>
+    public static SliverKey[] Keys(byte blob, int count) => [.. Enumerable.Range(0, count).Select(i => Key(blob, i / 2, (Axis)(i % 2)))];
+
+    /// <summary>Puts slivers of one blob in one call.</summary>
+    public static ValueTask<int> PutTogetherAsync(
+        this ISliverStore store, SliverKey[] keys, Func<SliverKey, byte[]> payloadOf, byte[]? metadata = null) =>
+        store.PutSliversAsync(keys[0].Blob, metadata, [.. keys.Select(key => new SliverPayload(key.Shard, key.Axis, payloadOf(key)))]);
+
+    /// <summary>Reads slivers in one call; null for each that is not held or is damaged.</summary>
+    public static async Task<byte[]?[]> ReadTogetherAsync(this ISliverStore store, SliverKey[] keys)
+    {
+        using StoredSlivers read = await store.ReadSliversAsync(keys);
+        return [.. Enumerable.Range(0, read.Count).Select(i => read.TryGet(i, out ReadOnlyMemory<byte> bcs) ? bcs.ToArray() : null)];
+    }
+
+    /// <summary>A short payload that differs from key to key.</summary>
+    public static byte[] For(SliverKey key) =>
+        Random(key.Blob.Bytes.ToArray()[0] * 10_000 + key.Shard.Value * 2 + (int)key.Axis, key.Axis == Axis.Primary ? 70 : 35);
+
     /// <summary>The bytes of a read, which is disposed; null when nothing was held.</summary>
     public static async Task<byte[]?> TakeAsync(ValueTask<IMemoryOwner<byte>?> read)
     {

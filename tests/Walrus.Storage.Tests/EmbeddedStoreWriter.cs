@@ -15,8 +15,9 @@ internal static class EmbeddedStoreWriter
         for (int round = first; ; round++)
         {
             Console.WriteLine($"begin {round}");
-            await Task.WhenAll(Keys(round).Select(key => store.PutSliverAsync(key, PayloadOf(key)).AsTask()));
-            await store.PutMetadataAsync(BlobOf(round), MetadataOf(round));
+            // Some rounds write single records, some a bundle, some both.
+            await Task.WhenAll(Keys(round).Take(round % 5).Select(key => store.PutSliverAsync(key, PayloadOf(key)).AsTask()));
+            await store.PutTogetherAsync([.. Keys(round)], PayloadOf, MetadataOf(round));
             if (DeletedBy(round) is { } old)
                 await store.DeleteBlobAsync(BlobOf(old));
             await store.FlushAsync();

@@ -14,7 +14,7 @@ internal static class KillPointWriter
     private const int Rounds = 8;
 
     // Two records fill a segment, so that segments are begun on the way.
-    public static readonly EmbeddedStoreOptions StoreOptions = new() { SegmentBytes = 1200 };
+    public static readonly EmbeddedStoreOptions StoreOptions = new() { SegmentBytes = 1300 };
     public static readonly EmbeddedStoreOptions RewritingOptions = new() { SegmentBytes = 64 << 10, RewriteBytesPerSecond = long.MaxValue };
     public static readonly LocalJournalOptions JournalOptions = new() { SegmentBytes = 900 };
 
@@ -53,7 +53,7 @@ internal static class KillPointWriter
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, Path.Combine(folder, "index"), StoreOptions);
         for (int i = 0; i < Rounds; i++)
         {
-            await store.PutSliverAsync(Bytes.Key(1, i), PayloadOf(i));
+            await store.PutTogetherAsync([Bytes.Key(1, i), Bytes.Key(1, i, Axis.Secondary)], key => key.Axis == Axis.Primary ? PayloadOf(i) : [1]);
             await store.FlushAsync();
             Console.WriteLine($"{i}");
         }
@@ -65,7 +65,8 @@ internal static class KillPointWriter
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, Path.Combine(folder, "index"), RewritingOptions);
         for (int i = 0; i < RewrittenBlobs; i++)
         {
-            await store.PutSliverAsync(KeyOf(i), Bytes.Random(i, 1000));
+            // With metadata it is a bundle.
+            await store.PutTogetherAsync([KeyOf(i)], _ => Bytes.Random(i, 1000), i % 3 == 0 ? null : [1]);
             await store.SetEndAsync(KeyOf(i).Blob, new Epoch(LivesOn(i) ? 9u : 2u));
         }
         await store.DeleteExpiredAsync(new Epoch(2));

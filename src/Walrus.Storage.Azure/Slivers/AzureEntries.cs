@@ -14,7 +14,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
     /// <returns>Its tag; null when it is there already.</returns>
     public async Task<ETag?> CreateAsync(EntryKey key, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
     {
-        using var bytes = new PooledBytes(LogRecordHeader.Length, payload.Length);
+        using var bytes = new PooledPayload(LogRecordHeader.Length, payload.Length);
         payload.CopyTo(bytes.Memory);
         new LogRecordHeader(LogRecordKind.Put, key, payload.Length, Checksum.Of(payload.Span), default, default).Write(bytes.Whole.Span, _seed);
         try
@@ -35,9 +35,9 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
     }
 
     /// <summary>Reads an entry; null when it is gone, incomplete, damaged or another one.</summary>
-    public async Task<PooledBytes?> ReadAsync(EntryKey key, int length, CancellationToken cancellationToken)
+    public async Task<PooledPayload?> ReadAsync(EntryKey key, int length, CancellationToken cancellationToken)
     {
-        var bytes = new PooledBytes(LogRecordHeader.Length, length);
+        var bytes = new PooledPayload(LogRecordHeader.Length, length);
         try
         {
             using BlobDownloadStreamingResult result = await Blob(key).DownloadStreamingAsync(cancellationToken: cancellationToken);
@@ -93,7 +93,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
         return (await Blob(key).UploadAsync(stream, options, cancellationToken)).Value.ETag;
     }
 
-    private bool IsEntry(PooledBytes bytes, EntryKey key) =>
+    private bool IsEntry(PooledPayload bytes, EntryKey key) =>
         LogRecordHeader.TryRead(bytes.Whole.Span, _seed, default, out LogRecordHeader header)
         && header.Kind == LogRecordKind.Put && header.Key == key && header.PayloadLength == bytes.Memory.Length
         && Checksum.Of(bytes.Memory.Span) == header.PayloadChecksum;

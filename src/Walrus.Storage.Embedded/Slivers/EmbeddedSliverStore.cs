@@ -11,45 +11,33 @@ namespace Walrus.Storage.Slivers;
 /// index of them in RocksDB, of which the segments are the write-ahead log. The bytes are described in
 /// <c>docs/storage-format.md</c>.
 /// </summary>
-public sealed partial class EmbeddedSliverStore : ISliverStore, IBitRot
+public sealed class EmbeddedSliverStore : ISliverStore, IBitRot
 {
     private const string IndexFolder = "index";
+    private const int ExpiredAtATime = 256;
 
-    private readonly IStorageDevice _device;
-    private readonly EmbeddedStoreOptions _options;
-    private readonly IndexFiles _indexFiles;
-    private readonly IndexGate _index;
+    private readonly StoreWriter _writer;
+    private readonly StoreReader _reader;
+    private readonly StoreRewriter _rewriter;
     private readonly IDisposable? _lock;
-    private readonly WriteQueue _queue;
-    private readonly GroupCommit _commit;
     private readonly long _cutBytes;
-
-    // Held while files are synced or removed, so that neither meets the other.
-    private readonly SemaphoreSlim _files = new(1, 1);
-    private volatile SliverLog _log;
-    private volatile string? _refusal;
     private volatile bool _disposed;
-    private long _damaged;
-    private long _rebuilds;
 
     private EmbeddedSliverStore(IStorageDevice device, EmbeddedStoreOptions options, OpenedLog opened)
     {
-        _device = device;
-        _options = options;
-        _indexFiles = opened.Files;
-        _index = new IndexGate(opened.Books);
+        _writer = new StoreWriter(device, options, opened);
+        _reader = new StoreReader(_writer);
+        _rewriter = new StoreRewriter(_writer, options);
         _lock = opened.Lock;
-        _log = opened.Log;
-        _damaged = opened.Damaged;
         _cutBytes = opened.CutBytes;
-        _rebuilds = opened.WasRebuilt ? 1 : 0;
-        _queue = new WriteQueue(options.QueueLength, Math.Min(options.BatchBytes, options.SegmentBytes), PutAllAsync);
-        _commit = new GroupCommit(CommitAsync);
-        _rewriting = Task.Run(RewriteWhenErasedAsync);
     }
 
     /// <inheritdoc/>
-    public Guid StoreId => _log.StoreId;
+    public Guid StoreId => _writer.Log.StoreId;
+
+    private StoreWriter Writer => _disposed ? throw new ObjectDisposedException(nameof(EmbeddedSliverStore)) : _writer;
+
+    private StoreIndex Index => _writer.Index;
 
     /// <summary>Opens the store in this folder, or creates one.</summary>
     /// <exception cref="StoreLockedException">Another process or handle has it open.</exception>
@@ -81,70 +69,193 @@ public sealed partial class EmbeddedSliverStore : ISliverStore, IBitRot
     }
 
     /// <inheritdoc/>
+    public ValueTask<bool> PutMetadataAsync(BlobId blob, ReadOnlyMemory<byte> bcs, CancellationToken cancellationToken = default) =>
+        Writer.Queue.PutAsync(LogEntry.Put(EntryKey.Metadata(blob), bcs), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<bool> PutSliverAsync(SliverKey key, ReadOnlyMemory<byte> bcs, CancellationToken cancellationToken = default) =>
+        Writer.Queue.PutAsync(LogEntry.Put(EntryKey.Sliver(key), bcs), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<int> PutSliversAsync(
+        BlobId blob, ReadOnlyMemory<byte> metadata, IReadOnlyList<SliverPayload> slivers, CancellationToken cancellationToken = default)
+    {
+        int next = metadata.IsEmpty ? 0 : 1;
+        var puts = new LogEntry[next + slivers.Count];
+        if (!metadata.IsEmpty)
+            puts[0] = LogEntry.Put(EntryKey.Metadata(blob), metadata);
+        // Readers ask for the slivers of one axis, so these lie side by side.
+        foreach (bool primary in (ReadOnlySpan<bool>)[true, false])
+        {
+            foreach ((ShardIndex shard, Axis axis, ReadOnlyMemory<byte> bcs) in slivers)
+            {
+                if (primary == (axis is Axis.Primary))
+                    puts[next++] = LogEntry.Put(new EntryKey(blob, EntryKey.SlotOf(shard, axis)), bcs);
+            }
+        }
+        return Writer.Queue.PutAsync(puts, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask FlushAsync(CancellationToken cancellationToken = default) => await Writer.FlushAsync().WaitAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken = default) =>
-        ReadAsync(EntryKey.Metadata(blob), cancellationToken);
+        _reader.ReadAsync(EntryKey.Metadata(blob), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IMemoryOwner<byte>?> ReadSliverAsync(SliverKey key, CancellationToken cancellationToken = default) =>
-        ReadAsync(EntryKey.Sliver(key), cancellationToken);
+        _reader.ReadAsync(EntryKey.Sliver(key), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<StoredSlivers> ReadSliversAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken = default)
+    {
+        var slivers = new StoredSlivers(keys.Count);
+        try
+        {
+            await _reader.ReadRunsAsync(keys, slivers, cancellationToken);
+            for (int i = 0; i < keys.Count; i++)
+            {
+                if (!slivers.TryGet(i, out _))
+                    await slivers.ReadOneAsync(this, i, keys[i], cancellationToken);
+            }
+            return slivers;
+        }
+        catch
+        {
+            slivers.Dispose();
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<bool> ReadPiecesAsync(
+        SliverKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken = default) =>
+        await _reader.TryReadPiecesAsync(EntryKey.Sliver(key), pieces, target, cancellationToken)
+        || await pieces.ReadFromWholeAsync(this, key, target, cancellationToken);
+
+    /// <inheritdoc/>
+    public bool ContainsMetadata(BlobId blob) => Index.Find(EntryKey.Metadata(blob)) is not null;
+
+    /// <inheritdoc/>
+    public bool ContainsSliver(SliverKey key) => Index.Find(EntryKey.Sliver(key)) is not null;
+
+    /// <inheritdoc/>
+    public int? FindSliverLength(SliverKey key) => Index.Find(EntryKey.Sliver(key))?.Length;
+
+    /// <inheritdoc/>
+    public Epoch? FindEnd(BlobId blob)
+    {
+        IndexedBlob known = Index.Ask(blob, static (books, blob) => books.Catalog.FindBlob(blob));
+        return known.HasEnd ? known.End : null;
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<BlobId> ListBlobs(BlobId? after, int limit) =>
+        Index.Ask((after, limit), static (books, page) => books.Catalog.ListBlobs(page.after, page.limit));
+
+    /// <inheritdoc/>
+    public IReadOnlyList<SliverKey> ListSlivers(BlobId blob) => Index.Ask(blob, static (books, blob) => books.Catalog.ListSlivers(blob));
+
+    /// <inheritdoc/>
+    public IReadOnlyList<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit) => Index.Ask(
+        (shard, axis, after, limit),
+        static (books, page) => books.Catalog.ListSlivers(page.shard, page.axis, page.after, page.limit));
+
+    /// <inheritdoc/>
+    public async ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) => await NoteIfAsync(
+        catalog => catalog.FindBlob(blob) is { Entries: > 0 } or { HasEnd: true }, LogRecordKind.DeleteBlob, new(blob, 0), cancellationToken) > 0;
+
+    /// <inheritdoc/>
+    public async ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) => await NoteIfAsync(
+        catalog => catalog.Find(EntryKey.Sliver(key)) is not null, LogRecordKind.DeleteEntry, EntryKey.Sliver(key), cancellationToken) > 0;
+
+    /// <inheritdoc/>
+    public ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default) =>
+        NoteIfAsync(catalog => catalog.HoldsShard(shard), LogRecordKind.DeleteShard, new(default, shard.Value), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask SetEndAsync(BlobId blob, Epoch end, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(end.Value, nameof(end));
+        await NoteIfAsync(catalog => catalog.FindBlob(blob).End != end, LogRecordKind.End, new(blob, end.Value), cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default)
+    {
+        int deleted = 0;
+        // Page by page, so that puts get their turn in between.
+        for (int page = ExpiredAtATime; page == ExpiredAtATime; deleted += page)
+        {
+            await Writer.NoteAsync(catalog =>
+            {
+                List<BlobId> expired = catalog.ListExpired(now, ExpiredAtATime);
+                page = expired.Count;
+                return expired.ConvertAll(blob => LogEntry.Note(LogRecordKind.DeleteBlob, new EntryKey(blob, 0)));
+            }, cancellationToken);
+        }
+        return deleted;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DropAllAsync(CancellationToken cancellationToken = default) => await Writer.WipeAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<int> RotAsync(double rate, int seed, CancellationToken cancellationToken = default)
+    {
+        var plan = new RotPlan(rate, seed);
+        int damaged = 0;
+        await Writer.Queue.RunAsync(async () =>
+        {
+            foreach (BlobId blob in await Index.AskInTurnAsync(static books => books.Catalog.ListBlobs(null, int.MaxValue)))
+            {
+                foreach ((uint slot, LogLocation location) in await Index.AskInTurnAsync(books => books.Catalog.EntriesOf(blob)))
+                {
+                    if (slot == EntryKey.MetadataSlot || !plan.TryDraw(location.Length, out int index, out byte mask))
+                        continue;
+                    await FlipAsync(_writer.Log.Find(location.Segment)!.File, location.Offset + index, mask, cancellationToken);
+                    damaged++;
+                }
+            }
+        }, cancellationToken);
+        return damaged;
+    }
 
     /// <inheritdoc/>
     public SliverStoreStatistics GetStatistics()
     {
-        SliverLog log = _log;
-        IndexState state = Ask(0, static (books, _) => books.State);
-        LogSegment[] segments = log.Snapshot();
+        IndexState state = Index.Ask(0, static (books, _) => books.State);
+        LogSegment[] segments = _writer.Log.Snapshot();
         return new(
             state.Blobs, state.Slivers, state.LiveBytes, segments.Sum(static segment => segment.AllocatedBytes), segments.Length,
-            Interlocked.Read(ref _damaged), _cutBytes, log.Broken ?? _refusal, Interlocked.Read(ref _rebuilds))
+            Index.Damaged + _writer.Dropped, _cutBytes, _writer.Refusal, Index.Rebuilds)
         {
-            RewrittenBytes = Interlocked.Read(ref _rewrittenBytes),
+            RewrittenBytes = _rewriter.RewrittenBytes,
         };
     }
 
-    /// <summary>Writes and syncs what is waiting, closes the files and gives the lock back.</summary>
+    /// <summary>Writes and syncs what is waiting, closes the files and releases the lock.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, true))
             return;
-        await _closing.CancelAsync();
-        await _rewriting;
-        try
-        {
-            await CloseLogAsync();
-        }
-        catch (StoreUnwritableException)
-        {
-            // Nothing that was not flushed had been promised to anybody.
-        }
-        await _queue.DisposeAsync();
-        _index.Dispose();
-        _log.Dispose();
+        await _rewriter.DisposeAsync();
+        await _writer.DisposeAsync();
         _lock?.Dispose();
-        _closing.Dispose();
     }
 
-    private async ValueTask<IMemoryOwner<byte>?> ReadAsync(EntryKey key, CancellationToken cancellationToken)
+    /// <summary>Runs a pass of the rewriter now.</summary>
+    internal Task RewriteAsync(CancellationToken cancellationToken) => _rewriter.RewriteAsync(cancellationToken);
+
+    private ValueTask<int> NoteIfAsync(Func<SliverCatalog, bool> isNeeded, LogRecordKind kind, EntryKey key, CancellationToken cancellationToken) =>
+        Writer.NoteAsync(catalog => isNeeded(catalog) ? [LogEntry.Note(kind, key)] : [], cancellationToken);
+
+    private static async ValueTask FlipAsync(IStorageFile file, long offset, byte mask, CancellationToken cancellationToken)
     {
-        ObjectDisposedException.ThrowIf(_disposed, this);
-        while (Find(key) is { } location)
-        {
-            Exception? cause = null;
-            try
-            {
-                SliverLog log = _log;
-                if (log.Find(location.Segment) is { } segment
-                    && await LogReading.ReadAsync(segment, key, location, log.Seed, cancellationToken) is { } bytes)
-                    return bytes;
-            }
-            catch (Exception error) when (error is IOException or ObjectDisposedException)
-            {
-                // An unreadable sector; or the segment was removed between looking up and reading, which the drop below tells apart.
-                cause = error;
-            }
-            if (await DropDamagedAsync(key, location))
-                throw key.Corrupted(cause);
-        }
-        return null;
+        byte[] one = new byte[1];
+        await file.ReadAsync(offset, one, cancellationToken);
+        one[0] ^= mask;
+        await file.WriteAsync(offset, [one]);
     }
 }

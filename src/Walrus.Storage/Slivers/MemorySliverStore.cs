@@ -167,11 +167,11 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
         return ValueTask.FromResult(true);
     }
 
-    private PooledBytes? Read(EntryKey key)
+    private PooledPayload? Read(EntryKey key)
     {
         if (!_index.TryFind(key, out Held? held))
             return null;
-        var copy = new PooledBytes(held.Bytes.Length);
+        var copy = new PooledPayload(held.Bytes.Length);
         held.Bytes.CopyTo(copy.Memory);
         if (Checksum.Of(copy.Memory.Span) == held.Checksum)
             return copy;

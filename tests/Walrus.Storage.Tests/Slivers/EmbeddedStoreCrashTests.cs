@@ -47,11 +47,10 @@ public sealed class EmbeddedStoreCrashTests
     {
         var device = new RecordingDevice();
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, Small, Cancel);
-        await PutAsync(store, Bytes.Key(1), 40);
-        await PutAsync(store, Bytes.Key(1, 1, Axis.Secondary), 90);
+        await PutTogetherAsync(store, [Bytes.Key(1), Bytes.Key(1, 1, Axis.Secondary)]);
         await FlushAsync(store, device);
         await PutAsync(store, Bytes.Key(2), 0);
-        await PutAsync(store, Bytes.Key(3), 300);
+        await PutTogetherAsync(store, Bytes.Keys(3, 5));
         await FlushAsync(store, device);
         await store.DeleteBlobAsync(Bytes.Blob(1), Cancel);
         NoteDeleted(key => key.Blob == Bytes.Blob(1));
@@ -62,7 +61,7 @@ public sealed class EmbeddedStoreCrashTests
         NoteDeleted(key => key.Shard == new ShardIndex(1));
         await PutAsync(store, Bytes.Key(6), 60);
         await FlushAsync(store, device);
-        await PutAsync(store, Bytes.Key(7), 20);
+        await PutTogetherAsync(store, Bytes.Keys(7, 2));
         return device;
     }
 
@@ -71,6 +70,12 @@ public sealed class EmbeddedStoreCrashTests
         _slivers[key] = Bytes.Random(_slivers.Count, length);
         Assert.True(await store.PutSliverAsync(key, _slivers[key], Cancel));
         _held.Add(key);
+    }
+
+    private async Task PutTogetherAsync(EmbeddedSliverStore store, SliverKey[] keys)
+    {
+        Assert.Equal(keys.Length, await store.PutTogetherAsync(keys, key => _slivers[key] = Bytes.For(key)));
+        _held.UnionWith(keys);
     }
 
     private async Task FlushAsync(EmbeddedSliverStore store, RecordingDevice device)

@@ -13,7 +13,7 @@ public sealed class EmbeddedStoreModelTests
     private static readonly EmbeddedStoreOptions Options = new() { SegmentBytes = 700 };
 
     private static readonly Gen<Step> Steps = Gen.Select(
-        Gen.Int[0, 14], Gen.Byte[0, 3], Gen.Int[0, 2], Gen.Int[0, 1], Gen.Int[0, 200],
+        Gen.Int[0, 15], Gen.Byte[0, 3], Gen.Int[0, 2], Gen.Int[0, 1], Gen.Int[0, 200],
         (action, blob, shard, axis, length) => new Step(action, Bytes.Key(blob, shard, (Axis)axis), length));
 
     [Fact]
@@ -63,6 +63,16 @@ public sealed class EmbeddedStoreModelTests
         byte[] payload = Bytes.Random(step.Length, step.Length);
         switch (step.Action)
         {
+            case <= 1:
+                SliverKey[] keys = [step.Key, .. Bytes.Keys(step.Key.Blob.Bytes.ToArray()[0], 6).Where((_, i) => (step.Length >> i & 1) == 1)];
+                bool addsMetadata = step.Action == 1 && metadata.TryAdd(step.Key.Blob, [1]);
+                int added = keys.Count(key => slivers.TryAdd(key, payload)) + (addsMetadata ? 1 : 0);
+                Assert.Equal(added, await store.PutTogetherAsync(keys, _ => payload, step.Action == 1 ? [1] : null));
+                break;
+            case 15:
+                await store.FlushAsync();
+                await store.RewriteAsync(CancellationToken.None);
+                break;
             case <= 4:
                 Assert.Equal(slivers.TryAdd(step.Key, payload), await store.PutSliverAsync(step.Key, payload));
                 break;
@@ -108,6 +118,13 @@ public sealed class EmbeddedStoreModelTests
         }
         foreach ((SliverKey key, byte[] sliver) in slivers)
             Assert.Equal(sliver, await Bytes.TakeAsync(store.ReadSliverAsync(key)));
+        Assert.Equal(slivers.Values, await store.ReadTogetherAsync([.. slivers.Keys]));
+        foreach ((_, ShardIndex shard, Axis axis) in Bytes.Keys(0, 6))
+        {
+            SliverKey[] held = [.. slivers.Keys.Where(key => key.Shard == shard && key.Axis == axis).Order()];
+            for (int skipped = 0; skipped <= held.Length; skipped++)
+                Assert.Equal(held.Skip(skipped).Take(2), store.ListSlivers(shard, axis, skipped == 0 ? null : held[skipped - 1].Blob, 2));
+        }
         foreach (byte number in (byte[])[0, 1, 2, 3])
             Assert.Equal(model.Ends.TryGetValue(Bytes.Blob(number), out Epoch end) ? end : null, store.FindEnd(Bytes.Blob(number)));
         SliverStoreStatistics statistics = store.GetStatistics();

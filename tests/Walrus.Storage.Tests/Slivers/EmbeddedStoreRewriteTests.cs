@@ -15,12 +15,15 @@ public sealed class EmbeddedStoreRewriteTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    /// <summary>Slivers of a blob at a node, and their bytes: small blobs in networks of 100, 301 and 1000 shards.</summary>
-    public static TheoryData<int, int> Shapes => new() { { 20, 2900 }, { 60, 1200 }, { 200, 700 } };
+    /// <summary>Slivers of a blob at a node, their bytes, and how many come together: small blobs at 100, 301 and 1000 shards.</summary>
+    public static TheoryData<int, int, int> Shapes => new()
+    {
+        { 20, 2900, 1 }, { 60, 1200, 2 }, { 20, 2900, 20 }, { 60, 1200, 60 }, { 200, 700, 200 },
+    };
 
     [Theory]
     [MemberData(nameof(Shapes))]
-    public async Task After_waves_of_blobs_that_end_the_disk_holds_what_lives_and_a_segment(int slivers, int length)
+    public async Task After_waves_of_blobs_that_end_the_disk_holds_what_lives_and_a_segment(int slivers, int length, int together)
     {
         var disk = new MemoryDevice();
         long stored = 0;
@@ -28,7 +31,7 @@ public sealed class EmbeddedStoreRewriteTests
         {
             for (int wave = 0; wave < 10; wave++)
             {
-                stored += await StoreWaveAsync(store, wave, slivers, length);
+                stored += await StoreWaveAsync(store, wave, slivers, length, together);
                 await store.DeleteExpiredAsync(new Epoch((uint)wave + 2), Cancel);
                 await store.FlushAsync(Cancel);
                 await store.RewriteAsync(Cancel);
@@ -36,7 +39,7 @@ public sealed class EmbeddedStoreRewriteTests
             SliverStoreStatistics statistics = store.GetStatistics();
             Assert.Equal(10, statistics.Blobs);
             Assert.InRange(statistics.StoredBytes, statistics.LiveBytes, (long)(statistics.LiveBytes * 1.3) + SegmentBytes);
-            Assert.InRange(statistics.RewrittenBytes, 1, stored / 10);
+            Assert.InRange(statistics.RewrittenBytes, together == slivers ? 0 : 1, stored / 10);
         }
         // The index of this disk is gone with the store: it is made from the segments.
         await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel);
@@ -124,7 +127,7 @@ public sealed class EmbeddedStoreRewriteTests
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, Small, Cancel))
         {
             for (int wave = 0; wave < 2; wave++)
-                await StoreWaveAsync(store, wave, 10, 2900);
+                await StoreWaveAsync(store, wave, 10, 2900, together: 2 - wave);
             await store.DeleteExpiredAsync(new Epoch(50), Cancel);
             await store.FlushAsync(Cancel);
             first = device.Count;
@@ -146,7 +149,7 @@ public sealed class EmbeddedStoreRewriteTests
         var device = new FaultyDevice(new MemoryDevice(), operation => fails && operation.Kind == DeviceOperationKind.Sync ? new(DeviceFaultKind.Error) : default);
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, Small, Cancel);
         for (int wave = 0; wave < 2; wave++)
-            await StoreWaveAsync(store, wave, 10, 2900);
+            await StoreWaveAsync(store, wave, 10, 2900, together: 2 - wave);
         await store.DeleteExpiredAsync(new Epoch(50), Cancel);
         await store.FlushAsync(Cancel);
         fails = true;
@@ -154,8 +157,10 @@ public sealed class EmbeddedStoreRewriteTests
         await CheckHeldAsync(store, "after the failed sync");
     }
 
-    [Fact]
-    public async Task A_full_disk_gives_back_what_is_deleted()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(400)]
+    public async Task A_full_disk_gives_back_what_is_deleted(int slivers)
     {
         var disk = new MemoryDevice();
         long size = long.MaxValue;
@@ -166,7 +171,7 @@ public sealed class EmbeddedStoreRewriteTests
         }
 
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(new FaultyDevice(disk, Fault), null, cancellationToken: Cancel);
-        await store.PutSliverAsync(Bytes.Key(1), Bytes.Random(1, 1 << 20), Cancel);
+        await store.PutTogetherAsync(Bytes.Keys(1, slivers), _ => Bytes.Random(1, (1 << 20) / slivers));
         await store.PutSliverAsync(Bytes.Key(2), Bytes.Of("lives on"), Cancel);
         await store.FlushAsync(Cancel);
         size = AllocatedOf(disk);
@@ -184,13 +189,14 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     /// <summary>Stores many blobs side by side that end with the wave, and in their midst one that does not.</summary>
-    private static async Task<long> StoreWaveAsync(EmbeddedSliverStore store, int wave, int slivers, int length)
+    private static async Task<long> StoreWaveAsync(EmbeddedSliverStore store, int wave, int slivers, int length, int together)
     {
-        for (int i = 0; i < slivers; i++)
+        foreach (int[] some in Enumerable.Range(0, slivers).Chunk(together))
         {
-            // A sliver of each blob in turn: the long-lived one lies scattered.
-            await Task.WhenAll(Enumerable.Range(0, Blobs).Select(blob =>
-                store.PutSliverAsync(KeyOf(BlobOf(wave, blob), i), PayloadOf(wave + blob * 100, i, length), Cancel).AsTask()));
+            // Some slivers of each blob in turn: the long-lived one lies scattered.
+            await Task.WhenAll(Enumerable.Range(0, Blobs).Select(blob => store.PutTogetherAsync(
+                [.. some.Select(i => KeyOf(BlobOf(wave, blob), i))],
+                key => PayloadOf(wave + blob * 100, key.Shard.Value * 2 + (int)key.Axis, length)).AsTask()));
         }
         for (int blob = 0; blob < Blobs; blob++)
             await store.SetEndAsync(BlobOf(wave, blob), new Epoch(blob == 0 ? 100 : (uint)wave + 2), Cancel);

@@ -44,6 +44,28 @@ public sealed class OldStoreTests : IDisposable
             Assert.Equal(sliver, await Bytes.TakeAsync(reopened.ReadSliverAsync(key, Cancel)));
     }
 
+    [Theory]
+    [InlineData("v1", "killed")]
+    [InlineData("v2", "stopped")]
+    public async Task Bundles_lie_beside_old_records_in_a_segment_that_old_programs_refuse(string version, string name)
+    {
+        string node = Path.Combine(await UnpackAsync(version, name), "data", "slivers", "node-0");
+        SliverKey[] keys;
+        byte[]?[] slivers;
+        await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(node, cancellationToken: Cancel))
+        {
+            SliverKey[] old = [.. store.ListSlivers(store.ListBlobs(null, 1)[0])];
+            SliverKey[] added = [old[0] with { Shard = new ShardIndex(998) }, old[0] with { Shard = new ShardIndex(999) }];
+            (keys, slivers) = ([.. old, .. added], [.. await store.ReadTogetherAsync(old), .. added.Select(Bytes.For)]);
+            Assert.Equal(2, await store.PutTogetherAsync(keys, Bytes.For));
+        }
+        Assert.Equal([2, 3], Directory.GetFiles(node, "*.slivers").Order(StringComparer.Ordinal).Select(file => (int)File.ReadAllBytes(file)[8]));
+        await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(node, cancellationToken: Cancel);
+        Assert.Equal(keys, reopened.ListSlivers(keys[0].Blob));
+        Assert.Equal(slivers, await reopened.ReadTogetherAsync(keys));
+        Assert.Equal((0, 0), (reopened.GetStatistics().IndexRebuilds, reopened.GetStatistics().DamagedRecords));
+    }
+
     private async Task<string> UnpackAsync(string version, string name)
     {
         await using FileStream archive = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "data", version, name + ".tar.gz"));

@@ -22,6 +22,34 @@ public abstract class SliverStoreConformance : IAsyncLifetime
     protected abstract ValueTask<ISliverStore> CreateAsync();
 
     [Fact]
+    public async Task Slivers_put_together_are_added_to_those_held_and_are_read_together_in_any_order()
+    {
+        SliverKey[] keys = Bytes.Keys(1, 12);
+        await Store.PutSliverAsync(keys[3], Bytes.For(keys[3]), Cancel);
+        await Store.PutSliverAsync(Bytes.Key(2), Bytes.For(Bytes.Key(2)), Cancel);
+        Assert.Equal(12, await Store.PutTogetherAsync([.. keys, keys[0]], Bytes.For, metadata: [1, 2]));
+        Assert.Equal(0, await Store.PutTogetherAsync(keys, _ => [9], metadata: [9]));
+        Assert.Equal(0, await Store.PutSliversAsync(Bytes.Blob(3), default, [], Cancel));
+        Assert.Equal(keys, Store.ListSlivers(Bytes.Blob(1)));
+        Assert.Equal([1, 2], await Bytes.TakeAsync(Store.ReadMetadataAsync(Bytes.Blob(1), Cancel)));
+        SliverKey[] asked = [keys[4], Bytes.Key(2), .. keys.OrderDescending()];
+        Assert.Equal([null, .. asked.Select(Bytes.For)], await Store.ReadTogetherAsync([Bytes.Key(1, 99), .. asked]));
+    }
+
+    [Fact]
+    public async Task Of_slivers_put_together_only_the_damaged_ones_are_dropped()
+    {
+        SliverKey[] keys = Bytes.Keys(1, 12);
+        await Store.PutTogetherAsync(keys, Bytes.For);
+        int rotten = await ((IBitRot)Store).RotAsync(0.4, seed: 1, Cancel);
+        Assert.InRange(rotten, 1, keys.Length - 1);
+        using StoredSlivers read = await Store.ReadSliversAsync(keys, Cancel);
+        Assert.Equal(keys.Where((_, i) => !read.TryGet(i, out ReadOnlyMemory<byte> _)), read.Damaged.Select(damage => damage.Key!.Value).Order());
+        Assert.Equal((rotten, rotten), (read.Damaged.Count, await Store.PutTogetherAsync(keys, Bytes.For)));
+        Assert.Equal(keys.Select(Bytes.For), await Store.ReadTogetherAsync(keys));
+    }
+
+    [Fact]
     public async Task A_new_store_holds_nothing_and_has_an_identity()
     {
         Assert.NotEqual(Guid.Empty, Store.StoreId);

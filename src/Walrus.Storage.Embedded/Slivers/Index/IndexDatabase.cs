@@ -1,114 +1,193 @@
-using RocksDbSharp;
-
 namespace Walrus.Storage.Slivers.Index;
+
+/// <summary>The index cannot be read or written. It holds nothing that the segments do not hold, so it is rebuilt from them.</summary>
+internal sealed class IndexFailedException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>Sees one key and value of a range; false ends the walk.</summary>
 internal delegate bool IndexVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
 /// <summary>
 /// An ordered map in RocksDB, without a log of its own: after a crash it is as it was at some earlier batch, whole, and the
-/// segments tell the rest.
+/// segments tell the rest. Any thread may read; the one batch belongs to the store's writer.
 /// </summary>
-internal sealed class IndexDatabase : IDisposable
+internal sealed unsafe class IndexDatabase : IDisposable
 {
-    private static readonly WriteOptions WithoutLog = new WriteOptions().DisableWal(1);
-    private static readonly FlushOptions Waiting = new FlushOptions().SetWaitForFlush(true);
+    private const int WriteBufferBytes = 64 << 20;
 
-    private readonly IntPtr _environment;
-    private readonly RocksDb _rocks;
+    private const string Settings =
+        "create_if_missing=true;paranoid_checks=true;compression=kNoCompression;max_open_files=256;"
+        + "block_based_table_factory={block_cache=64M;cache_index_and_filter_blocks=true;filter_policy=bloomfilter:10};"
+        // The segments are the write-ahead log, so the database's own stays empty.
+        + "wal_recovery_mode=kTolerateCorruptedTailRecords;"
+        // A store has one writer.
+        + "allow_concurrent_memtable_write=false;write_buffer_size=4M;max_write_buffer_number=2;"
+        // Nearly all keys that are looked up before a write are new: a filter says so sooner than a search of the write buffer.
+        + "memtable_prefix_bloom_size_ratio=0.05;memtable_whole_key_filtering=true;"
+        + "keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";
 
-    private IndexDatabase(string path, IntPtr environment)
+    // All indexes of a process share cache and write buffers, so that their memory has one bound however many nodes it hosts.
+    private static readonly nint SharedOptions = CreateSharedOptions();
+    private static readonly nint WriteOptions = CreateWriteOptions();
+    private static readonly nint ReadOptions = Rocks.CreateReadOptions();
+    private static readonly nint WaitingFlush = CreateFlushOptions(wait: 1), BackgroundFlush = CreateFlushOptions(wait: 0);
+
+    private readonly nint _environment;
+    private readonly nint _batch;
+    private nint _database;
+
+    private IndexDatabase(string path, nint environment)
     {
+        nint error = 0, options = Rocks.CopyOptions(SharedOptions);
+        if (environment != 0)
+            Rocks.SetEnvironment(options, environment);
+        _database = Rocks.Open(options, path, ref error);
+        Rocks.DestroyOptions(options);
+        Rocks.Check(error);
         _environment = environment;
-        _rocks = RocksDb.Open(IndexMemory.CreateOptions(environment), path);
+        _batch = Rocks.CreateBatch();
     }
+
+    /// <summary>Changes in the open batch.</summary>
+    public int Pending { get; private set; }
+
+    private nint Handle => _database != 0 ? _database : throw new ObjectDisposedException(nameof(EmbeddedSliverStore));
 
     /// <summary>Opens the index in a folder, or creates one.</summary>
     /// <exception cref="IndexFailedException">It is damaged, or the disk refuses.</exception>
-    public static IndexDatabase Open(string folder) => Try(() =>
-    {
-        Directory.CreateDirectory(folder);
-        IndexManifest.Verify(folder);
-        return new IndexDatabase(folder, IntPtr.Zero);
-    });
-
-    /// <summary>Creates an index that is gone with its process: for disks that cannot keep one.</summary>
-    public static IndexDatabase CreateInMemory() => Try(() => new IndexDatabase("/index", Native.Instance.rocksdb_create_mem_env()));
-
-    /// <summary>Finds a value of known length.</summary>
-    public bool TryGet(ReadOnlySpan<byte> key, Span<byte> value)
+    public static IndexDatabase Open(string folder)
     {
         try
         {
-            return _rocks.GetFixedSizeValue(key, value);
+            Directory.CreateDirectory(folder);
+            IndexManifest.Verify(folder);
         }
-        catch (RocksDbException error)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new IndexFailedException(error.Message, error);
         }
+        return new IndexDatabase(folder, environment: 0);
+    }
+
+    /// <summary>Creates an index that is gone with its process: for disks that cannot keep one.</summary>
+    public static IndexDatabase CreateInMemory() => new("/index", Rocks.CreateMemoryEnvironment());
+
+    /// <summary>The value of a key, to be disposed; empty when there is none.</summary>
+    public IndexValue Get(scoped ReadOnlySpan<byte> key)
+    {
+        nint error = 0;
+        nint slice = Rocks.Get(Handle, ReadOptions, key, key.Length, ref error);
+        Rocks.Check(error);
+        return new IndexValue(slice);
     }
 
     /// <summary>Shows every key that begins with <paramref name="prefix"/>, in order, from <paramref name="start"/> on.</summary>
     public void Walk(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> start, IndexVisitor visit)
     {
+        // Without a bound, RocksDB would step over every deleted key behind the range in search of a live one.
+        const int boundLength = IndexLayout.KeyLengthMax + 1;
+        byte* bound = stackalloc byte[boundLength];
+        new Span<byte>(bound, boundLength).Fill(byte.MaxValue);
+        prefix.CopyTo(new Span<byte>(bound, boundLength));
+        nint error = 0, database = Handle, options = Rocks.CreateReadOptions();
+        Rocks.SetUpperBound(options, bound, boundLength);
+        nint iterator = Rocks.CreateIterator(database, options);
         try
         {
-            using Iterator iterator = _rocks.NewIterator();
-            for (iterator.Seek(start); iterator.Valid() && iterator.GetKeySpan().StartsWith(prefix); iterator.Next())
+            for (Rocks.Seek(iterator, start, start.Length); Rocks.IsValid(iterator) != 0; Rocks.Next(iterator))
             {
-                if (!visit(iterator.GetKeySpan(), iterator.GetValueSpan()))
+                var key = new ReadOnlySpan<byte>(Rocks.Key(iterator, out nint length), (int)length);
+                if (!visit(key, new ReadOnlySpan<byte>(Rocks.Value(iterator, out length), (int)length)))
                     return;
             }
-            Native.Instance.rocksdb_iter_get_error(iterator.Handle);
+            Rocks.GetIteratorError(iterator, ref error);
+            Rocks.Check(error);
         }
-        catch (RocksDbException error)
+        finally
         {
-            throw new IndexFailedException(error.Message, error);
+            Rocks.DestroyIterator(iterator);
+            Rocks.DestroyReadOptions(options);
         }
     }
 
-    /// <summary>Makes all changes of a batch, or none. They are visible at once, and persistent some time later.</summary>
-    public void Write(WriteBatch batch)
+    /// <summary>Sets a key in the open batch.</summary>
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        try
-        {
-            _rocks.Write(batch, WithoutLog);
-        }
-        catch (RocksDbException error)
-        {
-            throw new IndexFailedException(error.Message, error);
-        }
+        Rocks.BatchPut(_batch, key, key.Length, value, value.Length);
+        Pending++;
     }
 
-    /// <summary>Makes persistent what was written so far.</summary>
-    public void Persist()
+    /// <summary>Deletes a key in the open batch.</summary>
+    public void Delete(ReadOnlySpan<byte> key)
     {
-        try
-        {
-            _rocks.Flush(Waiting);
-        }
-        catch (RocksDbException error)
-        {
-            throw new IndexFailedException(error.Message, error);
-        }
+        Rocks.BatchDelete(_batch, key, key.Length);
+        Pending++;
+    }
+
+    /// <summary>Makes all changes of the open batch, or none. They are visible at once, and persistent some time later.</summary>
+    public void Commit()
+    {
+        nint error = 0;
+        Rocks.Write(Handle, WriteOptions, _batch, ref error);
+        Rocks.Check(error);
+        Rocks.ClearBatch(_batch);
+        Pending = 0;
+    }
+
+    /// <summary>Makes persistent everything that was committed, now or in the background.</summary>
+    public void Persist(bool wait)
+    {
+        nint error = 0;
+        Rocks.Flush(Handle, wait ? WaitingFlush : BackgroundFlush, ref error);
+        Rocks.Check(error);
     }
 
     public void Dispose()
     {
-        _rocks.Dispose();
-        if (_environment != IntPtr.Zero)
-            Native.Instance.rocksdb_env_destroy(_environment);
+        nint database = Interlocked.Exchange(ref _database, 0);
+        if (database == 0)
+            return;
+        Rocks.DestroyBatch(_batch);
+        Rocks.Close(database);
+        if (_environment != 0)
+            Rocks.DestroyEnvironment(_environment);
     }
 
-    private static IndexDatabase Try(Func<IndexDatabase> open)
+    private static nint CreateSharedOptions()
     {
-        try
-        {
-            return open();
-        }
-        catch (Exception error) when (error is RocksDbException or IOException or UnauthorizedAccessException)
-        {
-            throw new IndexFailedException(error.Message, error);
-        }
+        nint error = 0, defaults = Rocks.CreateOptions(), options = Rocks.CreateOptions();
+        Rocks.ParseOptions(defaults, Settings, options, ref error);
+        Rocks.DestroyOptions(defaults);
+        Rocks.Check(error);
+        Rocks.SetWriteBufferManager(options, Rocks.CreateWriteBufferManager(WriteBufferBytes, allowStall: 0));
+        return options;
+    }
+
+    private static nint CreateFlushOptions(byte wait)
+    {
+        nint options = Rocks.CreateFlushOptions();
+        Rocks.SetWait(options, wait);
+        return options;
+    }
+
+    private static nint CreateWriteOptions()
+    {
+        nint options = Rocks.CreateWriteOptions();
+        Rocks.DisableLog(options, 1);
+        return options;
+    }
+}
+
+/// <summary>A value in RocksDB's own memory.</summary>
+internal readonly unsafe ref struct IndexValue(nint slice)
+{
+    private readonly nint _slice = slice;
+
+    /// <summary>Its bytes, valid until it is disposed.</summary>
+    public ReadOnlySpan<byte> Bytes { get; } = slice == 0 ? default : new(Rocks.SliceValue(slice, out nint length), (int)length);
+
+    public void Dispose()
+    {
+        if (_slice != 0)
+            Rocks.DestroySlice(_slice);
     }
 }

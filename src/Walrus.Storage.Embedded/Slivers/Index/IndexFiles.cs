@@ -18,13 +18,7 @@ internal sealed class IndexFiles(string? folder)
         if (folder is null)
             return CreateInMemory(storeId);
         _number = Numbers().DefaultIfEmpty(0).Max();
-        if (_number == 0)
-            return Create(storeId);
-        var books = new SliverBooks(IndexDatabase.Open(PathOf(_number)), storeId);
-        if (books.State.StoreId == storeId)
-            return books;
-        books.Dispose();
-        throw new IndexFailedException("It belongs to another store or another version.");
+        return _number == 0 ? Create(storeId) : SliverBooks.Open(IndexDatabase.Open(PathOf(_number)), storeId);
     }
 
     /// <summary>A new index, in memory when the disk does not take one.</summary>
@@ -35,11 +29,7 @@ internal sealed class IndexFiles(string? folder)
         try
         {
             _number = Numbers().Append(_number).Max() + 1;
-            var books = new SliverBooks(IndexDatabase.Open(PathOf(_number)), storeId);
-            // From here on an index without a state is one that was disowned.
-            books.Commit(default, default);
-            books.Persist();
-            return books;
+            return SliverBooks.Open(IndexDatabase.Open(PathOf(_number)), storeId);
         }
         catch (IndexFailedException)
         {
@@ -49,7 +39,7 @@ internal sealed class IndexFiles(string? folder)
     }
 
     /// <summary>A new index that is gone with its process.</summary>
-    public static SliverBooks CreateInMemory(Guid storeId) => new(IndexDatabase.CreateInMemory(), storeId);
+    public static SliverBooks CreateInMemory(Guid storeId) => SliverBooks.Open(IndexDatabase.CreateInMemory(), storeId);
 
     /// <summary>Removes every index but the newest, which must be the one in use.</summary>
     public void RemoveOld()

@@ -18,6 +18,7 @@ internal static class IndexLayout
 
     private const byte EntryLetter = (byte)'e', ShardLetter = (byte)'s', BlobLetter = (byte)'b', ExpiryLetter = (byte)'x';
     private const byte SegmentLetter = (byte)'n', GarbageLetter = (byte)'g', StateLetter = (byte)'v';
+    private const byte RowsLetter = (byte)'r', CountsLetter = (byte)'c';
 
     /// <summary>The key of <see cref="IndexState"/>.</summary>
     public static ReadOnlySpan<byte> State => [StateLetter];
@@ -31,13 +32,19 @@ internal static class IndexLayout
     /// <summary>Prefix of all blobs.</summary>
     public static ReadOnlySpan<byte> Blobs => [BlobLetter];
 
-    /// <summary>Prefix of all entries, in the order of blobs.</summary>
-    public static ReadOnlySpan<byte> Entries => [EntryLetter];
+    /// <summary>Prefix of the rows of all blobs.</summary>
+    public static ReadOnlySpan<byte> AllRows => [RowsLetter];
+
+    /// <summary>The key of the number of rows that each slot has.</summary>
+    public static ReadOnlySpan<byte> SlotCounts => [CountsLetter];
 
     /// <summary>Prefix of the ends of blobs, in the order of epochs.</summary>
     public static ReadOnlySpan<byte> Expiries => [ExpiryLetter];
 
-    /// <summary>Where an entry is: blob, slot.</summary>
+    /// <summary>The locations of all entries of a blob that lie in bundles.</summary>
+    public static ReadOnlySpan<byte> Rows(BlobId blob, Span<byte> space) => Write(space, RowsLetter, blob);
+
+    /// <summary>The location of an entry that has a record of its own: blob, slot.</summary>
     public static ReadOnlySpan<byte> Entry(EntryKey key, Span<byte> space) => Write(space, EntryLetter, key.Blob, key.Slot);
 
     /// <summary>All entries of a blob.</summary>
@@ -58,14 +65,14 @@ internal static class IndexLayout
     /// <summary>What a segment is used for.</summary>
     public static ReadOnlySpan<byte> Segment(uint number, Span<byte> space) => Write(space, SegmentLetter, number);
 
-    /// <summary>A payload that was deleted by the record at one place and lies at another.</summary>
-    public static ReadOnlySpan<byte> Garbage(LogPoint deletion, LogLocation location, Span<byte> space)
+    /// <summary>A deleted range, stored as the payload of a record that would cover it.</summary>
+    public static ReadOnlySpan<byte> Garbage(LogPoint deletion, LogRange range, Span<byte> space)
     {
         space[0] = GarbageLetter;
         BinaryPrimitives.WriteUInt32BigEndian(space[1..], deletion.Segment);
         BinaryPrimitives.WriteUInt32BigEndian(space[5..], deletion.Offset);
-        BinaryPrimitives.WriteUInt32BigEndian(space[9..], location.Segment);
-        BinaryPrimitives.WriteUInt32BigEndian(space[13..], location.Offset);
+        BinaryPrimitives.WriteUInt32BigEndian(space[9..], range.Segment);
+        BinaryPrimitives.WriteUInt32BigEndian(space[13..], range.Start.Offset + LogRecordHeader.Length);
         return space[..17];
     }
 
@@ -84,10 +91,15 @@ internal static class IndexLayout
     /// <summary>Reads the number of a segment.</summary>
     public static uint ReadSegment(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt32BigEndian(key[1..]);
 
-    /// <summary>Reads what was deleted where; the length stands in the value.</summary>
-    public static (LogPoint Deletion, uint Segment, uint Offset) ReadGarbage(ReadOnlySpan<byte> key) =>
-        (new LogPoint(BinaryPrimitives.ReadUInt32BigEndian(key[1..]), BinaryPrimitives.ReadUInt32BigEndian(key[5..])),
-            BinaryPrimitives.ReadUInt32BigEndian(key[9..]), BinaryPrimitives.ReadUInt32BigEndian(key[13..]));
+    /// <summary>Reads which range was deleted by which record.</summary>
+    public static (LogPoint Deletion, LogRange Range) ReadGarbage(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        var deletion = new LogPoint(BinaryPrimitives.ReadUInt32BigEndian(key[1..]), BinaryPrimitives.ReadUInt32BigEndian(key[5..]));
+        var payload = new LogLocation(
+            BinaryPrimitives.ReadUInt32BigEndian(key[9..]), BinaryPrimitives.ReadUInt32BigEndian(key[13..]),
+            BinaryPrimitives.ReadInt32LittleEndian(value));
+        return (deletion, payload.Range);
+    }
 
     private static ReadOnlySpan<byte> Write(Span<byte> space, byte letter, BlobId blob)
     {

@@ -19,10 +19,10 @@ internal readonly record struct IndexedBlob(int Entries, Epoch End, LogPoint End
 /// <param name="LiveBytes">Their bytes, headers included.</param>
 /// <param name="PendingGarbage">Deleted records that may not be erased yet, because their deletion is not durable.</param>
 /// <param name="HasDeletes">Whether records in it delete something; they must outlive what they delete.</param>
-/// <param name="HasRemains">
+/// <param name="HasUnerased">
 /// Whether deleted records may still be read in it, and would be taken for held without the records that delete them.
 /// </param>
-internal readonly record struct SegmentUse(int Live, long LiveBytes, int PendingGarbage, bool HasDeletes, bool HasRemains);
+internal readonly record struct SegmentUse(int Live, long LiveBytes, int PendingGarbage, bool HasDeletes, bool HasUnerased);
 
 /// <summary>To which state of the log the index belongs, and what it counts.</summary>
 /// <param name="StoreId">The store.</param>
@@ -69,7 +69,7 @@ internal static class IndexValues
         BinaryPrimitives.WriteInt64LittleEndian(bytes[4..], use.LiveBytes);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[12..], 0);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[20..], use.PendingGarbage);
-        bytes[24] = (byte)((use.HasDeletes ? DeletesFlag : 0) | (use.HasRemains ? 0 : ErasedFlag));
+        bytes[24] = (byte)((use.HasDeletes ? DeletesFlag : 0) | (use.HasUnerased ? 0 : ErasedFlag));
     }
 
     public static SegmentUse ReadUse(ReadOnlySpan<byte> bytes) => new(

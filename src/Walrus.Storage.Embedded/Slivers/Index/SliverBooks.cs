@@ -1,4 +1,3 @@
-using RocksDbSharp;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers.Log;
 
@@ -9,39 +8,62 @@ namespace Walrus.Storage.Slivers.Index;
 /// system once the record that deleted it is durable. Changed by the writer alone, batch by batch; a batch is visible to others
 /// when it is committed. After an <see cref="IndexFailedException"/> these books are closed and new ones opened.
 /// </summary>
-internal sealed partial class SliverBooks : IDisposable
+internal sealed class SliverBooks : IDisposable
 {
+    // A batch is held in memory until it is committed.
+    private const int ChangesAtATime = 8192;
+    private const int BlobsAtATime = 512;
+
+    // Bounds the walk after a crash. Rows are too short to fill RocksDB's write buffer soon enough.
+    private const int MaxUnpersistedParts = 32 << 10;
+
     private readonly IndexDatabase _database;
-    private readonly Guid _storeId;
+    private readonly BundleTable _bundles;
     private readonly Dictionary<uint, SegmentUse> _uses;
 
-    // What the open batch changes, so that the writer sees it before it is committed.
-    private readonly WriteBatch _batch = new();
+    // Headers of bundles that have lost their last part and are not erased yet, with the record that removed that part.
+    private readonly Dictionary<LogRange, LogPoint> _emptied = [];
+
+    // The changes of the open batch, so that the writer sees them before they are committed.
     private readonly Dictionary<EntryKey, LogLocation?> _entries = [];
     private readonly Dictionary<BlobId, IndexedBlob> _blobs = [];
     private readonly HashSet<uint> _usesChanged = [];
     private long _blobCount, _sliverCount, _liveBytes;
+    private int _unpersistedParts;
     private volatile IndexState _state;
 
-    /// <summary>The books in an index, which must be new or of this store.</summary>
-    public SliverBooks(IndexDatabase database, Guid storeId)
+    private SliverBooks(IndexDatabase database, Guid storeId)
     {
         _database = database;
-        _storeId = storeId;
         Catalog = new SliverCatalog(database);
-        _state = Catalog.ReadState() ?? new IndexState(Guid.Empty, default, default, 0, 0, 0);
+        _state = Catalog.ReadState() ?? new IndexState(storeId, default, default, 0, 0, 0);
+        if (_state.StoreId != storeId)
+            throw new IndexFailedException("It belongs to another store.");
         (_blobCount, _sliverCount, _liveBytes) = (_state.Blobs, _state.Slivers, _state.LiveBytes);
         _uses = Catalog.ReadUses();
+        _bundles = new BundleTable(database);
+    }
+
+    /// <summary>The books in a database, which they own from now on.</summary>
+    /// <exception cref="IndexFailedException">It is neither empty nor a valid index of this store.</exception>
+    public static SliverBooks Open(IndexDatabase database, Guid storeId)
+    {
+        try
+        {
+            return new SliverBooks(database, storeId);
+        }
+        catch
+        {
+            database.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Answers from the index; open to all threads.</summary>
     public SliverCatalog Catalog { get; }
 
-    /// <summary>To which state of the log the index belonged at the last commit, and what it counts; of no store when it is new.</summary>
+    /// <summary>To which state of the log the index belonged at the last commit, and what it counts.</summary>
     public IndexState State => _state;
-
-    /// <summary>Changes in the open batch.</summary>
-    public int Pending => _batch.Count();
 
     /// <summary>What a segment is used for.</summary>
     public SegmentUse UseOf(uint segment) => _uses.GetValueOrDefault(segment);
@@ -49,103 +71,79 @@ internal sealed partial class SliverBooks : IDisposable
     /// <summary>Segments that the books know.</summary>
     public IReadOnlyCollection<uint> KnownSegments => _uses.Keys;
 
-    /// <summary>Where an entry is, the open batch included.</summary>
-    public bool TryFind(EntryKey key, out LogLocation location)
-    {
-        if (!_entries.TryGetValue(key, out LogLocation? changed))
-            return Catalog.TryFind(key, out location);
-        location = changed.GetValueOrDefault();
-        return changed is not null;
-    }
+    /// <summary>The location of an entry, the open batch included; null when it is not held.</summary>
+    public LogLocation? Find(EntryKey key) =>
+        _bundles.Find(key) ?? (_entries.TryGetValue(key, out LogLocation? changed) ? changed : Catalog.FindSingle(key));
 
     /// <summary>What is known of a blob, the open batch included.</summary>
     public IndexedBlob FindBlob(BlobId blob) => _blobs.TryGetValue(blob, out IndexedBlob changed) ? changed : Catalog.FindBlob(blob);
 
-    /// <summary>Enters an entry, in place of one that may have been held.</summary>
-    /// <returns>Where that one is.</returns>
-    public LogLocation? Put(EntryKey key, LogLocation location)
+    /// <summary>Enters a record of the log, or a part of a bundle.</summary>
+    /// <param name="kind">The kind of record.</param>
+    /// <param name="key">Its subject.</param>
+    /// <param name="location">Its location.</param>
+    /// <param name="former">For a put, where the entry has been held so far.</param>
+    /// <returns>The number of entries that it deletes.</returns>
+    public int Apply(LogRecordKind kind, EntryKey key, LogLocation location, LogLocation? former)
     {
-        LogLocation? former = TryFind(key, out LogLocation held) ? held : null;
-        if (former is not null)
-            Remove(key, location.Record);
-        Add(key, location);
-        return former;
-    }
-
-    /// <summary>Enters an entry that was looked for and is not held.</summary>
-    public void Add(EntryKey key, LogLocation location)
-    {
-        SetLocation(key, location);
-        if (!key.IsMetadata)
-            _batch.Put(IndexLayout.InShard(key, stackalloc byte[IndexLayout.KeyLengthMax]), ReadOnlySpan<byte>.Empty);
-        Count(key, location, 1);
-    }
-
-    /// <summary>Notes that an entry was copied to another place; the old one is garbage once the log is durable beyond the new one.</summary>
-    public void Move(EntryKey key, LogLocation from, LogLocation to)
-    {
-        SetLocation(key, to);
-        CountRecord(from.Segment, -1, LogRecordHeader.Length + from.Length);
-        CountRecord(to.Segment, 1, LogRecordHeader.Length + to.Length);
-        AddGarbage(to.Record, from);
-    }
-
-    /// <summary>Enters an entry where it was before a record that turned out not to be whole.</summary>
-    public void Restore(EntryKey key, LogLocation former, LogPoint torn)
-    {
-        Add(key, former);
-        SettleGarbage(torn, former);
-    }
-
-    /// <summary>Strikes an entry; its record is garbage once the log is durable beyond <paramref name="deletion"/>.</summary>
-    public bool Remove(EntryKey key, LogPoint deletion)
-    {
-        if (!TryStrike(key, out LogLocation location))
-            return false;
-        AddGarbage(deletion, location);
-        return true;
-    }
-
-    /// <summary>Strikes an entry and leaves its bytes alone: the place may be cut and written again.</summary>
-    public void Forget(EntryKey key) => TryStrike(key, out _);
-
-    /// <summary>Notes when a blob ends, and which record says so; epoch 0: it has no end any more.</summary>
-    public void SetEnd(BlobId blob, Epoch end, LogPoint record)
-    {
-        IndexedBlob known = FindBlob(blob);
-        Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
-        if (known.HasEnd)
+        switch (kind)
         {
-            _batch.Delete(IndexLayout.Expiry(known.End, blob, space));
-            CountRecord(known.EndRecord.Segment, -1, LogRecordHeader.Length);
-            AddGarbage(record, LogLocation.Of(known.EndRecord, 0));
+            case LogRecordKind.Put:
+                if (former is { } replaced)
+                    Discard(key, replaced, location.Record);
+                Add(key, location);
+                return 0;
+            case LogRecordKind.End:
+                SetEnd(key.Blob, new Epoch(key.Slot), location.Record);
+                return 0;
+            case LogRecordKind.Bundle or LogRecordKind.Durable:
+                return 0;
         }
-        if (end.Value > 0)
+        Change(location.Segment, UseOf(location.Segment) with { HasDeletes = true });
+        return kind switch
         {
-            _batch.Put(IndexLayout.Expiry(end, blob, space), ReadOnlySpan<byte>.Empty);
-            CountRecord(record.Segment, 1, LogRecordHeader.Length);
-        }
-        Change(blob, known with { End = end, EndRecord = end.Value > 0 ? record : default });
+            LogRecordKind.DeleteEntry => DeleteEntry(key, location.Record),
+            LogRecordKind.DeleteBlob => DeleteBlob(key.Blob, location.Record),
+            LogRecordKind.DeleteShard => DeleteShard(new ShardIndex((ushort)key.Slot), location.Record),
+            _ => throw new StorageFormatException($"Segment {location.Segment} has a record of unknown kind {(byte)kind}."),
+        };
     }
 
-    /// <summary>Notes that a segment holds records that delete.</summary>
-    public void NoteDeletes(uint segment) => Change(segment, UseOf(segment) with { HasDeletes = true });
+    /// <summary>Takes back a put that did not reach the disk whole; the record that it replaced counts again.</summary>
+    public void Undo(EntryKey key, LogLocation location, LogLocation? former)
+    {
+        Remove(key, location);
+        if (former is not { } restored)
+            return;
+        Add(key, restored);
+        SettleGarbage(location.Record, restored.Range);
+        if (restored.IsPart && _emptied.TryGetValue(restored.BundleHeader, out LogPoint deletion))
+            SettleGarbage(deletion, restored.BundleHeader);
+    }
+
+    /// <summary>Removes an entry and leaves its bytes alone.</summary>
+    public void Forget(EntryKey key)
+    {
+        if (Find(key) is { } location)
+            Remove(key, location);
+    }
 
     /// <summary>Notes whether deleted records may still be read in a segment.</summary>
-    public void NoteRemains(uint segment, bool hasRemains) => Change(segment, UseOf(segment) with { HasRemains = hasRemains });
+    public void NoteUnerased(uint segment, bool hasUnerased) => Change(segment, UseOf(segment) with { HasUnerased = hasUnerased });
 
     /// <summary>Notes that nothing more has to be done about a deleted record.</summary>
-    public void SettleGarbage(LogPoint deletion, LogLocation location)
+    public void SettleGarbage(LogPoint deletion, LogRange range)
     {
-        _batch.Delete(IndexLayout.Garbage(deletion, location, stackalloc byte[IndexLayout.KeyLengthMax]));
-        SegmentUse use = UseOf(location.Segment);
-        Change(location.Segment, use with { PendingGarbage = use.PendingGarbage - 1 });
+        _database.Delete(IndexLayout.Garbage(deletion, range, stackalloc byte[IndexLayout.KeyLengthMax]));
+        _emptied.Remove(range);
+        SegmentUse use = UseOf(range.Segment);
+        Change(range.Segment, use with { PendingGarbage = use.PendingGarbage - 1 });
     }
 
     /// <summary>Forgets a segment that was removed.</summary>
     public void RemoveSegment(uint segment)
     {
-        _batch.Delete(IndexLayout.Segment(segment, stackalloc byte[IndexLayout.KeyLengthMax]));
+        _database.Delete(IndexLayout.Segment(segment, stackalloc byte[IndexLayout.KeyLengthMax]));
         _uses.Remove(segment);
         _usesChanged.Remove(segment);
     }
@@ -160,78 +158,173 @@ internal sealed partial class SliverBooks : IDisposable
         foreach (uint segment in _usesChanged)
         {
             IndexValues.Write(UseOf(segment), value);
-            _batch.Put(IndexLayout.Segment(segment, space), value[..IndexValues.UseLength]);
+            _database.Put(IndexLayout.Segment(segment, space), value[..IndexValues.UseLength]);
         }
         foreach ((BlobId blob, IndexedBlob known) in _blobs)
             WriteBlob(blob, known, space, value);
-        var state = new IndexState(_storeId, applied, durable, _blobCount, _sliverCount, _liveBytes);
+        _bundles.WriteChanges();
+        var state = new IndexState(_state.StoreId, applied, durable, _blobCount, _sliverCount, _liveBytes);
         IndexValues.Write(state, value);
-        _batch.Put(IndexLayout.State, value);
-        _database.Write(_batch);
+        _database.Put(IndexLayout.State, value);
+        _database.Commit();
         _state = state;
-        _batch.Clear();
         _entries.Clear();
         _blobs.Clear();
         _usesChanged.Clear();
+        if (_unpersistedParts < MaxUnpersistedParts)
+            return;
+        _unpersistedParts = 0;
+        _database.Persist(wait: false);
+    }
+
+    /// <summary>Commits when the open batch has become large.</summary>
+    public void CommitWhenLarge(LogPoint applied, LogPoint durable)
+    {
+        if (_database.Pending + _bundles.Pending >= ChangesAtATime)
+            Commit(applied, durable);
     }
 
     /// <summary>Makes persistent what was committed.</summary>
-    public void Persist() => _database.Persist();
+    public void Persist() => _database.Persist(wait: true);
 
     /// <summary>Says that the index belongs to no state of the log any more, so that the next start makes it anew.</summary>
-    public void Disown()
+    public void Invalidate()
     {
-        _batch.Delete(IndexLayout.State);
-        _database.Write(_batch);
-        _batch.Clear();
+        _database.Delete(IndexLayout.State);
+        _database.Commit();
     }
 
-    public void Dispose()
-    {
-        _batch.Dispose();
-        _database.Dispose();
-    }
+    public void Dispose() => _database.Dispose();
 
     private void WriteBlob(BlobId blob, IndexedBlob known, Span<byte> space, Span<byte> value)
     {
         ReadOnlySpan<byte> key = IndexLayout.Blob(blob, space);
         if (known is { Entries: 0, HasEnd: false })
         {
-            _batch.Delete(key);
+            _database.Delete(key);
             return;
         }
         IndexValues.Write(known, value);
-        _batch.Put(key, value[..IndexValues.BlobLength]);
+        _database.Put(key, value[..IndexValues.BlobLength]);
     }
 
-    private void SetLocation(EntryKey key, LogLocation location)
+    private void Add(EntryKey key, LogLocation location)
     {
-        Span<byte> value = stackalloc byte[IndexValues.LocationLength];
+        Count(key, location, 1);
+        if (location.IsPart)
+        {
+            _unpersistedParts++;
+            if (_bundles.Add(key, location))
+                CountRecord(location.Segment, 1, LogRecordHeader.Length);
+            return;
+        }
+        Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax], value = stackalloc byte[IndexValues.LocationLength];
         IndexValues.Write(location, value);
-        _batch.Put(IndexLayout.Entry(key, stackalloc byte[IndexLayout.KeyLengthMax]), value);
+        _database.Put(IndexLayout.Entry(key, space), value);
+        if (!key.IsMetadata)
+            _database.Put(IndexLayout.InShard(key, space), []);
         _entries[key] = location;
     }
 
-    private void AddGarbage(LogPoint deletion, LogLocation location)
+    /// <summary>Removes a held entry; true when it was the last part of a bundle.</summary>
+    private bool Remove(EntryKey key, LogLocation location)
     {
-        Span<byte> length = stackalloc byte[IndexValues.GarbageLength];
-        BitConverter.TryWriteBytes(length, location.Length);
-        _batch.Put(IndexLayout.Garbage(deletion, location, stackalloc byte[IndexLayout.KeyLengthMax]), length);
-        SegmentUse use = UseOf(location.Segment);
-        Change(location.Segment, use with { PendingGarbage = use.PendingGarbage + 1 });
+        Count(key, location, -1);
+        if (location.IsPart)
+        {
+            bool wasLast = _bundles.Remove(key, location);
+            if (wasLast)
+                CountRecord(location.Segment, -1, LogRecordHeader.Length);
+            return wasLast;
+        }
+        Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
+        _database.Delete(IndexLayout.Entry(key, space));
+        if (!key.IsMetadata)
+            _database.Delete(IndexLayout.InShard(key, space));
+        _entries[key] = null;
+        return false;
     }
 
-    private bool TryStrike(EntryKey key, out LogLocation location)
+    /// <summary>Removes a held entry; its bytes are erased once the log is durable beyond <paramref name="deletion"/>.</summary>
+    private void Discard(EntryKey key, LogLocation location, LogPoint deletion)
     {
-        if (!TryFind(key, out location))
-            return false;
+        AddGarbage(deletion, location.Range);
+        if (!Remove(key, location))
+            return;
+        AddGarbage(deletion, location.BundleHeader);
+        _emptied[location.BundleHeader] = deletion;
+    }
+
+    private int DeleteEntry(EntryKey key, LogPoint record)
+    {
+        if (Find(key) is not { } location)
+            return 0;
+        Discard(key, location, record);
+        return 1;
+    }
+
+    private int DeleteBlob(BlobId blob, LogPoint record)
+    {
+        // The catalog does not see what the open batch changes of this blob.
+        if (_blobs.ContainsKey(blob))
+            Commit(record, State.Durable);
+        List<IndexRow> rows = Catalog.EntriesOf(blob);
+        List<LogRange> garbage = [];
+        foreach ((uint slot, LogLocation location) in rows)
+        {
+            garbage.Add(location.Range);
+            if (Remove(new EntryKey(blob, slot), location))
+                garbage.Add(location.BundleHeader);
+        }
+        LogRange.Merge(garbage).ForEach(range => AddGarbage(record, range));
+        SetEnd(blob, default, record);
+        return rows.Count;
+    }
+
+    private int DeleteShard(ShardIndex shard, LogPoint record)
+    {
+        // Each page is committed as not yet applied: after a crash the record is applied to the rest.
+        int removed = 0;
+        Commit(record, State.Durable);
+        Axis[] axes = [Axis.Primary, Axis.Secondary];
+        foreach (Axis listed in axes)
+        {
+            for (BlobId? after = null; Catalog.ListSlivers(shard, listed, after, BlobsAtATime) is { Count: > 0 } page; after = page[^1].Blob)
+            {
+                // Both slivers of a pair at once, so that the rows of their blob are written once.
+                removed += page.Sum(sliver => axes.Sum(axis => DeleteEntry(EntryKey.Sliver(sliver with { Axis = axis }), record)));
+                Commit(record, State.Durable);
+            }
+        }
+        return removed;
+    }
+
+    /// <summary>Notes when a blob ends, and which record says so; epoch 0: it has no end any more.</summary>
+    private void SetEnd(BlobId blob, Epoch end, LogPoint record)
+    {
+        IndexedBlob known = FindBlob(blob);
         Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
-        _batch.Delete(IndexLayout.Entry(key, space));
-        if (!key.IsMetadata)
-            _batch.Delete(IndexLayout.InShard(key, space));
-        _entries[key] = null;
-        Count(key, location, -1);
-        return true;
+        if (known.HasEnd)
+        {
+            _database.Delete(IndexLayout.Expiry(known.End, blob, space));
+            CountRecord(known.EndRecord.Segment, -1, LogRecordHeader.Length);
+            AddGarbage(record, new LogRange(known.EndRecord, LogRecordHeader.Length));
+        }
+        if (end.Value > 0)
+        {
+            _database.Put(IndexLayout.Expiry(end, blob, space), ReadOnlySpan<byte>.Empty);
+            CountRecord(record.Segment, 1, LogRecordHeader.Length);
+        }
+        Change(blob, known with { End = end, EndRecord = end.Value > 0 ? record : default });
+    }
+
+    private void AddGarbage(LogPoint deletion, LogRange range)
+    {
+        Span<byte> length = stackalloc byte[IndexValues.GarbageLength];
+        BitConverter.TryWriteBytes(length, range.Length - LogRecordHeader.Length);
+        _database.Put(IndexLayout.Garbage(deletion, range, stackalloc byte[IndexLayout.KeyLengthMax]), length);
+        SegmentUse use = UseOf(range.Segment);
+        Change(range.Segment, use with { PendingGarbage = use.PendingGarbage + 1 });
     }
 
     private void Count(EntryKey key, LogLocation location, int sign)
@@ -239,7 +332,7 @@ internal sealed partial class SliverBooks : IDisposable
         IndexedBlob blob = FindBlob(key.Blob);
         IndexedBlob changed = blob with { Entries = blob.Entries + sign };
         Change(key.Blob, changed);
-        CountRecord(location.Segment, sign, LogRecordHeader.Length + location.Length);
+        CountRecord(location.Segment, sign, location.Range.Length);
         _blobCount += blob.Entries == 0 ? 1 : changed.Entries == 0 ? -1 : 0;
         _sliverCount += key.IsMetadata ? 0 : sign;
         _liveBytes += sign * (long)location.Length;

@@ -1,28 +1,43 @@
-using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers.Index;
 
-/// <summary>Answers what is held and where, from the index. For any thread.</summary>
+/// <summary>
+/// Answers what is held and where, from the index, for any thread. An entry has a key of its own or a row among those of its blob.
+/// Rewriting turns keys into rows and never back, so reading the keys first misses no entry that moves in between.
+/// </summary>
 internal sealed class SliverCatalog(IndexDatabase database)
 {
-    /// <summary>Where an entry is.</summary>
-    public bool TryFind(EntryKey key, out LogLocation location)
+    /// <summary>The location of an entry; null when it is not held.</summary>
+    public LogLocation? Find(EntryKey key)
     {
-        Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
-        Span<byte> value = stackalloc byte[IndexValues.LocationLength];
-        bool found = database.TryGet(IndexLayout.Entry(key, space), value);
-        location = found ? IndexValues.ReadLocation(value) : default;
-        return found;
+        if (FindSingle(key) is { } single)
+            return single;
+        using IndexValue value = database.Get(IndexLayout.Rows(key.Blob, stackalloc byte[IndexLayout.KeyLengthMax]));
+        return IndexRow.Find(IndexRow.Read(value.Bytes), key.Slot);
     }
 
-    /// <summary>What is known of a blob.</summary>
+    /// <summary>The location of an entry that has a record of its own.</summary>
+    public LogLocation? FindSingle(EntryKey key)
+    {
+        using IndexValue value = database.Get(IndexLayout.Entry(key, stackalloc byte[IndexLayout.KeyLengthMax]));
+        return value.Bytes.IsEmpty ? null : IndexValues.ReadLocation(value.Bytes);
+    }
+
+    /// <summary>The entries of a blob that lie in bundles, by slot.</summary>
+    public IndexRow[] RowsOf(BlobId blob)
+    {
+        using IndexValue value = database.Get(IndexLayout.Rows(blob, stackalloc byte[IndexLayout.KeyLengthMax]));
+        return IndexRow.Read(value.Bytes).ToArray();
+    }
+
+    /// <summary>The number of entries of a blob, and its end.</summary>
     public IndexedBlob FindBlob(BlobId blob)
     {
-        Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
-        Span<byte> value = stackalloc byte[IndexValues.BlobLength];
-        return database.TryGet(IndexLayout.Blob(blob, space), value) ? IndexValues.ReadBlob(value) : default;
+        using IndexValue value = database.Get(IndexLayout.Blob(blob, stackalloc byte[IndexLayout.KeyLengthMax]));
+        return value.Bytes.IsEmpty ? default : IndexValues.ReadBlob(value.Bytes);
     }
 
     /// <summary>One page of blob ids in order.</summary>
@@ -43,21 +58,37 @@ internal sealed class SliverCatalog(IndexDatabase database)
     }
 
     /// <summary>The entries held of a blob, by slot; metadata last.</summary>
-    public List<EntryKey> EntriesOf(BlobId blob)
+    public List<IndexRow> EntriesOf(BlobId blob)
     {
-        List<EntryKey> found = [];
+        List<IndexRow> found = [];
         ReadOnlySpan<byte> prefix = IndexLayout.EntriesOf(blob, stackalloc byte[IndexLayout.KeyLengthMax]);
-        database.Walk(prefix, prefix, (key, _) =>
+        database.Walk(prefix, prefix, (key, value) =>
         {
-            found.Add(IndexLayout.ReadEntry(key));
+            found.Add(new IndexRow(IndexLayout.ReadEntry(key).Slot, IndexValues.ReadLocation(value)));
             return true;
         });
+        if (found.Count == 0)
+            return [.. RowsOf(blob)];
+        foreach (IndexRow row in RowsOf(blob))
+        {
+            if (IndexRow.Search(CollectionsMarshal.AsSpan(found), row.Slot) is < 0 and int missing)
+                found.Insert(~missing, row);
+        }
         return found;
     }
 
     /// <summary>The slivers held of a blob, by shard and axis.</summary>
-    public List<SliverKey> ListSlivers(BlobId blob) =>
-        EntriesOf(blob).Where(entry => !entry.IsMetadata).Select(entry => entry.ToSliverKey()).ToList();
+    public List<SliverKey> ListSlivers(BlobId blob)
+    {
+        List<IndexRow> rows = EntriesOf(blob);
+        if (rows is [.., { Slot: EntryKey.MetadataSlot }])
+            rows.RemoveAt(rows.Count - 1);
+        return rows.ConvertAll(row => new EntryKey(blob, row.Slot).ToSliverKey());
+    }
+
+    /// <summary>Whether any sliver of a shard is held.</summary>
+    public bool HoldsShard(ShardIndex shard) =>
+        ListSlivers(shard, Axis.Primary, null, 1).Count > 0 || ListSlivers(shard, Axis.Secondary, null, 1).Count > 0;
 
     /// <summary>One page of the slivers of one shard and axis, by blob.</summary>
     public List<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit)
@@ -75,7 +106,18 @@ internal sealed class SliverCatalog(IndexDatabase database)
                 found.Add(entry.ToSliverKey());
             return found.Count < limit;
         });
-        return found;
+        if (!BundleTable.HasSlot(database, slot))
+            return found;
+        int singles = found.Count;
+        database.Walk(IndexLayout.AllRows, after is null ? IndexLayout.AllRows : IndexLayout.Rows(after.Value, space), (key, value) =>
+        {
+            BlobId blob = IndexLayout.ReadBlob(key);
+            if (blob != after && IndexRow.Search(IndexRow.Read(value), slot) >= 0)
+                found.Add(new SliverKey(blob, shard, axis));
+            // Nothing behind a full page of either kind belongs to this page.
+            return found.Count - singles < limit && (singles < limit || blob.CompareTo(found[singles - 1].Blob) < 0);
+        });
+        return singles == 0 ? found : [.. found.Distinct().Order().Take(limit)];
     }
 
     /// <summary>Up to <paramref name="limit"/> blobs that end at the start of this epoch or before, the earliest first.</summary>
@@ -94,15 +136,15 @@ internal sealed class SliverCatalog(IndexDatabase database)
     }
 
     /// <summary>What can be given back, in the order it was deleted, as far as the deletion lies before a point.</summary>
-    public List<(LogPoint Deletion, LogLocation Location)> ListGarbage(LogPoint durable, int limit)
+    public List<(LogPoint Deletion, LogRange Range)> ListGarbage(LogPoint durable, int limit)
     {
-        List<(LogPoint, LogLocation)> found = [];
+        List<(LogPoint, LogRange)> found = [];
         database.Walk(IndexLayout.AllGarbage, IndexLayout.AllGarbage, (key, value) =>
         {
-            (LogPoint deletion, uint segment, uint offset) = IndexLayout.ReadGarbage(key);
+            (LogPoint deletion, LogRange range) = IndexLayout.ReadGarbage(key, value);
             if (deletion >= durable)
                 return false;
-            found.Add((deletion, new LogLocation(segment, offset, BinaryPrimitives.ReadInt32LittleEndian(value))));
+            found.Add((deletion, range));
             return found.Count < limit;
         });
         return found;
@@ -120,10 +162,14 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return uses;
     }
 
-    /// <summary>To which state of the log the index belongs; null when it is new, or of another version.</summary>
+    /// <summary>The state of the log that the index belongs to; null when it is empty.</summary>
+    /// <exception cref="IndexFailedException">It was invalidated, or is of another version.</exception>
     public IndexState? ReadState()
     {
-        Span<byte> value = stackalloc byte[IndexValues.StateLength];
-        return database.TryGet(IndexLayout.State, value) ? IndexValues.ReadState(value) : null;
+        using IndexValue value = database.Get(IndexLayout.State);
+        if (value.Bytes.Length == IndexValues.StateLength && IndexValues.ReadState(value.Bytes) is { } state)
+            return state;
+        database.Walk([], [], static (_, _) => throw new IndexFailedException("It was invalidated, or is of another version."));
+        return null;
     }
 }

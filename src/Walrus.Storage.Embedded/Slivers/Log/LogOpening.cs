@@ -76,6 +76,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
             bool isWhole = LogFormat.TryRead(header.AsSpan(0, read), path, number, out Guid owner);
             if (isWhole && owner != storeId)
                 throw new StorageFormatException($"{path} belongs to sliver store {owner}, not to {storeId} in whose folder it lies.");
+            segments[^1].TakesBundles = isWhole && LogFormat.VersionOf(header) == LogFormat.Version;
             if (!isWhole && file.Length > LogFormat.HeaderLength)
                 _headless.Add(segments[^1]);
             else if (!isWhole)
@@ -145,3 +146,14 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         }
     }
 }
+
+/// <summary>A store's files, opened, and its index, brought up to them.</summary>
+/// <param name="Lock">The lock; null on a disk that takes none.</param>
+/// <param name="Log">The segments.</param>
+/// <param name="Files">The folders of the index.</param>
+/// <param name="Books">What is held.</param>
+/// <param name="Damaged">Damaged places found.</param>
+/// <param name="CutBytes">Bytes dropped because they were not written whole.</param>
+/// <param name="WasRebuilt">Whether there was an index that did not hold, or did not fit the log.</param>
+internal sealed record OpenedLog(
+    IDisposable? Lock, SliverLog Log, IndexFiles Files, SliverBooks Books, long Damaged, long CutBytes, bool WasRebuilt);

@@ -15,10 +15,10 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         bool hasErased = false;
         while (books.Catalog.ListGarbage(durable, AtATime) is { Count: > 0 } garbage)
         {
-            foreach ((LogPoint deletion, LogLocation location) in garbage)
-                books.SettleGarbage(deletion, location);
+            foreach ((LogPoint deletion, LogRange range) in garbage)
+                books.SettleGarbage(deletion, range);
             HashSet<uint> dead = FindDead(durable);
-            Erase([.. garbage.Select(entry => entry.Location).Where(location => !dead.Contains(location.Segment))]);
+            Erase(garbage.Select(entry => entry.Range).Where(range => !dead.Contains(range.Segment)));
             books.Commit(books.State.Applied, durable);
             hasErased = true;
         }
@@ -28,18 +28,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     }
 
     /// <summary>Has records read as zeros and their blocks free, neighbours together.</summary>
-    public void Erase(List<LogLocation> records)
-    {
-        records.Sort(static (one, other) => one.Record.CompareTo(other.Record));
-        for (int next = 0; next < records.Count;)
-        {
-            LogPoint begin = records[next].Record;
-            LogPoint end = records[next++].End;
-            for (; next < records.Count && records[next].Record == end; next++)
-                end = records[next].End;
-            Erase(begin, end.Offset - begin.Offset);
-        }
-    }
+    public void Erase(IEnumerable<LogRange> records) => LogRange.Merge(records).ForEach(range => Erase(range.Start, range.Length));
 
     /// <summary>Removes segments in which nothing lives.</summary>
     /// <param name="durable">Deletions before this point are durable.</param>
@@ -69,23 +58,23 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     private (HashSet<uint> Dead, List<LogSegment> Blocking) Judge(LogPoint durable)
     {
         HashSet<uint> dead = [];
-        List<LogSegment> haunted = [];
+        List<LogSegment> unerased = [];
         int blocking = 0;
         foreach (LogSegment segment in log.Snapshot())
         {
             SegmentUse use = books.UseOf(segment.Number);
             bool isEmpty = use is { Live: 0, PendingGarbage: 0 } && segment.Number < durable.Segment;
             // A record that deletes must stay as long as an older segment may bring back what it deletes.
-            if (isEmpty && !(use.HasDeletes && haunted.Count > 0))
+            if (isEmpty && !(use.HasDeletes && unerased.Count > 0))
             {
                 dead.Add(segment.Number);
                 continue;
             }
-            blocking = isEmpty ? haunted.Count : blocking;
-            if (use.HasRemains || use.PendingGarbage > 0 || segment.HasUnsyncedHoles)
-                haunted.Add(segment);
+            blocking = isEmpty ? unerased.Count : blocking;
+            if (use.HasUnerased || use.PendingGarbage > 0 || segment.HasUnsyncedHoles)
+                unerased.Add(segment);
         }
-        return (dead, haunted[..blocking]);
+        return (dead, unerased[..blocking]);
     }
 
     private void Erase(LogPoint begin, long length)
@@ -95,7 +84,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         if (segment.File.TryPunch(begin.Offset, length))
             segment.HasUnsyncedHoles = true;
         else
-            books.NoteRemains(begin.Segment, hasRemains: true);
+            books.NoteUnerased(begin.Segment, hasUnerased: true);
     }
 
     private bool TryRemove(LogSegment segment)

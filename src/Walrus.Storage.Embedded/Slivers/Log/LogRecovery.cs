@@ -1,4 +1,3 @@
-using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers.Index;
 
 namespace Walrus.Storage.Slivers.Log;
@@ -77,7 +76,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         while (await walk.NextAsync(cancellationToken))
         {
             NoteHole(segment, walk.Hole, walk.IsHoleBlank);
-            Apply(walk.Header);
+            Apply(walk.Header, walk.Location);
             books.CommitWhenLarge(walk.Next < _applied ? _applied : walk.Next, Durable);
         }
         NoteHole(segment, walk.Hole, walk.IsHoleBlank && !isLast);
@@ -106,29 +105,20 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         }
     }
 
-    private void Apply(LogRecordHeader header)
+    private void Apply(LogRecordHeader header, LogLocation location)
     {
-        bool isNew = header.Place >= _applied;
-        switch (header.Kind)
+        LogLocation? former = null;
+        if (header.Place >= _applied)
         {
-            case LogRecordKind.Put:
-                LogLocation location = LogLocation.Of(header.Place, header.PayloadLength);
-                _unproven.Add((header.Key, location, isNew ? books.Put(header.Key, location) : null));
-                break;
-            case LogRecordKind.DeleteEntry or LogRecordKind.DeleteBlob or LogRecordKind.DeleteShard:
-                if (isNew)
-                    books.Delete(header.Kind, header.Key, header.Place);
-                break;
-            case LogRecordKind.End:
-                if (isNew)
-                    books.SetEnd(header.Key.Blob, new Epoch(header.Key.Slot), header.Place);
-                break;
-            case LogRecordKind.Durable:
-                Durable = header.DurableTo > Durable ? header.DurableTo : Durable;
-                _unproven.RemoveAll(entry => entry.Location.Record < Durable);
-                break;
-            default:
-                throw new StorageFormatException($"Segment {header.Place.Segment} has a record of unknown kind {(byte)header.Kind}.");
+            former = header.Kind == LogRecordKind.Put ? books.Find(header.Key) : null;
+            books.Apply(header.Kind, header.Key, location, former);
+        }
+        if (header.Kind == LogRecordKind.Put)
+            _unproven.Add((header.Key, location, former));
+        if (header.Kind == LogRecordKind.Durable)
+        {
+            Durable = header.DurableTo > Durable ? header.DurableTo : Durable;
+            _unproven.RemoveAll(entry => entry.Location.Record < Durable);
         }
     }
 
@@ -140,15 +130,15 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         {
             (EntryKey key, LogLocation location, LogLocation? former) = _unproven[i];
             LogSegment segment = byNumber[location.Segment];
-            bool isHeld = books.TryFind(key, out LogLocation held) && held == location;
-            if (!isHeld || await LogReading.IsWholeAsync(segment, key, location, seed, cancellationToken))
+            if (books.Find(key) != location)
+                continue;
+            using PooledPayload? payload = await LogRecords.ReadAsync(segment, key, location, seed, cancellationToken);
+            if (payload is not null)
                 continue;
             if (location.Record < _applied)
                 return false;
-            books.Forget(key);
-            if (former is { } place)
-                books.Restore(key, place, location.Record);
-            CutBytes += location.Length + LogRecordHeader.Length;
+            books.Undo(key, location, former);
+            CutBytes += location.Range.Length;
             if (segment == segments[^1] && segment.End == location.Offset + (long)location.Length)
                 segment.End = location.Record.Offset;
             else

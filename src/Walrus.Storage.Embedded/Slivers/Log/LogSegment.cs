@@ -11,6 +11,9 @@ internal sealed class LogSegment(IStorageFile file, uint number, long end)
     /// <summary>The segment's number.</summary>
     public uint Number { get; } = number;
 
+    /// <summary>False when it has the version of programs that do not know bundles: those must refuse a segment that has any.</summary>
+    public bool TakesBundles { get; set; } = true;
+
     /// <summary>Behind the last record: where the next one goes.</summary>
     public long End { get; set; } = end;
 

@@ -12,8 +12,14 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start) : IDisp
     private readonly long _length = segment.End;
     private long _next = Math.Max(start, LogFormat.HeaderLength);
 
-    /// <summary>The record found last.</summary>
+    // Offset of the bundle that the walk is in, which lasts until the next record; 0 outside one.
+    private uint _bundle;
+
+    /// <summary>The record found last. Each part of a bundle appears as a put.</summary>
     public LogRecordHeader Header { get; private set; }
+
+    /// <summary>The location of its payload.</summary>
+    public LogLocation Location { get; private set; }
 
     /// <summary>Unreadable bytes before that record, from where to where; empty when it follows the one before.</summary>
     public (long From, long To) Hole { get; private set; }
@@ -43,12 +49,16 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start) : IDisp
     private async ValueTask<bool> TryReadAsync(long offset, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> bytes = await _window.ReadAsync(offset, LogRecordHeader.Length, cancellationToken);
-        if (!LogRecordHeader.TryRead(bytes.Span, seed, new LogPoint(segment.Number, (uint)offset), out LogRecordHeader header))
+        var place = new LogPoint(segment.Number, (uint)offset);
+        bool isRecord = LogRecordHeader.TryRead(bytes.Span, seed, place, out LogRecordHeader header);
+        if (!isRecord && (_bundle == 0 || !LogRecords.TryReadPart(bytes.Span, seed, place, Header.Key.Blob, _bundle, out header)))
             return false;
-        if (offset + header.TotalLength > _length)
+        LogLocation location = LogLocation.Of(place, header.PayloadLength, isRecord ? 0 : _bundle);
+        if (offset + location.Range.Length > _length)
             return false;
-        Header = header;
-        _next = offset + header.TotalLength;
+        (Header, Location) = (header, location);
+        _bundle = header.Kind == LogRecordKind.Bundle ? place.Offset : location.Bundle;
+        _next = offset + location.Range.Length;
         return true;
     }
 
@@ -59,7 +69,7 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start) : IDisp
         for (long piece = from; piece < _length; piece += stride)
         {
             // Each piece overlaps the next by the mark, so that none is missed at the border.
-            ReadOnlyMemory<byte> bytes = await _window.ReadAsync(piece, stride + LogRecordHeader.Magic.Length, cancellationToken);
+            ReadOnlyMemory<byte> bytes = await _window.ReadAsync(piece, stride + LogRecords.CommonMagic.Length, cancellationToken);
             int blank = bytes.Span[..Math.Min(stride, bytes.Length)].IndexOfAnyExcept((byte)0);
             if (blank < 0)
                 continue;
@@ -78,7 +88,7 @@ internal sealed class LogWalk(LogSegment segment, uint seed, long start) : IDisp
     private static List<long> Candidates(ReadOnlySpan<byte> bytes, long offset)
     {
         List<long> found = [];
-        for (int at = 0, next; (next = bytes[at..].IndexOf(LogRecordHeader.Magic)) >= 0; at += next + 1)
+        for (int at = 0, next; (next = bytes[at..].IndexOf(LogRecords.CommonMagic)) >= 0; at += next + 1)
             found.Add(offset + at + next);
         return found;
     }

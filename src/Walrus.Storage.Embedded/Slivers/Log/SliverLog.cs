@@ -30,9 +30,6 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
     /// <summary>Why nothing can be appended until the store is opened again, or null.</summary>
     public string? Broken { get; set; }
 
-    /// <summary>Bytes of all segments.</summary>
-    public long Length => Snapshot().Sum(segment => segment.End);
-
     /// <summary>Behind the last record.</summary>
     public LogPoint End
     {
@@ -77,37 +74,36 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 
     /// <summary>Appends records with one gathering write; nothing of the payloads is copied.</summary>
     /// <param name="entries">The records; none: only what marks the durable point, if it has moved.</param>
-    /// <returns>Where each record begins, and in which segment; null when nothing was to be written.</returns>
+    /// <returns>The location of each.</returns>
     /// <exception cref="StoreUnwritableException">The device refused; nothing was appended.</exception>
-    public async ValueTask<(LogSegment Segment, uint[] Offsets)?> AppendAsync(List<LogEntry> entries)
+    public async ValueTask<LogLocation[]> AppendAsync(List<LogEntry> entries)
     {
         if (Broken is { } reason)
             throw new StoreUnwritableException(device.Location, reason);
         LogPoint durable = DurablePoint;
         bool marks = durable > _marked;
         if (entries.Count == 0 && !marks)
-            return null;
-        int count = entries.Count + (marks ? 1 : 0);
-        long length = (long)count * LogRecordHeader.Length;
+            return [];
+        int headerBytes = marks ? LogRecordHeader.Length : 0;
+        long length = headerBytes;
+        bool hasBundle = false;
         foreach (LogEntry entry in entries)
-            length += entry.Payload.Length;
-        LogSegment segment = await RollWhenFullAsync(length);
-        byte[] headers = ArrayPool<byte>.Shared.Rent(count * LogRecordHeader.Length);
+        {
+            headerBytes += entry.HeaderLength;
+            length += entry.HeaderLength + entry.Payload.Length;
+            hasBundle |= entry.IsPart;
+        }
+        LogSegment segment = await RollWhenFullAsync(length, hasBundle);
+        byte[] headers = ArrayPool<byte>.Shared.Rent(headerBytes);
         try
         {
-            _buffers.Clear();
-            var lay = new LogLayout(segment.Number, segment.End, Seed, headers, _buffers);
-            if (marks)
-                lay.AddDurable(durable);
-            uint[] offsets = new uint[entries.Count];
-            for (int i = 0; i < offsets.Length; i++)
-                offsets[i] = lay.Add(entries[i]);
+            LogLocation[] locations = LayOut(new LogPoint(segment.Number, checked((uint)segment.End)), marks ? durable : null, entries, headers);
             await segment.File.WriteAsync(segment.End, _buffers);
             if (length >= LargeAppendBytes)
                 segment.File.BeginSync(segment.End, length);
             Publish(segment, length);
             _marked = marks ? durable : _marked;
-            return (segment, offsets);
+            return locations;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -129,15 +125,6 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             lock (_gate)
                 return _durable;
         }
-    }
-
-    /// <summary>Appends records without payload.</summary>
-    /// <returns>Where the first of them begins; the others follow it.</returns>
-    /// <exception cref="StoreUnwritableException">The device refused; nothing was appended.</exception>
-    public async ValueTask<LogPoint> NoteAsync(List<LogEntry> notes)
-    {
-        (LogSegment segment, uint[] offsets) = (await AppendAsync(notes))!.Value;
-        return new LogPoint(segment.Number, offsets[0]);
     }
 
     /// <summary>Makes durable what was appended before the call; others may append meanwhile. One caller at a time.</summary>
@@ -189,7 +176,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             foreach (LogLocation record in records)
             {
                 LogSegment segment = Find(record.Segment)!;
-                int length = (int)(record.End.Offset - record.Record.Offset);
+                int length = record.Range.Length;
                 if (!segment.File.TryPunch(record.Record.Offset, length))
                     await segment.File.WriteAsync(record.Record.Offset, [new byte[length]]);
                 Publish(segment, length: 0);
@@ -242,6 +229,34 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
 
     private LogPoint EndUnderGate => _segments.Count == 0 ? default : new LogPoint(_segments.Keys[^1], (uint)_segments.Values[^1].End);
 
+    /// <summary>Fills the buffers of one gathering write: headers into <paramref name="headers"/>, payloads by reference.</summary>
+    private LogLocation[] LayOut(LogPoint place, LogPoint? durable, List<LogEntry> entries, Memory<byte> headers)
+    {
+        if (durable is { } mark)
+        {
+            new LogRecordHeader(LogRecordKind.Durable, default, 0, Checksum.Of([]), place, mark).Write(headers.Span, Seed);
+            _buffers.Add(headers[..LogRecordHeader.Length]);
+            headers = headers[LogRecordHeader.Length..];
+            place = LogLocation.Of(place, 0).Range.End;
+        }
+        var locations = new LogLocation[entries.Count];
+        uint bundle = 0;
+        for (int i = 0; i < locations.Length; i++)
+        {
+            LogEntry entry = entries[i];
+            if (entry.Kind == LogRecordKind.Bundle)
+                bundle = place.Offset;
+            locations[i] = LogLocation.Of(place, entry.Payload.Length, entry.IsPart ? bundle : 0);
+            LogRecords.WriteHeader(headers.Span, entry, locations[i], Seed);
+            _buffers.Add(headers[..entry.HeaderLength]);
+            if (!entry.Payload.IsEmpty)
+                _buffers.Add(entry.Payload);
+            headers = headers[entry.HeaderLength..];
+            place = locations[i].Range.End;
+        }
+        return locations;
+    }
+
     private void Publish(LogSegment segment, long length)
     {
         lock (_gate)
@@ -251,12 +266,13 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    private async ValueTask<LogSegment> RollWhenFullAsync(long length)
+    private async ValueTask<LogSegment> RollWhenFullAsync(long length, bool hasBundle)
     {
         LogSegment? last;
         lock (_gate)
             last = _segments.Count == 0 ? null : _segments.Values[^1];
-        if (last is not null && (last.End == LogFormat.HeaderLength || last.End + length <= options.SegmentBytes))
+        if (last is not null && (last.TakesBundles || !hasBundle)
+            && (last.End == LogFormat.HeaderLength || last.End + length <= options.SegmentBytes))
             return last;
         uint number = (last?.Number ?? 0) + 1;
         try

@@ -8,8 +8,11 @@ namespace Walrus.Storage.Slivers.Log;
 /// </summary>
 internal static class LogFormat
 {
-    /// <summary>Version of the layout of identity file, segments and records. Increment when any of their bytes change.</summary>
-    public const uint Version = 2;
+    /// <summary>Version of new segments, which may hold bundles. Increment when the bytes of segments or records change.</summary>
+    public const uint Version = 3;
+
+    /// <summary>Version of the identity file, and of segments without bundles.</summary>
+    public const uint MinVersion = 2;
 
     /// <summary>Length of a file header in bytes.</summary>
     public const int HeaderLength = 64;
@@ -42,12 +45,15 @@ internal static class LogFormat
     {
         byte[] bytes = new byte[HeaderLength];
         Magic.CopyTo(bytes);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Version);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), number == 0 ? MinVersion : Version);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(12), number);
         storeId.TryWriteBytes(bytes.AsSpan(16));
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(60), Checksum.Of(bytes.AsSpan(0, 60)));
         return bytes;
     }
+
+    /// <summary>The version that a header names.</summary>
+    public static uint VersionOf(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadUInt32LittleEndian(header[8..]);
 
     /// <summary>Reads a header; false when it is incomplete, damaged, or of another number.</summary>
     /// <exception cref="StorageFormatException">It is whole, but of another version or kind.</exception>
@@ -58,9 +64,9 @@ internal static class LogFormat
             return false;
         if (!bytes.StartsWith(Magic))
             throw new StorageFormatException($"{file} is not a file of a sliver store.");
-        uint version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
-        if (version != Version)
-            throw new StorageFormatException($"{file} has sliver store format version {version}; this program reads version {Version}.");
+        uint version = VersionOf(bytes);
+        if (version is < MinVersion or > Version)
+            throw new StorageFormatException($"{file} has sliver store format version {version}; this program reads versions {MinVersion} to {Version}.");
         storeId = new Guid(bytes.Slice(16, 16));
         return BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) == number;
     }

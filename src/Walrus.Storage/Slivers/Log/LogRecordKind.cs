@@ -20,4 +20,7 @@ internal enum LogRecordKind : byte
 
     /// <summary>A blob ends at the start of an epoch.</summary>
     End = 6,
+
+    /// <summary>Several entries of a blob are held; each follows with a short header of its own.</summary>
+    Bundle = 7,
 }

@@ -3,12 +3,12 @@ using System.Buffers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>A buffer from the shared pool that shows exactly the bytes asked for, behind room for what stands before them.</summary>
-internal sealed class PooledBytes(int before, int length) : IMemoryOwner<byte>
+internal sealed class PooledPayload(int before, int length) : IMemoryOwner<byte>
 {
     private byte[]? _array = ArrayPool<byte>.Shared.Rent(before + length);
 
     /// <summary>With nothing before them.</summary>
-    public PooledBytes(int length) : this(0, length) { }
+    public PooledPayload(int length) : this(0, length) { }
 
     public Memory<byte> Memory => Whole[before..];
 

@@ -1,0 +1,129 @@
+using System.Runtime.InteropServices;
+using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers.Index;
+
+/// <summary>An entry of a blob and its location. The index stores these fields as they lie in memory.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct IndexRow(uint Slot, LogLocation Location)
+{
+    /// <summary>The rows of a value of the index.</summary>
+    public static ReadOnlySpan<IndexRow> Read(ReadOnlySpan<byte> value) => MemoryMarshal.Cast<byte, IndexRow>(value);
+
+    /// <summary>The position of a slot in sorted rows, or the complement of where it belongs.</summary>
+    public static int Search(ReadOnlySpan<IndexRow> rows, uint slot) => rows.BinarySearch(new BySlot(slot));
+
+    /// <summary>The location of a slot in sorted rows.</summary>
+    public static LogLocation? Find(ReadOnlySpan<IndexRow> rows, uint slot) => Search(rows, slot) is >= 0 and int at ? rows[at].Location : null;
+
+    private readonly struct BySlot(uint slot) : IComparable<IndexRow>
+    {
+        public int CompareTo(IndexRow other) => slot.CompareTo(other.Slot);
+    }
+}
+
+/// <summary>
+/// The writer's side of the entries that lie in bundles: one value of sorted rows for each blob, however many slivers it has. There is
+/// no key by shard, so a count for each slot tells without a walk that a shard is not held.
+/// </summary>
+internal sealed class BundleTable(IndexDatabase database)
+{
+    // The blobs that the open batch changes.
+    private readonly Dictionary<BlobId, List<IndexRow>> _open = [];
+    private readonly Dictionary<uint, uint> _counts = ReadCounts(database);
+
+    /// <summary>Rows that the open batch holds in memory.</summary>
+    public int Pending { get; private set; }
+
+    /// <summary>Whether any blob had a row for this slot at the last commit. For any thread.</summary>
+    public static bool HasSlot(IndexDatabase database, uint slot)
+    {
+        using IndexValue value = database.Get(IndexLayout.SlotCounts);
+        ReadOnlySpan<uint> numbers = MemoryMarshal.Cast<byte, uint>(value.Bytes);
+        return numbers[..(numbers.Length / 2)].Contains(slot);
+    }
+
+    /// <summary>The location of an entry, the open batch included.</summary>
+    public LogLocation? Find(EntryKey key)
+    {
+        if (_open.TryGetValue(key.Blob, out List<IndexRow>? rows))
+            return IndexRow.Find(CollectionsMarshal.AsSpan(rows), key.Slot);
+        using IndexValue value = database.Get(IndexLayout.Rows(key.Blob, stackalloc byte[IndexLayout.KeyLengthMax]));
+        return IndexRow.Find(IndexRow.Read(value.Bytes), key.Slot);
+    }
+
+    /// <summary>Adds an entry that is not held.</summary>
+    /// <returns>Whether it is the first of its bundle.</returns>
+    public bool Add(EntryKey key, LogLocation location)
+    {
+        List<IndexRow> rows = Open(key.Blob);
+        bool isFirst = !HasBundle(rows, location);
+        rows.Insert(~IndexRow.Search(CollectionsMarshal.AsSpan(rows), key.Slot), new IndexRow(key.Slot, location));
+        CollectionsMarshal.GetValueRefOrAddDefault(_counts, key.Slot, out _)++;
+        Pending++;
+        return isFirst;
+    }
+
+    /// <summary>Removes an entry that is held at this location.</summary>
+    /// <returns>Whether it was the last of its bundle.</returns>
+    public bool Remove(EntryKey key, LogLocation location)
+    {
+        List<IndexRow> rows = Open(key.Blob);
+        rows.RemoveAt(IndexRow.Search(CollectionsMarshal.AsSpan(rows), key.Slot));
+        if (--_counts[key.Slot] == 0)
+            _counts.Remove(key.Slot);
+        return !HasBundle(rows, location);
+    }
+
+    /// <summary>Moves the changes into the database's open batch, which the caller commits next.</summary>
+    public void WriteChanges()
+    {
+        if (_open.Count == 0)
+            return;
+        Span<byte> space = stackalloc byte[IndexLayout.KeyLengthMax];
+        foreach ((BlobId blob, List<IndexRow> rows) in _open)
+        {
+            if (rows.Count == 0)
+                database.Delete(IndexLayout.Rows(blob, space));
+            else
+                database.Put(IndexLayout.Rows(blob, space), MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(rows)));
+        }
+        uint[] numbers = new uint[2 * _counts.Count];
+        _counts.Keys.CopyTo(numbers, 0);
+        _counts.Values.CopyTo(numbers, _counts.Count);
+        database.Put(IndexLayout.SlotCounts, MemoryMarshal.AsBytes(numbers.AsSpan()));
+        _open.Clear();
+        Pending = 0;
+    }
+
+    private static Dictionary<uint, uint> ReadCounts(IndexDatabase database)
+    {
+        using IndexValue value = database.Get(IndexLayout.SlotCounts);
+        ReadOnlySpan<uint> numbers = MemoryMarshal.Cast<byte, uint>(value.Bytes);
+        Dictionary<uint, uint> counts = [];
+        for (int i = 0, slots = numbers.Length / 2; i < slots; i++)
+            counts.Add(numbers[i], numbers[slots + i]);
+        return counts;
+    }
+
+    private static bool HasBundle(List<IndexRow> rows, LogLocation location)
+    {
+        foreach (IndexRow row in rows)
+        {
+            if (row.Location.Bundle == location.Bundle && row.Location.Segment == location.Segment)
+                return true;
+        }
+        return false;
+    }
+
+    private List<IndexRow> Open(BlobId blob)
+    {
+        if (_open.TryGetValue(blob, out List<IndexRow>? rows))
+            return rows;
+        using IndexValue value = database.Get(IndexLayout.Rows(blob, stackalloc byte[IndexLayout.KeyLengthMax]));
+        _open[blob] = rows = [.. IndexRow.Read(value.Bytes)];
+        Pending += rows.Count;
+        return rows;
+    }
+}

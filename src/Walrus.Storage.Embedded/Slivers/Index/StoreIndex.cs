@@ -1,0 +1,124 @@
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers.Index;
+
+/// <summary>The index of an open store: lets readers in, and replaces it with one rebuilt from the segments when it fails.</summary>
+/// <param name="opened">The store as it was opened.</param>
+/// <param name="queue">The queue of the store's writer.</param>
+/// <param name="currentLog">The log, which a wipe replaces.</param>
+internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<SliverLog> currentLog) : IDisposable
+{
+    private readonly ReaderWriterLockSlim _lock = new(LockRecursionPolicy.NoRecursion);
+    private readonly IndexFiles _files = opened.Files;
+    private volatile SliverBooks _books = opened.Books;
+    private long _rebuilds = opened.WasRebuilt ? 1 : 0;
+    private long _damaged = opened.Damaged;
+    private bool _disposed;
+
+    /// <summary>The number of times it was rebuilt.</summary>
+    public long Rebuilds => Interlocked.Read(ref _rebuilds);
+
+    /// <summary>Damaged places that walks over the segments have found.</summary>
+    public long Damaged => Interlocked.Read(ref _damaged);
+
+    /// <summary>The location of an entry; null when it is not held. Not for the writer's turn.</summary>
+    public LogLocation? Find(EntryKey key) => Ask(key, static (books, key) => books.Catalog.Find(key));
+
+    /// <summary>Asks the index from outside the writer's turn; the caller waits while a damaged one is rebuilt.</summary>
+    /// <exception cref="ObjectDisposedException">The store is closed.</exception>
+    public TResult Ask<TArgument, TResult>(TArgument argument, Func<SliverBooks, TArgument, TResult> question)
+    {
+        SliverBooks asked = _books;
+        try
+        {
+            return AskUnderLock(argument, question);
+        }
+        catch (IndexFailedException)
+        {
+            WaitForRebuild(asked);
+            return AskUnderLock(argument, question);
+        }
+    }
+
+    /// <summary>Asks the index in the writer's turn; a damaged one is rebuilt first.</summary>
+    public async ValueTask<T> AskInTurnAsync<T>(Func<SliverBooks, T> question)
+    {
+        try
+        {
+            return question(_books);
+        }
+        catch (IndexFailedException)
+        {
+            await RebuildAsync(_books);
+            return question(_books);
+        }
+    }
+
+    /// <summary>In the writer's turn: enters what the log says already. If that fails, a rebuilt index learns it from the log.</summary>
+    /// <returns>False when the index was rebuilt.</returns>
+    public async ValueTask<bool> ChangeAsync(Action<SliverBooks> change)
+    {
+        try
+        {
+            change(_books);
+            return true;
+        }
+        catch (IndexFailedException)
+        {
+            await RebuildAsync(_books);
+            return false;
+        }
+    }
+
+    /// <summary>In the writer's turn: starts an empty index for a new identity.</summary>
+    public void Reset(Guid storeId)
+    {
+        Replace(_files.Create(storeId));
+        _files.RemoveOld();
+    }
+
+    public void Dispose() => Replace(next: null);
+
+    private TResult AskUnderLock<TArgument, TResult>(TArgument argument, Func<SliverBooks, TArgument, TResult> question)
+    {
+        _lock.EnterReadLock();
+        try
+        {
+            ObjectDisposedException.ThrowIf(_disposed, typeof(EmbeddedSliverStore));
+            return question(_books, argument);
+        }
+        finally
+        {
+            _lock.ExitReadLock();
+        }
+    }
+
+    private void WaitForRebuild(SliverBooks failed) => queue.RunAsync(() => RebuildAsync(failed)).AsTask().GetAwaiter().GetResult();
+
+    private async ValueTask RebuildAsync(SliverBooks failed)
+    {
+        if (!ReferenceEquals(_books, failed))
+            return;
+        SliverLog log = currentLog();
+        var opening = new IndexOpening(_files, log.Snapshot(), [], log.StoreId);
+        Replace(await opening.RebuildAsync(CancellationToken.None));
+        Interlocked.Increment(ref _rebuilds);
+        Interlocked.Add(ref _damaged, opening.Recovery.Damaged);
+        await log.EraseAsync(opening.Recovery.Torn);
+    }
+
+    private void Replace(SliverBooks? next)
+    {
+        _lock.EnterWriteLock();
+        try
+        {
+            _books.Dispose();
+            _books = next ?? _books;
+            _disposed = next is null;
+        }
+        finally
+        {
+            _lock.ExitWriteLock();
+        }
+    }
+}

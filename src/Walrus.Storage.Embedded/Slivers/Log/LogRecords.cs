@@ -1,0 +1,178 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Storage.Slivers.Log;
+
+/// <summary>A record, or a part of a bundle, to append.</summary>
+/// <param name="Kind">The kind of record; parts are puts.</param>
+/// <param name="Key">Its subject.</param>
+/// <param name="Payload">The bytes to keep; empty unless it is a put.</param>
+/// <param name="PayloadChecksum">Their checksum.</param>
+internal readonly record struct LogEntry(LogRecordKind Kind, EntryKey Key, ReadOnlyMemory<byte> Payload, uint PayloadChecksum)
+{
+    /// <summary>Whether it is a part of the bundle that was started before it.</summary>
+    public bool IsPart { get; init; }
+
+    /// <summary>For a copy, the location of the original.</summary>
+    public LogLocation? Former { get; init; }
+
+    /// <summary>Bytes of its header.</summary>
+    public int HeaderLength => IsPart ? LogRecords.PartHeaderLength : LogRecordHeader.Length;
+
+    /// <summary>A record without payload.</summary>
+    public static LogEntry Note(LogRecordKind kind, EntryKey key) => new(kind, key, ReadOnlyMemory<byte>.Empty, Checksum.Of([]));
+
+    /// <summary>A put. The checksum is taken here, on the caller's thread, so that the writer only writes.</summary>
+    public static LogEntry Put(EntryKey key, ReadOnlyMemory<byte> payload)
+    {
+        SliverStoreLimits.Check(payload);
+        return new(LogRecordKind.Put, key, payload, Checksum.Of(payload.Span));
+    }
+
+    /// <summary>Makes one bundle of the entries from <paramref name="first"/> on, which are puts of one blob.</summary>
+    public static void Bundle(List<LogEntry> entries, int first)
+    {
+        foreach (ref LogEntry entry in CollectionsMarshal.AsSpan(entries)[first..])
+            entry = entry with { IsPart = true };
+        entries.Insert(first, Note(LogRecordKind.Bundle, new EntryKey(entries[first].Key.Blob, 0)));
+    }
+}
+
+/// <summary>The location of a payload.</summary>
+/// <param name="Segment">Number of the segment.</param>
+/// <param name="Offset">Where the payload begins in it.</param>
+/// <param name="Length">Bytes of the payload.</param>
+/// <param name="Bundle">Offset of the bundle that it is a part of; 0 when it has a record of its own.</param>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct LogLocation(uint Segment, uint Offset, int Length, uint Bundle = 0)
+{
+    /// <summary>Whether it is a part of a bundle.</summary>
+    public bool IsPart => Bundle != 0;
+
+    /// <summary>Bytes of the header before it.</summary>
+    public int HeaderLength => IsPart ? LogRecords.PartHeaderLength : LogRecordHeader.Length;
+
+    /// <summary>The start of that header.</summary>
+    public LogPoint Record => new(Segment, Offset - (uint)HeaderLength);
+
+    /// <summary>Header and payload.</summary>
+    public LogRange Range => new(Record, HeaderLength + Length);
+
+    /// <summary>The header of its bundle.</summary>
+    public LogRange BundleHeader => new(new LogPoint(Segment, Bundle), LogRecordHeader.Length);
+
+    /// <summary>The payload behind the header at a place.</summary>
+    public static LogLocation Of(LogPoint header, int length, uint bundle = 0) =>
+        new(header.Segment, header.Offset + (uint)(bundle != 0 ? LogRecords.PartHeaderLength : LogRecordHeader.Length), length, bundle);
+}
+
+/// <summary>Consecutive bytes of a segment.</summary>
+internal readonly record struct LogRange(LogPoint Start, int Length)
+{
+    /// <summary>Number of the segment.</summary>
+    public uint Segment => Start.Segment;
+
+    /// <summary>The point behind the last byte.</summary>
+    public LogPoint End => new(Segment, Start.Offset + (uint)Length);
+
+    /// <summary>The same bytes in order, neighbours as one range.</summary>
+    public static List<LogRange> Merge(IEnumerable<LogRange> ranges)
+    {
+        List<LogRange> merged = [];
+        foreach (LogRange range in ranges.OrderBy(static range => range.Start))
+        {
+            if (merged is [.., LogRange last] && last.End == range.Start)
+                merged[^1] = last with { Length = last.Length + range.Length };
+            else
+                merged.Add(range);
+        }
+        return merged;
+    }
+}
+
+/// <summary>
+/// Writes and verifies the headers in a segment. A bundle is a record header that names a blob, followed by parts: slivers or metadata,
+/// each with a short header and checksums of its own, so that it is read, found damaged and erased alone.
+/// </summary>
+internal static class LogRecords
+{
+    /// <summary>Bytes of the header of a part.</summary>
+    public const int PartHeaderLength = 20;
+
+    /// <summary>The first bytes of every record and every part.</summary>
+    public static ReadOnlySpan<byte> CommonMagic => "WSR"u8;
+
+    private static ReadOnlySpan<byte> PartMagic => "WSRp"u8;
+
+    /// <summary>Writes the header of an entry for its location.</summary>
+    public static void WriteHeader(Span<byte> header, in LogEntry entry, LogLocation location, uint seed)
+    {
+        if (!location.IsPart)
+        {
+            new LogRecordHeader(entry.Kind, entry.Key, location.Length, entry.PayloadChecksum, location.Record, default).Write(header, seed);
+            return;
+        }
+        PartMagic.CopyTo(header);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[4..], entry.Key.Slot);
+        BinaryPrimitives.WriteInt32LittleEndian(header[8..], location.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[12..], entry.PayloadChecksum);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[16..], PartChecksum(header, seed, location.Record, entry.Key.Blob, location.Bundle));
+    }
+
+    /// <summary>Reads the header of a part as a put; false when it is damaged, or of another store, place, blob or bundle.</summary>
+    public static bool TryReadPart(ReadOnlySpan<byte> bytes, uint seed, LogPoint place, BlobId blob, uint bundle, out LogRecordHeader header)
+    {
+        header = default;
+        if (bytes.Length < PartHeaderLength || !bytes.StartsWith(PartMagic))
+            return false;
+        if (BinaryPrimitives.ReadUInt32LittleEndian(bytes[16..]) != PartChecksum(bytes, seed, place, blob, bundle))
+            return false;
+        header = new LogRecordHeader(
+            LogRecordKind.Put, new EntryKey(blob, BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..])),
+            BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]), BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]), place, default);
+        return header.PayloadLength is >= 0 and <= SliverStoreLimits.PayloadBytesMax;
+    }
+
+    /// <summary>The payload in a pooled buffer, or null when it is incomplete, damaged, or another one.</summary>
+    public static async ValueTask<PooledPayload?> ReadAsync(
+        LogSegment segment, EntryKey key, LogLocation location, uint seed, CancellationToken cancellationToken)
+    {
+        var bytes = new PooledPayload(location.HeaderLength, location.Length);
+        try
+        {
+            int read = await segment.File.ReadAsync(location.Record.Offset, bytes.Whole, cancellationToken);
+            if (read == bytes.Whole.Length && IsIntact(bytes.Whole.Span, key, location, seed))
+                return bytes;
+        }
+        catch
+        {
+            bytes.Dispose();
+            throw;
+        }
+        bytes.Dispose();
+        return null;
+    }
+
+    /// <summary>Whether header and payload match their checksums and are the entry that is expected there.</summary>
+    public static bool IsIntact(ReadOnlySpan<byte> bytes, EntryKey key, LogLocation location, uint seed)
+    {
+        bool hasHeader = location.IsPart
+            ? TryReadPart(bytes, seed, location.Record, key.Blob, location.Bundle, out LogRecordHeader header)
+            : LogRecordHeader.TryRead(bytes, seed, location.Record, out header);
+        return hasHeader && header.Kind == LogRecordKind.Put && header.Key == key && header.PayloadLength == location.Length
+            && Checksum.Of(bytes[location.HeaderLength..]) == header.PayloadChecksum;
+    }
+
+    // Covers what a record header spells out and a part's header leaves away.
+    private static uint PartChecksum(ReadOnlySpan<byte> header, uint seed, LogPoint place, BlobId blob, uint bundle)
+    {
+        Span<byte> covered = stackalloc byte[60];
+        header[..16].CopyTo(covered);
+        blob.Bytes.CopyTo(covered[16..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(covered[48..], place.Segment);
+        BinaryPrimitives.WriteUInt32LittleEndian(covered[52..], place.Offset);
+        BinaryPrimitives.WriteUInt32LittleEndian(covered[56..], bundle);
+        return Checksum.Of(covered, seed);
+    }
+}

@@ -1,0 +1,115 @@
+using System.Buffers;
+using Walrus.Storage.Slivers.Index;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers;
+
+/// <summary>Reads payloads by position, on any thread and without the writer's queue. Only damage takes a turn there.</summary>
+internal sealed class StoreReader(StoreWriter writer)
+{
+    // Skipping fewer bytes than this is cheaper than another read.
+    private const int MinSeekBytes = 16 << 10;
+
+    // Neighbours share a read and a buffer up to this size; longer slivers gain nothing from that.
+    private const int MaxRunBytes = 64 << 10;
+
+    /// <summary>One entry, verified; null when it is not held.</summary>
+    /// <exception cref="SliverCorruptedException">It is damaged, and has been dropped.</exception>
+    public async ValueTask<IMemoryOwner<byte>?> ReadAsync(EntryKey key, CancellationToken cancellationToken)
+    {
+        while (writer.Index.Find(key) is { } location)
+        {
+            Exception? cause = null;
+            try
+            {
+                SliverLog log = writer.Log;
+                if (log.Find(location.Segment) is { } segment
+                    && await LogRecords.ReadAsync(segment, key, location, log.Seed, cancellationToken) is { } bytes)
+                    return bytes;
+            }
+            catch (Exception error) when (error is IOException or ObjectDisposedException)
+            {
+                // An unreadable sector; or the segment was removed between looking up and reading, which the drop below tells apart.
+                cause = error;
+            }
+            if (await writer.DropDamagedAsync(key, location))
+                throw key.Corrupted(cause);
+        }
+        return null;
+    }
+
+    /// <summary>Reads slivers, neighbours together. Any that is damaged, has just moved or is not held is left out.</summary>
+    public async ValueTask ReadRunsAsync(IReadOnlyList<SliverKey> keys, StoredSlivers slivers, CancellationToken cancellationToken)
+    {
+        List<WantedSliver> wanted = writer.Index.Ask(keys, static (books, keys) => Locate(books.Catalog, keys));
+        wanted.Sort(static (one, other) => one.Location.Record.CompareTo(other.Location.Record));
+        for (int first = 0, next; first < wanted.Count; first = next)
+        {
+            LogRange run = wanted[first].Location.Range;
+            for (next = first + 1; next < wanted.Count && Extend(run, wanted[next].Location.Range) is { } longer; next++)
+                run = longer;
+            var buffer = new PooledPayload(run.Length);
+            slivers.Own(buffer);
+            if (!await TryFillAsync(run.Segment, run.Start.Offset, buffer.Memory, cancellationToken))
+                continue;
+            for (int i = first; i < next; i++)
+            {
+                (int index, LogLocation location) = wanted[i];
+                Memory<byte> bytes = buffer.Memory.Slice((int)(location.Record.Offset - run.Start.Offset), location.Range.Length);
+                if (LogRecords.IsIntact(bytes.Span, EntryKey.Sliver(keys[index]), location, writer.Log.Seed))
+                    slivers.Set(index, bytes[location.HeaderLength..]);
+            }
+        }
+    }
+
+    /// <summary>Reads pieces that lie far apart, unverified. After false the sliver has to be read whole.</summary>
+    public async ValueTask<bool> TryReadPiecesAsync(EntryKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken)
+    {
+        if (pieces.Distance < MinSeekBytes || writer.Index.Find(key) is not { } location || location.Length != pieces.SliverLength)
+            return false;
+        for (int i = 0; i < pieces.Count; i++)
+        {
+            long offset = location.Offset + pieces.Offset + (long)i * pieces.Distance;
+            if (!await TryFillAsync(location.Segment, offset, target.Slice(i * pieces.Length, pieces.Length), cancellationToken))
+                return false;
+        }
+        // Bytes leave the disk only after the index has forgotten them.
+        return writer.Index.Find(key) == location;
+    }
+
+    private static List<WantedSliver> Locate(SliverCatalog catalog, IReadOnlyList<SliverKey> keys)
+    {
+        var wanted = new List<WantedSliver>(keys.Count);
+        IndexRow[] rows = [];
+        for (int i = 0; i < keys.Count; i++)
+        {
+            if (i == 0 || keys[i].Blob != keys[i - 1].Blob)
+                rows = catalog.RowsOf(keys[i].Blob);
+            EntryKey key = EntryKey.Sliver(keys[i]);
+            if ((IndexRow.Find(rows, key.Slot) ?? catalog.FindSingle(key)) is { } location)
+                wanted.Add(new WantedSliver(i, location));
+        }
+        return wanted;
+    }
+
+    private static LogRange? Extend(LogRange run, LogRange next)
+    {
+        long gap = (long)next.Start.Offset - run.End.Offset, length = run.Length + gap + next.Length;
+        return next.Segment == run.Segment && gap < MinSeekBytes && length <= MaxRunBytes ? run with { Length = (int)length } : null;
+    }
+
+    private async ValueTask<bool> TryFillAsync(uint segment, long offset, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return writer.Log.Find(segment) is { } found && await found.File.ReadAsync(offset, buffer, cancellationToken) == buffer.Length;
+        }
+        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        {
+            // Reading each sliver whole and alone tells damage from a segment that was removed.
+            return false;
+        }
+    }
+
+    private readonly record struct WantedSliver(int Position, LogLocation Location);
+}

@@ -1,0 +1,278 @@
+using System.Threading.Channels;
+using Walrus.Storage.Slivers.Index;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers;
+
+/// <summary>
+/// Frees what erasing cannot: blocks that hold a few live records among erased ones, and segments of which nothing is left but deletions. Live
+/// records are appended once more, like a put; the old ones are then garbage like any other, so that at every moment one of both is durable.
+/// </summary>
+internal sealed class StoreRewriter : IAsyncDisposable
+{
+    // What one sweep deletes comes in many flushes.
+    private static readonly TimeSpan RewritePause = TimeSpan.FromSeconds(10);
+
+    // A record to look up is work too, however short it is.
+    private const int BytesPerRecord = 1 << 10;
+
+    private readonly Channel<bool> _erased = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly SemaphoreSlim _onePass = new(1, 1);
+    private readonly CancellationTokenSource _closing = new();
+    private readonly StoreWriter _writer;
+    private readonly EmbeddedStoreOptions _options;
+    private readonly Task _rewriting;
+    private long _rewrittenBytes;
+
+    public StoreRewriter(StoreWriter writer, EmbeddedStoreOptions options)
+    {
+        _writer = writer;
+        _options = options;
+        writer.Erased += () => _erased.Writer.TryWrite(true);
+        _rewriting = Task.Run(RewriteWhenErasedAsync);
+    }
+
+    /// <summary>Bytes copied since the store was opened.</summary>
+    public long RewrittenBytes => Interlocked.Read(ref _rewrittenBytes);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _closing.CancelAsync();
+        await _rewriting;
+        _closing.Dispose();
+    }
+
+    /// <summary>Rewrites every segment that is worth it, and removes those that only hold deletions.</summary>
+    public async Task RewriteAsync(CancellationToken cancellationToken)
+    {
+        await _onePass.WaitAsync(cancellationToken);
+        try
+        {
+            var pace = new ReadPace(new ScrubOptions { BytesPerSecond = _options.RewriteBytesPerSecond, BytesPerEntry = BytesPerRecord, Time = _options.Time });
+            HashSet<LogSegment> rewritten = [];
+            while (await ChooseAsync(rewritten) is { } segment)
+            {
+                rewritten.Add(segment);
+                await CopyLiveAsync(segment, pace, cancellationToken);
+            }
+            await ReleaseAsync(pace, cancellationToken);
+        }
+        finally
+        {
+            _onePass.Release();
+        }
+    }
+
+    private async Task RewriteWhenErasedAsync()
+    {
+        // What another process left, or a program that did not rewrite, is looked at without being asked.
+        _erased.Writer.TryWrite(true);
+        try
+        {
+            while (await _erased.Reader.WaitToReadAsync(_closing.Token))
+            {
+                await Task.Delay(RewritePause, _options.Time, _closing.Token);
+                _erased.Reader.TryRead(out _);
+                await TryRewriteAsync();
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The store is being closed. What was copied is garbage at one of both places.
+        }
+    }
+
+    private async Task TryRewriteAsync()
+    {
+        try
+        {
+            await RewriteAsync(_closing.Token);
+        }
+        catch (Exception error) when (error is StorageException or IOException or ObjectDisposedException)
+        {
+            // A disk that is full or fails says so to those who write; a store that was wiped has other segments. The next erasure tries again.
+        }
+    }
+
+    private async Task<LogSegment?> ChooseAsync(HashSet<LogSegment> except)
+    {
+        List<SegmentCost> costs = [];
+        await _writer.Queue.RunAsync(async () =>
+        {
+            SliverLog log = _writer.Log;
+            uint open = log.DurablePoint.Segment;
+            costs = await _writer.Index.AskInTurnAsync(books => log.Snapshot().Select(segment => new SegmentCost(
+                segment, books.UseOf(segment.Number).LiveBytes, segment.AllocatedBytes, segment.Number < open && !except.Contains(segment))).ToList());
+        });
+        return SegmentChoice.FindNext(costs, _options.SegmentBytes);
+    }
+
+    /// <summary>Copies what lives in a segment; the flush at the end removes it.</summary>
+    private async Task CopyLiveAsync(LogSegment segment, ReadPace pace, CancellationToken cancellationToken)
+    {
+        SliverLog log = _writer.Log;
+        using var walk = new LogWalk(segment, log.Seed, 0);
+        var copies = new List<RecordCopy>();
+        long bytes = 0;
+        try
+        {
+            while (await walk.NextAsync(cancellationToken))
+            {
+                if (!IsLive(walk) || await RecordCopy.ReadAsync(segment, walk, log.Seed, cancellationToken) is not { } copy)
+                    continue;
+                copies.Add(copy);
+                bytes += walk.Location.Range.Length;
+                if (bytes < _options.BatchBytes && copies.Count < WriteQueue.BatchCountMax)
+                    continue;
+                await AppendCopiesAsync(log, copies);
+                await pace.KeepAsync(bytes, copies.Count, cancellationToken);
+                (copies, bytes) = ([], 0);
+            }
+            await AppendCopiesAsync(log, copies);
+        }
+        finally
+        {
+            copies.ForEach(static copy => copy.Dispose());
+            // On a full disk what has been copied makes room for the rest.
+            await _writer.FlushAsync();
+        }
+    }
+
+    private bool IsLive(LogWalk walk) => _writer.Index.Ask(walk, static (books, walk) => IsLive(books, walk.Header, walk.Location));
+
+    private static bool IsLive(SliverBooks books, LogRecordHeader record, LogLocation location) => record.Kind switch
+    {
+        LogRecordKind.Put => books.Catalog.Find(record.Key) == location,
+        LogRecordKind.End => books.Catalog.FindBlob(record.Key.Blob) is { HasEnd: true } blob && blob.EndRecord == record.Place,
+        _ => false,
+    };
+
+    /// <summary>Takes a turn to append those of the copies that are still live.</summary>
+    private async Task AppendCopiesAsync(SliverLog log, List<RecordCopy> copies)
+    {
+        await _writer.Queue.RunAsync(async () =>
+        {
+            if (log != _writer.Log)
+                return;
+            List<LogEntry> entries = Arrange(
+                await _writer.Index.AskInTurnAsync(books => copies.FindAll(copy => IsLive(books, copy.Header, copy.Location))));
+            await _writer.AppendAsync(entries);
+            Interlocked.Add(ref _rewrittenBytes, entries.Sum(static entry => (long)entry.HeaderLength + entry.Payload.Length));
+        });
+        copies.ForEach(static copy => copy.Dispose());
+    }
+
+    /// <summary>Puts the entries of each blob into one bundle. A part stays a part even when alone: lookups rely on that.</summary>
+    private static List<LogEntry> Arrange(List<RecordCopy> copies)
+    {
+        List<LogEntry> entries = [];
+        foreach (IEnumerable<RecordCopy> group in copies.GroupBy(static copy => (copy.Header.Key.Blob, copy.Header.Kind)))
+        {
+            int first = entries.Count;
+            entries.AddRange(group.Select(static copy => copy.Entry));
+            if (entries.Count - first > 1 || entries[first].Former is { IsPart: true })
+                LogEntry.Bundle(entries, first);
+        }
+        return entries;
+    }
+
+    /// <summary>
+    /// Removes segments that are only kept for their deletions. They may go once nothing that they delete can be read, not even after a power
+    /// failure.
+    /// </summary>
+    private async Task ReleaseAsync(ReadPace pace, CancellationToken cancellationToken)
+    {
+        SliverLog log = _writer.Log;
+        List<(LogSegment Segment, bool HasUnerased)> blocking = [];
+        await _writer.Queue.RunAsync(async () => blocking = await _writer.Index.AskInTurnAsync(books => new LogReclaim(log, books).FindBlocking(log.DurablePoint)
+            .ConvertAll(segment => (segment, books.UseOf(segment.Number).HasUnerased))), cancellationToken);
+        if (blocking.Count == 0)
+            return;
+        foreach ((LogSegment segment, bool hasUnerased) in blocking)
+        {
+            if (hasUnerased)
+                await EraseDeletedAsync(log, segment, pace, cancellationToken);
+            await segment.SyncHolesAsync();
+        }
+        await _writer.Queue.RunAsync(
+            async () => await _writer.Index.ChangeAsync(books => new LogReclaim(log, books).RemoveDead(log.DurablePoint)), cancellationToken);
+    }
+
+    /// <summary>Erases deleted records of which only the payload is gone: programs that did not erase them left their headers.</summary>
+    private async Task EraseDeletedAsync(SliverLog log, LogSegment segment, ReadPace pace, CancellationToken cancellationToken)
+    {
+        List<LogRange> dead = [];
+        using (var walk = new LogWalk(segment, log.Seed, 0))
+        {
+            while (await walk.NextAsync(cancellationToken))
+            {
+                if (walk.Header.Kind is LogRecordKind.Put or LogRecordKind.End && !IsLive(walk))
+                    dead.Add(walk.Location.Range);
+                await pace.KeepAsync(0, cancellationToken);
+            }
+        }
+        // Whatever deleted them is durable then.
+        await _writer.FlushAsync().WaitAsync(cancellationToken);
+        await _writer.Queue.RunAsync(async () => await _writer.Index.ChangeAsync(books =>
+        {
+            if (log.Find(segment.Number) != segment)
+                return;
+            books.NoteUnerased(segment.Number, hasUnerased: false);
+            new LogReclaim(log, books).Erase(dead);
+            _writer.Commit(books);
+        }), cancellationToken);
+    }
+}
+
+/// <summary>A record that was read to be appended once more.</summary>
+internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, PooledPayload? Payload) : IDisposable
+{
+    /// <summary>The entry to append.</summary>
+    public LogEntry Entry => new(Header.Kind, Header.Key, Payload?.Memory ?? default, Header.PayloadChecksum) { Former = Location };
+
+    /// <summary>Reads and verifies the walk's current record. Null when it is damaged: it stays in place for the scrub to find.</summary>
+    public static async ValueTask<RecordCopy?> ReadAsync(LogSegment segment, LogWalk walk, uint seed, CancellationToken cancellationToken)
+    {
+        if (walk.Header.Kind != LogRecordKind.Put)
+            return new RecordCopy(walk.Header, walk.Location, null);
+        PooledPayload? payload = await LogRecords.ReadAsync(segment, walk.Header.Key, walk.Location, seed, cancellationToken);
+        return payload is null ? null : new RecordCopy(walk.Header, walk.Location, payload);
+    }
+
+    public void Dispose() => Payload?.Dispose();
+}
+
+/// <summary>What a segment holds, and what it takes on the disk.</summary>
+/// <param name="Segment">The segment.</param>
+/// <param name="LiveBytes">Bytes of the records in it that count.</param>
+/// <param name="AllocatedBytes">Bytes of its blocks.</param>
+/// <param name="MayGo">Whether it may be rewritten: nothing is appended to it any more, and all of it is durable.</param>
+internal readonly record struct SegmentCost(LogSegment Segment, long LiveBytes, long AllocatedBytes, bool MayGo);
+
+/// <summary>Decides which segment is worth being rewritten: its live records copied to the end of the log, so that it can be removed.</summary>
+internal static class SegmentChoice
+{
+    // Disk for every byte of live records. With their headers that makes 1.3 for what was stored, beside one segment.
+    private const double SpaceMax = 1.2;
+
+    // Who copies a twelfth of a segment at most writes less than a tenth of what was stored, copies of copies included.
+    private const int CheapShare = 12;
+
+    // Less is what any file leaves of its blocks.
+    private const long WasteMin = 8 << 10;
+
+    /// <summary>
+    /// The segment that frees most for every byte copied; null when none is worth it. Dear ones are only taken while the store takes more of the
+    /// disk than it should.
+    /// </summary>
+    public static LogSegment? FindNext(IReadOnlyList<SegmentCost> segments, long segmentBytes)
+    {
+        bool isOver = segments.Sum(static cost => cost.AllocatedBytes) > segments.Sum(static cost => cost.LiveBytes) * SpaceMax + segmentBytes / 2;
+        return segments
+            .Where(cost => cost is { MayGo: true, LiveBytes: > 0 } && cost.AllocatedBytes > cost.LiveBytes * SpaceMax + WasteMin)
+            .Where(cost => isOver || cost.LiveBytes <= cost.Segment.End / CheapShare)
+            .OrderByDescending(static cost => (double)cost.AllocatedBytes / cost.LiveBytes)
+            .Select(static cost => cost.Segment)
+            .FirstOrDefault();
+    }
+}

@@ -1,0 +1,344 @@
+using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Slivers.Index;
+using Walrus.Storage.Slivers.Log;
+
+namespace Walrus.Storage.Slivers;
+
+/// <summary>
+/// Everything that changes a store. Each change takes a turn in one queue, is appended to the log, and is then entered in the index;
+/// a flush syncs the log and frees what was deleted before it.
+/// </summary>
+internal sealed class StoreWriter : IAsyncDisposable
+{
+    private const long RoomForDeletions = 64 << 10;
+
+    private readonly IStorageDevice _device;
+    private readonly EmbeddedStoreOptions _options;
+    private readonly GroupCommit _commit;
+
+    // Held while files are synced or removed, so that neither meets the other.
+    private readonly SemaphoreSlim _files = new(1, 1);
+
+    // Entries behind the durable point, in the order of the log, and where copied ones were before.
+    private readonly Queue<(EntryKey Key, LogLocation Location, LogLocation? Former)> _unsynced = [];
+
+    // Kept from batch to batch.
+    private readonly HashSet<EntryKey> _seen = [];
+    private readonly List<LogEntry> _entries = [];
+    private volatile SliverLog _log;
+    private volatile string? _refusal;
+    private long _dropped;
+
+    public StoreWriter(IStorageDevice device, EmbeddedStoreOptions options, OpenedLog opened)
+    {
+        _device = device;
+        _options = options;
+        _log = opened.Log;
+        _commit = new GroupCommit(SyncAndSettleAsync);
+        Queue = new WriteQueue(options.QueueLength, Math.Min(options.BatchBytes, options.SegmentBytes), PutAllAsync);
+        Index = new StoreIndex(opened, Queue, () => _log);
+    }
+
+    /// <summary>Raised in the writer's turn when deleted records were erased.</summary>
+    public event Action? Erased;
+
+    public WriteQueue Queue { get; }
+
+    public StoreIndex Index { get; }
+
+    /// <summary>The segments; a wipe replaces them.</summary>
+    public SliverLog Log => _log;
+
+    /// <summary>Why the last write was refused; null while writes succeed.</summary>
+    public string? Refusal => _log.Broken ?? _refusal;
+
+    /// <summary>Entries that were dropped because a read found them damaged.</summary>
+    public long Dropped => Interlocked.Read(ref _dropped);
+
+    /// <summary>Takes a turn to append the records without payload that <paramref name="choose"/> finds necessary.</summary>
+    /// <returns>The number of entries that they delete.</returns>
+    public async ValueTask<int> NoteAsync(Func<SliverCatalog, List<LogEntry>> choose, CancellationToken cancellationToken)
+    {
+        int removed = 0;
+        await Queue.RunAsync(
+            async () => removed = await AppendNotesAsync(await Index.AskInTurnAsync(books => choose(books.Catalog))), cancellationToken);
+        return removed;
+    }
+
+    /// <summary>In the writer's turn: one gathering write to the log, then one batch in the index.</summary>
+    /// <returns>The number of entries that were deleted.</returns>
+    public async ValueTask<int> AppendAsync(List<LogEntry> entries)
+    {
+        if (entries.Count == 0)
+            return 0;
+        LogLocation[] locations = await _log.AppendAsync(entries);
+        for (int i = 0; i < entries.Count; i++)
+        {
+            if (entries[i] is { Kind: LogRecordKind.Put } put)
+                _unsynced.Enqueue((put.Key, locations[i], put.Former));
+        }
+        int removed = 0;
+        bool isEntered = await Index.ChangeAsync(books =>
+        {
+            for (int i = 0; i < entries.Count; i++)
+            {
+                LogEntry entry = entries[i];
+                removed += books.Apply(entry.Kind, entry.Key, locations[i], entry.Former);
+            }
+            Commit(books);
+        });
+        return isEntered ? removed : entries.Count;
+    }
+
+    /// <summary>Ends the open batch: everything that was appended is in the books now.</summary>
+    public void Commit(SliverBooks books) => books.Commit(_log.End, _log.DurablePoint);
+
+    /// <summary>Completes when everything that was appended before the call is durable.</summary>
+    public Task FlushAsync() => _commit.JoinAsync();
+
+    /// <summary>Drops an entry that was found damaged; false when it has moved or gone since, so that reading again may help.</summary>
+    public async ValueTask<bool> DropDamagedAsync(EntryKey key, LogLocation damaged)
+    {
+        bool dropped = false;
+        await Queue.RunAsync(async () =>
+        {
+            dropped = await Index.AskInTurnAsync(books => books.Find(key) == damaged);
+            if (!dropped)
+                return;
+            Interlocked.Increment(ref _dropped);
+            try
+            {
+                await AppendNotesAsync([LogEntry.Note(LogRecordKind.DeleteEntry, key)]);
+            }
+            catch (StoreUnwritableException)
+            {
+                // The disk cannot record it; after the index is rebuilt, the next read finds the damage again.
+                await Index.ChangeAsync(books =>
+                {
+                    books.Forget(key);
+                    Commit(books);
+                });
+            }
+        });
+        return dropped;
+    }
+
+    /// <summary>Removes all files and starts again under a new identity.</summary>
+    public async ValueTask WipeAsync(CancellationToken cancellationToken)
+    {
+        await _files.WaitAsync(cancellationToken);
+        try
+        {
+            await Queue.RunAsync(WipeInTurnAsync, cancellationToken);
+        }
+        finally
+        {
+            _files.Release();
+        }
+    }
+
+    /// <summary>Syncs, records that in log and index so that the next start has nothing to walk, and closes both.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await Queue.RunAsync(() => ValueTask.CompletedTask);
+            await FlushAsync();
+            await Queue.RunAsync(async () => await _log.AppendAsync([]));
+            await FlushAsync();
+            await Queue.RunAsync(async () => await Index.ChangeAsync(books =>
+            {
+                Commit(books);
+                books.Persist();
+            }));
+        }
+        catch (StoreUnwritableException)
+        {
+            // Only flushed writes were promised.
+        }
+        await Queue.DisposeAsync();
+        Index.Dispose();
+        _log.Dispose();
+    }
+
+    private async ValueTask PutAllAsync(List<PutRequest> requests)
+    {
+        try
+        {
+            await AppendForCallerAsync(await Index.AskInTurnAsync(books => SelectNew(books, requests)));
+            requests.ForEach(static request => request.SetResult(request.Accepted));
+        }
+        catch (Exception error)
+        {
+            // The writer must continue: the error belongs to the puts of this batch.
+            requests.ForEach(request => request.SetException(error));
+        }
+        _entries.Clear();
+    }
+
+    /// <summary>The entries that are not held yet; several of one request make a bundle.</summary>
+    private List<LogEntry> SelectNew(SliverBooks books, List<PutRequest> requests)
+    {
+        _seen.Clear();
+        _entries.Clear();
+        foreach (PutRequest request in requests)
+        {
+            int first = _entries.Count;
+            bool isNewBlob = request.Puts.Count > 1 && books.FindBlob(request.Puts[0].Key.Blob).Entries == 0;
+            foreach (LogEntry put in request.Puts)
+            {
+                if ((isNewBlob || books.Find(put.Key) is null) && _seen.Add(put.Key))
+                    _entries.Add(put);
+            }
+            request.Accepted = _entries.Count - first;
+            if (request.Accepted > 1)
+                LogEntry.Bundle(_entries, first);
+        }
+        return _entries;
+    }
+
+    /// <summary>Appends, and remembers a refusal for the statistics.</summary>
+    private async ValueTask<int> AppendForCallerAsync(List<LogEntry> entries)
+    {
+        try
+        {
+            int removed = await AppendAsync(entries);
+            if (entries.Count > 0)
+                _refusal = null;
+            return removed;
+        }
+        catch (StoreUnwritableException error)
+        {
+            _refusal = error.Message;
+            throw;
+        }
+    }
+
+    /// <summary>A full disk has no room for the record that deletes; what it deletes makes some.</summary>
+    private async ValueTask<int> AppendNotesAsync(List<LogEntry> notes)
+    {
+        try
+        {
+            return await AppendForCallerAsync(notes);
+        }
+        catch (StoreUnwritableException full) when (full.InnerException is { } cause && DiskFull.Is(cause))
+        {
+            if (!await Index.AskInTurnAsync(books => notes.Exists(note => TryMakeRoom(books.Catalog, note))))
+                throw;
+        }
+        return await AppendForCallerAsync(notes);
+    }
+
+    /// <summary>Erases entries that a record is about to delete, until there is room for it; none when they are too short.</summary>
+    private bool TryMakeRoom(SliverCatalog catalog, LogEntry note)
+    {
+        List<LogLocation> payloads = note.Kind switch
+        {
+            LogRecordKind.DeleteEntry when catalog.Find(note.Key) is { } location => [location],
+            LogRecordKind.DeleteBlob => catalog.EntriesOf(note.Key.Blob).ConvertAll(static row => row.Location),
+            _ => [],
+        };
+        if (payloads.Sum(static payload => (long)payload.Length) < RoomForDeletions)
+            return false;
+        long freed = 0;
+        // Neighbours together: short slivers free no block one by one.
+        foreach (LogRange range in LogRange.Merge(payloads.Select(static payload => payload.Range)).TakeWhile(_ => freed < RoomForDeletions))
+            freed += _log.Find(range.Segment)?.File.TryPunch(range.Start.Offset, range.Length) == true ? range.Length : 0;
+        return freed > 0;
+    }
+
+    /// <summary>One commit for all waiting flushes: sync, free what was deleted, move the durable point.</summary>
+    private async Task SyncAndSettleAsync()
+    {
+        await _files.WaitAsync();
+        try
+        {
+            if (_log.Broken is { } reason)
+                throw new StoreUnwritableException(_device.Location, reason);
+            LogPoint durable = await SyncAsync();
+            if (durable != _log.DurablePoint)
+                await Queue.RunAsync(() => SettleAsync(durable));
+        }
+        finally
+        {
+            _files.Release();
+        }
+    }
+
+    private async ValueTask<LogPoint> SyncAsync()
+    {
+        try
+        {
+            return await _log.SyncAsync();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            string reason = $"syncing failed: {error.Message}";
+            _log.Broken = reason;
+            await Queue.RunAsync(RollBackAsync);
+            throw new StoreUnwritableException(_device.Location, reason, error);
+        }
+    }
+
+    private async ValueTask SettleAsync(LogPoint durable)
+    {
+        while (_unsynced.TryPeek(out (EntryKey, LogLocation Location, LogLocation?) oldest) && oldest.Location.Record < durable)
+            _unsynced.Dequeue();
+        bool hasErased = true;
+        await Index.ChangeAsync(books => hasErased = new LogReclaim(_log, books).Run(durable));
+        if (hasErased)
+            Erased?.Invoke();
+        _log.SetDurable(durable);
+    }
+
+    /// <summary>
+    /// After a failed sync the system may consider pages clean that never reached the disk. Nothing behind the durable point can be
+    /// trusted, so it is dropped.
+    /// </summary>
+    private async ValueTask RollBackAsync()
+    {
+        await Index.ChangeAsync(books =>
+        {
+            foreach ((EntryKey key, LogLocation location, LogLocation? former) in _unsynced)
+            {
+                if (books.Find(key) == location)
+                    books.Undo(key, location, former);
+            }
+            Commit(books);
+            // The log is about to be cut to before what the index has seen of it.
+            books.Invalidate();
+        });
+        _unsynced.Clear();
+        try
+        {
+            _log.CutTo(_log.DurablePoint);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            _log.Broken = $"{_log.Broken} The unsynced tail could not be cut either: {error.Message}";
+        }
+    }
+
+    private async ValueTask WipeInTurnAsync()
+    {
+        // Whatever fails below, the old log must not be written again.
+        _log.Broken = "the store is being wiped";
+        try
+        {
+            // The identity goes first: a wipe that is cut short must not look like the old store.
+            _device.Delete(LogFormat.IdentityFile);
+            foreach (LogSegment segment in _log.Snapshot())
+                _log.Remove(segment);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new StoreUnwritableException(_device.Location, error.Message, error);
+        }
+        Guid storeId = await new StoreIdentity(_device, _options.NewId).ReplaceAsync(_options.NewId());
+        Index.Reset(storeId);
+        _unsynced.Clear();
+        _log = new SliverLog(_device, _options, storeId);
+        _refusal = null;
+    }
+}
