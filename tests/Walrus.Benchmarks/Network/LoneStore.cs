@@ -17,10 +17,8 @@ internal sealed class LoneStore : INodeWriter
     {
         byte[] id = new byte[Bytes32.Length];
         BinaryPrimitives.WriteInt32BigEndian(id, blob);
-        List<Task> puts = [];
-        foreach ((int shard, Axis axis, byte[] bytes) in slivers)
-            puts.Add(_store.PutSliverAsync(new SliverKey(new BlobId(id), new ShardIndex((ushort)shard), axis), bytes).AsTask());
-        await Task.WhenAll(puts);
+        await _store.PutSliversAsync(
+            new BlobId(id), default, [.. slivers.Select(static sliver => new SliverPayload(new ShardIndex(sliver.Shard), sliver.Axis, sliver.Bytes))]);
         await _store.FlushAsync();
     }
 

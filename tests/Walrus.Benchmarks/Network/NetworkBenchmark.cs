@@ -26,12 +26,24 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
 
     public static async Task<int> RunAsync(string[] args)
     {
-        NetworkBenchmarkOptions options = NetworkBenchmarkOptions.Parse(args);
+        NetworkBenchmarkOptions options;
+        try
+        {
+            options = NetworkBenchmarkOptions.Parse(args);
+        }
+        catch (ArgumentException error)
+        {
+            await Console.Error.WriteLineAsync(error.Message);
+            return 2;
+        }
         string folder = options.Folder is { } given ? Directory.CreateDirectory(given).FullName : Directory.CreateTempSubdirectory("walrus-network-").FullName;
         string data = Path.Combine(folder, "data");
         try
         {
-            await new NetworkBenchmark(options).RunAsync(folder, data);
+            if (options is { Against: null, Rows: null })
+                await new NetworkBenchmark(options).RunAsync(folder, data);
+            else
+                await new BuildComparison(options, data).RunAsync();
             return 0;
         }
         finally
@@ -48,7 +60,7 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
         ExpandedBlob expanded = new(Nodes, Shards, Large);
         CodecFigures codec = CodecFloor.Measure(Shards, Large);
         Say($"codec alone: {codec.Encode.TotalSeconds:F3} s of processor time to encode a blob, {codec.Verify.TotalSeconds:F3} s to verify its slivers; all processors: {codec.BlobsPerSecond * expanded.Length / 1e6:F0} MB/s of slivers");
-        await using ServerUnderTest server = await ServerUnderTest.StartAsync(data, Nodes, Shards);
+        await using ServerUnderTest server = await ServerUnderTest.StartAsync(options.Server, data, Nodes, Shards, options.Port);
         Say($"{Nodes} nodes, {Shards} shards, blobs of {Large / 1e6:F0} MB, {options.InFlight} in flight; server process {server.ProcessId}, {folder}");
         BlobLoad large = new(server.Gateway, Large);
         await StoreRoundsAsync(

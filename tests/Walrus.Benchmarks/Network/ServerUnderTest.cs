@@ -19,25 +19,26 @@ internal readonly record struct ServerCost(TimeSpan Wall, TimeSpan Cpu)
 /// </summary>
 internal sealed class ServerUnderTest : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _said = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private ServerUnderTest(string folder, int nodes, int shards)
+    private ServerUnderTest(string program, string folder, int nodes, int shards, int? firstPort)
     {
-        int port = FindRow(nodes + 1);
+        int port = FindRow(firstPort ?? 20_000 + Environment.ProcessId % 500 * 20, nodes + 2);
         string[] arguments =
         [
-            Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll"), "--data", folder,
+            program, "--data", folder,
             "--nodes", Text(nodes), "--shards", Text(shards), "--gateway-port", Text(port), "--node-base-port", Text(port + 1),
+            "--dashboard-port", Text(port + 1 + nodes),
         ];
         _process = new Process { StartInfo = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true }, EnableRaisingEvents = true };
         _process.OutputDataReceived += (_, line) => Hear(line.Data);
         _process.ErrorDataReceived += (_, line) => Hear(line.Data);
         _process.Exited += (_, _) => _ready.TrySetException(new InvalidOperationException("The server ended by itself."));
-        Gateway = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}"), Timeout = Patience };
+        Gateway = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}"), Timeout = Timeout };
         Folder = folder;
     }
 
@@ -47,15 +48,20 @@ internal sealed class ServerUnderTest : IAsyncDisposable
 
     public int ProcessId => _process.Id;
 
-    public static async Task<ServerUnderTest> StartAsync(string folder, int nodes, int shards)
+    /// <summary>The time until it said <c>ready</c>.</summary>
+    public TimeSpan StartTime { get; private set; }
+
+    public static async Task<ServerUnderTest> StartAsync(string program, string folder, int nodes, int shards, int? firstPort)
     {
-        ServerUnderTest server = new(folder, nodes, shards);
+        ServerUnderTest server = new(program, folder, nodes, shards, firstPort);
+        long start = Stopwatch.GetTimestamp();
         server._process.Start();
         server._process.BeginOutputReadLine();
         server._process.BeginErrorReadLine();
         try
         {
-            await server._ready.Task.WaitAsync(Patience);
+            await server._ready.Task.WaitAsync(Timeout);
+            server.StartTime = Stopwatch.GetElapsedTime(start);
             return server;
         }
         catch
@@ -66,14 +72,30 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         }
     }
 
-    /// <summary>What the server spends while the work is done.</summary>
+    /// <summary>The time that the work takes, and the processor time until the server is quiet: a store continues after its answer.</summary>
     public async Task<ServerCost> MeasureAsync(Func<Task> work)
     {
         (long start, TimeSpan cpu) = (Stopwatch.GetTimestamp(), _process.TotalProcessorTime);
         await work();
         TimeSpan wall = Stopwatch.GetElapsedTime(start);
-        _process.Refresh();
+        using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        for (int i = 0; i < 30; i++)
+        {
+            TimeSpan before = _process.TotalProcessorTime;
+            await tick.WaitForNextTickAsync();
+            if (_process.TotalProcessorTime - before <= tick.Period / 10)
+                break;
+        }
         return new ServerCost(wall, _process.TotalProcessorTime - cpu);
+    }
+
+    /// <summary>Resident memory in bytes after a pause.</summary>
+    public async Task<long> MemoryAfterAsync(TimeSpan pause)
+    {
+        using var timer = new PeriodicTimer(pause);
+        await timer.WaitForNextTickAsync();
+        _process.Refresh();
+        return _process.WorkingSet64;
     }
 
     /// <summary>Bytes in the segment files of all nodes: what they have written, for nothing is deleted.</summary>
@@ -121,9 +143,9 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     }
 
     /// <summary>The first of so many free ports in a row, below the range that the system hands out by itself.</summary>
-    private static int FindRow(int count)
+    private static int FindRow(int first, int count)
     {
-        for (int first = 20_000 + Environment.ProcessId % 500 * 20; first + count < 32_000; first += count)
+        for (; first + count < 32_000; first += count)
         {
             if (Enumerable.Range(first, count).All(IsFree))
                 return first;

@@ -1,0 +1,184 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace Walrus.Benchmarks.Network;
+
+/// <summary>
+/// <c>network --against PATH</c>: starts, stores, reads and memory of this build as ratios to another. Both servers run side by side
+/// and get their load in turns, so that other work on the machine meets them alike.
+/// </summary>
+internal sealed class BuildComparison(NetworkBenchmarkOptions options, string folder)
+{
+    private const int Nodes = 10;
+    private const int Clients = 8;
+    private const int Rounds = 2;
+    private const int Small = 1000, Medium = 1_000_000, Large = 20_000_000;
+
+    private static readonly RequestRow[] Requests =
+    [
+        new("store-1k", Small, Count: 20), new("store-1m", Medium, Count: 20), new("rate-1k", Small, Count: 64, InFlight: Clients),
+        new("store-20m", Large, Count: 8),
+        new("read-1k", Small, Count: 400, IsRead: true), new("read-1m", Medium, Count: 100, IsRead: true),
+        new("read-20m", Large, Count: 20, IsRead: true),
+    ];
+
+    private readonly List<Figure> _figures = [];
+    private readonly List<Contender> _contenders = [];
+    private int _shards;
+
+    /// <summary>The rows, in the order in which they run.</summary>
+    public static string[] Rows { get; } =
+        ["ready", "first-store", "first-20", .. Requests.Select(static row => row.Name), "memory", "memory-idle"];
+
+    public async Task RunAsync()
+    {
+        Say($"{"row",-12} {"shards",6}  {"figure",-14} {"this",9} {"other",9} {"ratio",6}");
+        foreach (int shards in options.Shards)
+        {
+            _shards = shards;
+            try
+            {
+                await StartAsync();
+                await MeasureWarmAsync();
+                await MeasureMemoryAsync();
+            }
+            finally
+            {
+                foreach (Contender contender in _contenders)
+                {
+                    await contender.Server.DisposeAsync();
+                    Directory.Delete(contender.Server.Folder, recursive: true);
+                }
+                _contenders.Clear();
+            }
+        }
+        if (options.Json)
+            Console.WriteLine(JsonSerializer.Serialize(_figures, JsonSerializerOptions.Web));
+    }
+
+    /// <summary>Each build gets its first stores right after its start, before the other one starts.</summary>
+    private async Task StartAsync()
+    {
+        foreach (string program in new[] { options.Server, options.Against }.OfType<string>())
+        {
+            string data = Path.Combine(folder, $"{_contenders.Count}");
+            var contender = new Contender(await ServerUnderTest.StartAsync(program, data, Nodes, _shards, options.Port));
+            _contenders.Add(contender);
+            await contender.MeasureAsync(() => contender.Load(Small).StoreAsync(Wants("first-20") ? 20 : 1, inFlight: 1));
+        }
+        Report("ready", "ms", static contender => contender.Server.StartTime.TotalMilliseconds);
+        Report("first-store", "ms", static contender => contender.Times[0].TotalMilliseconds);
+        Report("first-20", "mean ms", static contender => contender.Times.Average(static time => time.TotalMilliseconds));
+        Report("first-20", "processor ms", static contender => contender.CpuMs);
+    }
+
+    private async Task MeasureWarmAsync()
+    {
+        RequestRow[] rows = [.. Requests.Where(row => Wants(row.Name))];
+        // The runtime optimises by the number of calls, which grows with the shards.
+        int warmUp = rows.All(static row => row.IsRead) ? 0 : Scale(options.WarmUp * 2000 / _shards);
+        foreach (Contender contender in _contenders)
+            await contender.MeasureAsync(() => contender.Load(Small).StoreAsync(warmUp, Clients));
+        foreach (RequestRow row in rows)
+            await MeasureAsync(row);
+    }
+
+    private async Task MeasureAsync(RequestRow row)
+    {
+        int count = Scale(row.Count);
+        foreach (Contender contender in _contenders)
+        {
+            await contender.Load(row.Size).StoreAsync(Scale(8), inFlight: 1);
+            await contender.MeasureAsync(() => contender.Load(row.Size).ReadAsync(row.IsRead ? 2 * count : 0, inFlight: 2));
+            contender.Reset();
+        }
+        for (int round = 0; round < Rounds; round++)
+        {
+            foreach (Contender contender in _contenders)
+            {
+                BlobLoad load = contender.Load(row.Size);
+                await contender.MeasureAsync(() => row.IsRead ? load.ReadAsync(count, row.InFlight) : load.StoreAsync(count, row.InFlight));
+            }
+        }
+        if (row.InFlight > 1)
+            Report(row.Name, "a second", static contender => contender.Times.Count / contender.Wall.TotalSeconds);
+        else
+            Report(row.Name, "p50 ms", static contender => contender.Times.Order().ElementAt(contender.Times.Count / 2).TotalMilliseconds);
+        Report(row.Name, "processor ms", static contender => contender.CpuMs);
+    }
+
+    private async Task MeasureMemoryAsync()
+    {
+        if (!Wants("memory") && !Wants("memory-idle"))
+            return;
+        int size = options.MemoryBlobMegabytes * Medium;
+        List<Task<long>> idle = [];
+        foreach (Contender contender in _contenders)
+        {
+            contender.Reset();
+            await contender.MeasureAsync(() => contender.Load(size).StoreAsync(Clients * Scale(8), Clients));
+            if (Wants("memory-idle"))
+                idle.Add(contender.Server.MemoryAfterAsync(TimeSpan.FromMinutes(1)));
+        }
+        Report("memory", "peak MB", static contender => contender.Server.PeakMemory() / 1e6);
+        Report("memory", "MB/s stored", contender => (double)size * contender.Times.Count / contender.Wall.TotalSeconds / 1e6);
+        long[] resident = await Task.WhenAll(idle);
+        Report("memory-idle", "MB after 60 s", contender => resident[_contenders.IndexOf(contender)] / 1e6);
+    }
+
+    private bool Wants(string row) => options.Rows?.Contains(row) ?? true;
+
+    private int Scale(int count) => options.Short ? count / 4 : count;
+
+    private void Report(string row, string name, Func<Contender, double> valueOf)
+    {
+        if (!Wants(row))
+            return;
+        var figure = new Figure(row, _shards, name, valueOf(_contenders[0]), _contenders is [_, Contender other] ? valueOf(other) : null);
+        _figures.Add(figure);
+        Say($"{row,-12} {_shards,6}  {name,-14} {figure.Value,9:F1} {figure.Other,9:F1} {figure.Ratio,6:F2}");
+    }
+
+    private void Say(FormattableString line)
+    {
+        if (!options.Json)
+            Console.WriteLine(line.ToString(CultureInfo.InvariantCulture));
+    }
+
+    private sealed record RequestRow(string Name, int Size, int Count, int InFlight = 1, bool IsRead = false);
+
+    private sealed record Figure(string Row, int Shards, string Name, double Value, double? Other)
+    {
+        public double? Ratio => Other > 0 ? Value / Other : null;
+    }
+
+    /// <summary>The server of one build, and what was measured of it for the current row.</summary>
+    private sealed class Contender(ServerUnderTest server)
+    {
+        private readonly Dictionary<int, BlobLoad> _loads = [];
+        private TimeSpan _cpu;
+
+        public ServerUnderTest Server => server;
+
+        public List<TimeSpan> Times { get; } = [];
+
+        public TimeSpan Wall { get; private set; }
+
+        public double CpuMs => _cpu.TotalMilliseconds / Times.Count;
+
+        public BlobLoad Load(int size) => _loads.GetValueOrDefault(size) ?? (_loads[size] = new BlobLoad(server.Gateway, size));
+
+        public async Task MeasureAsync(Func<Task<TimeSpan[]>> requests)
+        {
+            ServerCost cost = await server.MeasureAsync(async () => Times.AddRange(await requests()));
+            Wall += cost.Wall;
+            _cpu += cost.Cpu;
+        }
+
+        public void Reset()
+        {
+            Times.Clear();
+            Wall = _cpu = TimeSpan.Zero;
+        }
+    }
+}
