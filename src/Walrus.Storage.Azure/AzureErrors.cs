@@ -8,7 +8,7 @@ namespace Walrus.Storage;
 internal static class AzureErrors
 {
     /// <summary>
-    /// Whether the service, the way to it, or whoever gives the token for it failed. A time limit of the client's own shows as a cancellation
+    /// Whether the service, the way to it, or its token provider failed. A time limit of the client's own shows as a cancellation
     /// around another; one that the caller asked for has none inside. After several tries the client gathers what each of them met.
     /// </summary>
     public static bool IsFailure(Exception error) => error switch
@@ -43,7 +43,7 @@ internal static class AzureErrors
     /// <summary>The service did not answer as it should; without the query of the address, which may hold a signature.</summary>
     public static IOException Unreachable(Uri where, Exception error) => new(Describe(where, error), error);
 
-    /// <summary>What happened where, in one line.</summary>
+    /// <summary>The error and its address, in one line.</summary>
     public static string Describe(Uri where, Exception error)
     {
         string what = (error is AggregateException { InnerExceptions: [.., Exception last] } ? last : error) switch

@@ -6,7 +6,7 @@ namespace Walrus.Storage;
 /// <summary>CRC-32C (Castagnoli), by the processor's own instruction where it has one.</summary>
 internal static class Checksum
 {
-    // The instruction can be begun every cycle and takes three, so three stretches are read side by side.
+    // The instruction can be started every cycle and takes three, so three stretches are read side by side.
     private const int LaneWords = 128;
     private const int Lanes = 3;
 
@@ -41,7 +41,7 @@ internal static class Checksum
         return ShiftByLane(ShiftByLane(a) ^ b) ^ c;
     }
 
-    /// <summary>What becomes of a remainder when a lane of zeros follows.</summary>
+    /// <summary>The remainder after a lane of zeros has followed.</summary>
     private static uint ShiftByLane(uint crc) =>
         LaneShift[(byte)crc] ^ LaneShift[256 + (byte)(crc >> 8)] ^ LaneShift[512 + (byte)(crc >> 16)] ^ LaneShift[768 + (crc >> 24)];
 

@@ -6,7 +6,7 @@ public sealed record ScrubOptions
     /// <summary>Most bytes read in a second (32 MiB): 1 TiB takes nine hours.</summary>
     public long BytesPerSecond { get; init; } = 32 << 20;
 
-    /// <summary>What an entry counts for at least, however short it is (4 KiB): a look-up is work too.</summary>
+    /// <summary>The minimum that an entry counts for, however short it is (4 KiB): a look-up is work too.</summary>
     public int BytesPerEntry { get; init; } = 4 << 10;
 
     /// <summary>Clock of the rate.</summary>

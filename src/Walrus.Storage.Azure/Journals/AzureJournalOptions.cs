@@ -5,7 +5,7 @@ namespace Walrus.Storage.Journals;
 /// <summary>Settings of an <see cref="AzureLedgerJournal"/>.</summary>
 public sealed record AzureJournalOptions
 {
-    /// <summary>What the names of the journal's blobs begin with; one container can hold several journals.</summary>
+    /// <summary>The prefix of the journal's blob names; one container can hold several journals.</summary>
     public string Prefix { get; init; } = "ledger/";
 
     /// <summary>A segment is closed once it has reached this many bytes (4 MiB): as many are read before a writer appends, on a slow link too.</summary>

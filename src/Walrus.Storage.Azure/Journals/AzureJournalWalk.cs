@@ -45,7 +45,7 @@ internal sealed class AzureJournalWalk : IDisposable
     {
         while (!await _walk.NextAsync(cancellationToken))
         {
-            // A segment is sealed before the next is begun, and a seal is no record.
+            // A segment is sealed before the next is started, and a seal is not a record.
             if (_walk.Flaw is null)
                 return false;
             if (await _segments.FindHeadAsync(Point.Segment + 1, cancellationToken) is not { } next)
@@ -69,7 +69,7 @@ internal sealed class AzureJournalWalk : IDisposable
         Hash?.Dispose();
     }
 
-    /// <summary>Goes on with the next segment, which says where this one ends.</summary>
+    /// <summary>Continues with the next segment, which says where this one ends.</summary>
     private void GoOn(AzureSegmentHead next, long number)
     {
         if (Point.Offset < next.PreviousLength)

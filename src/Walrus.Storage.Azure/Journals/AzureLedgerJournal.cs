@@ -1,20 +1,21 @@
+using System.Runtime.CompilerServices;
 using Azure.Storage.Blobs;
 
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// A journal in append blobs: segments of checksummed records chained one to the next. Nobody holds a lock; every append names the
+/// A journal in append blobs: segments of checksummed records chained one to the next. There is no lock; every append names the
 /// length that the segment must have, so that of two writers one is told that the other was here, and a segment is sealed before
-/// the next is begun. The bytes are described in <c>docs/storage-format.md</c>.
+/// the next is started. The bytes are described in <c>docs/storage-format.md</c>.
 /// </summary>
-public sealed partial class AzureLedgerJournal : ILedgerJournal
+public sealed class AzureLedgerJournal : ILedgerJournal
 {
     private readonly AzureJournalOptions _options;
     private readonly AzureSegments _segments;
     private readonly JournalIndex _index = new();
     private readonly AppendSignal _appended = new();
 
-    // Held by whoever acquires, appends or closes; guards the fields below.
+    // Held while acquiring, appending or closing; guards the fields below.
     private readonly SemaphoreSlim _writer = new(1, 1);
     private AzureTail? _tail;
     private bool _isOutcomeUnknown;
@@ -22,9 +23,13 @@ public sealed partial class AzureLedgerJournal : ILedgerJournal
     // Durable head while this instance is the writer, else -1; read without the semaphore.
     private long _head = -1;
 
-    // The highest head that this instance has met, whoever wrote it.
+    // The highest head that this instance has seen, from any writer.
     private long _seen;
     private volatile bool _disposed;
+
+    // The walk that knows the head of another writer; one caller at a time.
+    private readonly SemaphoreSlim _follower = new(1, 1);
+    private AzureJournalWalk? _following;
 
     /// <summary>A journal in this container, which is created when it does not exist. Asks for nothing yet.</summary>
     public AzureLedgerJournal(BlobContainerClient container, AzureJournalOptions? options = null)
@@ -115,6 +120,66 @@ public sealed partial class AzureLedgerJournal : ILedgerJournal
         }
     }
 
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<JournalRecord> ReadAsync(
+        long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(from);
+        long head = await GetHeadAsync(cancellationToken);
+        if (from >= head)
+            yield break;
+        using AzureJournalWalk walk = await BeginAsync(from, cancellationToken);
+        while (walk.Point.Position < head)
+        {
+            long position = walk.Point.Position;
+            await StepAsync(walk, head, cancellationToken);
+            if (position >= from)
+                yield return new JournalRecord(position, walk.Record.ToArray());
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<JournalRecord?> FindAsync(long position, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(position);
+        // What was there once needs no look at the head.
+        if (position >= Volatile.Read(ref _seen) && position >= await GetHeadAsync(cancellationToken))
+            return null;
+        using AzureJournalWalk walk = await BeginAsync(position, cancellationToken);
+        while (walk.Point.Position <= position)
+            await StepAsync(walk, position + 1, cancellationToken);
+        return new JournalRecord(position, walk.Record.ToArray());
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default)
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        long head = Volatile.Read(ref _head);
+        return head >= 0 ? ValueTask.FromResult(head) : new ValueTask<long>(FollowAsync(cancellationToken));
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default)
+    {
+        for (TimeSpan pause = _options.PollInterval; ; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, _options.MaxPollInterval.Ticks)))
+        {
+            Task appended = _appended.Next;
+            if (await GetHeadAsync(cancellationToken) > position)
+                return;
+            TimeSpan limit = Volatile.Read(ref _head) >= 0 ? Timeout.InfiniteTimeSpan : pause;
+            await appended.WaitAsync(limit, _options.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Expect(long position)
+    {
+        if (position > Volatile.Read(ref _seen))
+            _appended.Set();
+    }
+
     private async Task<long> CommitAsync(AzureTail tail, IReadOnlyList<ReadOnlyMemory<byte>> records)
     {
         long head = tail.End.Position;
@@ -168,5 +233,110 @@ public sealed partial class AzureLedgerJournal : ILedgerJournal
         Volatile.Write(ref _head, head);
         Volatile.Write(ref _seen, head);
         _appended.Set();
+    }
+
+    /// <summary>The head as it is in the blobs now.</summary>
+    private async Task<long> FollowAsync(CancellationToken cancellationToken)
+    {
+        await _follower.WaitAsync(cancellationToken);
+        try
+        {
+            if (_following is null)
+            {
+                // Everything before the last segment was verified when it was written and is verified when it is read.
+                if (await _segments.FindLastBegunAsync(cancellationToken) is not (long number, AzureSegmentHead head))
+                    return 0;
+                _following = new AzureJournalWalk(_segments, head, number);
+            }
+            while (await _following.NextAsync(cancellationToken))
+                _index.Add(_following.Point);
+            return _seen = _following.Point.Position;
+        }
+        finally
+        {
+            _follower.Release();
+        }
+    }
+
+    /// <summary>Goes past a record that is there.</summary>
+    private async ValueTask StepAsync(AzureJournalWalk walk, long end, CancellationToken cancellationToken)
+    {
+        if (!await walk.NextAsync(cancellationToken))
+            throw _segments.Corrupted(walk.Point.Segment, walk.Point.Offset, walk.Flaw ?? $"records {walk.Point.Position} to {end - 1} are missing");
+        _index.Add(walk.Point);
+    }
+
+    /// <summary>
+    /// A walk that begins at or before a record below the head. Heads are small and never change: half of the segments are passed over at
+    /// each look, and no segment is looked at twice.
+    /// </summary>
+    private async Task<AzureJournalWalk> BeginAsync(long from, CancellationToken cancellationToken)
+    {
+        (long low, AzureSegmentHead? found) = (0, null);
+        for (long high = _segments.LastKnown; low < high;)
+        {
+            long middle = (low + high + 1) / 2;
+            if (await _segments.FindHeadAsync(middle, cancellationToken) is { } head && head.Header.First <= from)
+                (low, found) = (middle, head);
+            else
+                high = middle - 1;
+        }
+        return found is null
+            ? throw _segments.Corrupted(1, 0, $"the segment with record {from} is missing")
+            : await BeginAsync(low, found, from, cancellationToken);
+    }
+
+    private async Task<AzureJournalWalk> BeginAsync(long number, AzureSegmentHead head, long from, CancellationToken cancellationToken)
+    {
+        (JournalPoint? before, JournalPoint? behind) = _index.Find(number, from);
+        JournalPoint start = before ?? head.Start(number);
+        // The last segment was walked when the journal's head was found.
+        if (behind is null && await _segments.FindHeadAsync(number + 1, cancellationToken) is { } next)
+            behind = new JournalPoint(number, next.PreviousLength, next.Header.First, next.Header.Chain);
+        var file = new AzureJournalFile(_segments.Blob(number));
+        if (behind is { } end)
+            start = await JournalSearch.ApproachAsync(file, head.Header.Seed, start, end, from, cancellationToken);
+        return new AzureJournalWalk(_segments, head, start, file);
+    }
+}
+
+/// <summary>
+/// Prepares a writer for appending: checks that all segments are there, walks the last one, refuses damage, and seals a segment
+/// whose end never was whole. An append blob cannot be cut; the next segment says how much of it counts. Those before the last were whole
+/// when it was started, and are verified when they are read.
+/// </summary>
+internal sealed class AzureRecovery(AzureSegments segments, JournalIndex index, Func<Guid> newId)
+{
+    /// <summary>The tail to append to.</summary>
+    public async Task<AzureTail> RunAsync(CancellationToken cancellationToken)
+    {
+        await segments.CreateContainerAsync(cancellationToken);
+        while (true)
+        {
+            // Another writer may be faster at any step; then its work is what is found at the next look.
+            if (await TryAsync(cancellationToken) is { } tail)
+                return tail;
+        }
+    }
+
+    private async Task<AzureTail?> TryAsync(CancellationToken cancellationToken)
+    {
+        if (await segments.FindLastBegunAsync(cancellationToken) is not (long number, AzureSegmentHead head))
+        {
+            var header = JournalSegmentHeader.Begin(newId());
+            return await AzureTail.BeginAsync(segments, 1, new AzureSegmentHead(header, 0, new byte[AzureSegmentHead.HashLength]));
+        }
+        var walk = new AzureJournalWalk(segments, head, number, hashes: true);
+        index.Add(walk.Point);
+        while (await walk.NextAsync(cancellationToken))
+            index.Add(walk.Point);
+        var tail = new AzureTail(
+            walk.Point.Segment, walk.Head, walk.Point, await segments.CountBlocksAsync(walk.Point.Segment, cancellationToken), walk.Hash!);
+        if (walk.Flaw is not { } flaw)
+            return tail;
+        if (await walk.FindLaterAppendAsync(cancellationToken))
+            throw segments.Corrupted(walk.Point.Segment, walk.Point.Offset, flaw);
+        await segments.SealAsync(tail.Number, cancellationToken);
+        return await tail.BeginNextAsync(segments);
     }
 }

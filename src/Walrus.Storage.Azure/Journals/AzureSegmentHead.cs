@@ -22,7 +22,7 @@ internal sealed record AzureSegmentHead(JournalSegmentHeader Header, long Previo
     private const string Suffix = ".journal";
 
     /// <summary>
-    /// What ends a segment for good: nobody who still believes to be its writer can append behind it at the place he expects. It is
+    /// The bytes that end a segment for good: a former writer can no longer append at the position it expects. It is
     /// no record, so that a walk ends before it.
     /// </summary>
     public static byte[] Seal { get; } = [.. "WJSEALED: go on with the next one"u8[..32]];

@@ -39,7 +39,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         return numbers;
     }
 
-    /// <summary>The last segment that has a head: one behind it may have been created and not begun. Null when there is none.</summary>
+    /// <summary>The last segment that has a head: one behind it may have been created and not started. Null when there is none.</summary>
     public async Task<(long Number, AzureSegmentHead Head)?> FindLastBegunAsync(CancellationToken cancellationToken)
     {
         List<long> numbers = await ListAsync(cancellationToken);
@@ -53,7 +53,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         return null;
     }
 
-    /// <summary>A segment's head; null when the segment does not exist or was not begun.</summary>
+    /// <summary>A segment's head; null when the segment does not exist or was not started.</summary>
     public async Task<AzureSegmentHead?> FindHeadAsync(long number, CancellationToken cancellationToken)
     {
         if (_heads.TryGetValue(number, out AzureSegmentHead? known))
@@ -73,8 +73,8 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>Creates a segment and writes its head, unless somebody has done so.</summary>
-    /// <returns>False when somebody else has begun it.</returns>
+    /// <summary>Creates a segment and writes its head, unless another writer has done so.</summary>
+    /// <returns>False when another writer has started it.</returns>
     public async Task<bool> CreateAsync(long number, AzureSegmentHead head)
     {
         AppendBlobClient blob = Blob(number);
@@ -84,7 +84,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
         catch (RequestFailedException error) when (AzureErrors.IsConditionNotMet(error))
         {
-            // It was created and perhaps not begun: its first append decides who does.
+            // It was created and perhaps not started: its first append decides who does.
         }
         if (!await AppendAsync(number, 0, head.ToBytes(), CancellationToken.None))
             return false;
@@ -115,7 +115,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>Ends a segment at its present end, so that nobody can append at the place he remembers.</summary>
+    /// <summary>Ends a segment at its present end, so that no writer can append at the position it remembers.</summary>
     public async Task SealAsync(long number, CancellationToken cancellationToken)
     {
         try
@@ -129,7 +129,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         }
         catch (RequestFailedException error) when (error.ErrorCode == "BlockCountExceedsLimit")
         {
-            // Nobody can append to it any more anyway.
+            // It takes no more appends anyway.
         }
     }
 

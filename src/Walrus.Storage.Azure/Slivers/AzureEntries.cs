@@ -47,7 +47,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
         }
         catch (RequestFailedException error) when (error.Status == 404)
         {
-            // Somebody else removed it.
+            // Another caller removed it.
         }
         catch
         {

@@ -15,11 +15,11 @@ internal sealed record AzureHeld(int Length, ETag Tag)
     public static AzureHeld Of(long blobLength, ETag tag) => new((int)Math.Clamp(blobLength - LogRecordHeader.Length, 0, SliverStoreLimits.PayloadBytesMax), tag);
 }
 
-/// <summary>What one store holds: its identity, its blobs, and the index of them in memory.</summary>
+/// <summary>The contents of one store: its identity, its blobs, and the index of them in memory.</summary>
 internal sealed class AzureHoldings(BlobContainerClient container, string prefix, Guid storeId)
 {
     private readonly Lock _writer = new();
-    private readonly BlobEnds _ends = new();
+    private readonly ExpiryIndex _ends = new();
     private long _liveBytes;
 
     /// <summary>The store.</summary>
@@ -32,7 +32,7 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
     public AzureEntries Entries { get; } = new(container, new AzureNames(prefix, storeId), storeId);
 
     /// <summary>Its entries in memory.</summary>
-    public SliverIndex<AzureHeld> Index { get; } = new();
+    public EntryIndex<AzureHeld> Index { get; } = new();
 
     /// <summary>Bytes of payload held.</summary>
     public long LiveBytes => Interlocked.Read(ref _liveBytes);
@@ -75,7 +75,7 @@ internal sealed class AzureHoldings(BlobContainerClient container, string prefix
         }
     }
 
-    /// <summary>Enters an entry that was just written, in place of what was known of it.</summary>
+    /// <summary>Enters an entry that was just written, replacing what was known of it.</summary>
     public void Set(EntryKey key, AzureHeld held)
     {
         lock (_writer)

@@ -40,7 +40,7 @@ internal sealed class AzureIdentity(BlobClient blob)
         }
         catch (RequestFailedException error) when (AzureErrors.IsConditionNotMet(error))
         {
-            // Somebody was faster: his is read next.
+            // Another process was faster: its identity is read next.
         }
     }
 }

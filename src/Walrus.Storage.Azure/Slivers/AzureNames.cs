@@ -16,7 +16,7 @@ internal sealed class AzureNames(string prefix, Guid storeId)
     /// <summary>The blob that holds the identity.</summary>
     public static string Identity(string prefix) => prefix + "store";
 
-    /// <summary>What the names of everything the store holds begin with.</summary>
+    /// <summary>The prefix of all blob names of the store.</summary>
     public string Everything => _store;
 
     /// <summary>The blob of an entry.</summary>

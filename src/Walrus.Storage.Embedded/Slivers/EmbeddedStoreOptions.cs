@@ -5,13 +5,13 @@ namespace Walrus.Storage.Slivers;
 /// <summary>Settings of an <see cref="EmbeddedSliverStore"/>.</summary>
 public sealed record EmbeddedStoreOptions
 {
-    /// <summary>A new segment file is begun before one would grow beyond this many bytes (256 MiB); a longer record gets its own.</summary>
+    /// <summary>A new segment file is started before one would grow beyond this many bytes (256 MiB); a longer record gets its own.</summary>
     public int SegmentBytes { get; init; } = 256 << 20;
 
     /// <summary>Writes that may wait for the store's writer; further ones wait for room.</summary>
     public int QueueLength { get; init; } = 1024;
 
-    /// <summary>Most bytes the writer hands to the system at once.</summary>
+    /// <summary>Bytes that fill a write, and the maximum for slivers that share a record (4 MiB).</summary>
     public int BatchBytes { get; init; } = 4 << 20;
 
     /// <summary>

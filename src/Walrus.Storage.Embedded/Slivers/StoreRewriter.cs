@@ -10,7 +10,7 @@ namespace Walrus.Storage.Slivers;
 /// </summary>
 internal sealed class StoreRewriter : IAsyncDisposable
 {
-    // What one sweep deletes comes in many flushes.
+    // The deletions of one sweep come in many flushes.
     private static readonly TimeSpan RewritePause = TimeSpan.FromSeconds(10);
 
     // A record to look up is work too, however short it is.
@@ -242,7 +242,7 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     public void Dispose() => Payload?.Dispose();
 }
 
-/// <summary>What a segment holds, and what it takes on the disk.</summary>
+/// <summary>The live bytes of a segment, and its size on the disk.</summary>
 /// <param name="Segment">The segment.</param>
 /// <param name="LiveBytes">Bytes of the records in it that count.</param>
 /// <param name="AllocatedBytes">Bytes of its blocks.</param>
@@ -255,14 +255,14 @@ internal static class SegmentChoice
     // Disk for every byte of live records. With their headers that makes 1.3 for what was stored, beside one segment.
     private const double SpaceMax = 1.2;
 
-    // Who copies a twelfth of a segment at most writes less than a tenth of what was stored, copies of copies included.
+    // Copying a twelfth of a segment at most writes less than a tenth of what was stored, copies of copies included.
     private const int CheapShare = 12;
 
     // Less is what any file leaves of its blocks.
     private const long WasteMin = 8 << 10;
 
     /// <summary>
-    /// The segment that frees most for every byte copied; null when none is worth it. Dear ones are only taken while the store takes more of the
+    /// The segment that frees most for every byte copied; null when none is worth it. Expensive ones are only taken while the store takes more of the
     /// disk than it should.
     /// </summary>
     public static LogSegment? FindNext(IReadOnlyList<SegmentCost> segments, long segmentBytes)

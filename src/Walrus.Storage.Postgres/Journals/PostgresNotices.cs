@@ -3,7 +3,7 @@ using Npgsql;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// A session that the database tells of every append, from the first time that somebody waits for one. While it is broken, or a
+/// A session that the database tells of every append, from the first time that a reader waits for one. While it is broken, or a
 /// notice is lost with it, those who wait look by themselves now and then.
 /// </summary>
 internal sealed class PostgresNotices : IAsyncDisposable
@@ -58,7 +58,7 @@ internal sealed class PostgresNotices : IAsyncDisposable
             }
             catch (NpgsqlException)
             {
-                // Whoever waits looks by itself meanwhile, and says what is wrong when it cannot.
+                // Waiting readers poll until then, and report the error if that fails too.
                 await Task.Delay(_options.PollInterval, _options.Time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (OperationCanceledException) when (_stopping.IsCancellationRequested)

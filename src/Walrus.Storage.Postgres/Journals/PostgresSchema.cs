@@ -45,7 +45,7 @@ internal sealed class PostgresSchema
     public const string Process = "SELECT pg_backend_pid()";
 
     /// <summary>
-    /// What a writer's session begins with. The server gives up a client whose machine is gone within seconds, not hours, and frees its lock. A frozen
+    /// The first statements of a writer's session. The server gives up a client whose machine is gone within seconds, not hours, and frees its lock. A frozen
     /// process keeps its connection alive all the same: see <see cref="EndSilentHolder"/>.
     /// </summary>
     public const string BeginSession = """

@@ -54,7 +54,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
     public NpgsqlConnection Session => _session;
 
     /// <summary>Runs a statement that writes, and returns when what it wrote is as durable as the database promises.</summary>
-    /// <exception cref="NpgsqlException">It is not, or nobody knows.</exception>
+    /// <exception cref="NpgsqlException">It is not, or that is unknown.</exception>
     public async Task<object?> WriteAsync(string text, object[] values, CancellationToken cancellationToken)
     {
         _warning = null;
@@ -137,3 +137,8 @@ internal sealed class PostgresWriter : IAsyncDisposable
             _warning = notice.MessageText;
     }
 }
+
+/// <summary>A pooler before the database shares its sessions among clients, so that a lock or a setting may belong to another one at the next statement.</summary>
+/// <param name="location">Which journal.</param>
+public sealed class SharedSessionException(string location)
+    : StorageException($"The ledger needs a direct connection or session mode: a pooler shares the sessions of {location} among its clients.");

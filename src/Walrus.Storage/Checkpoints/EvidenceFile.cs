@@ -50,7 +50,7 @@ internal static class EvidenceFile
             : null;
     }
 
-    /// <summary>Writes a piece of evidence, in place of the one that the file has.</summary>
+    /// <summary>Writes a piece of evidence, replacing the one that the file has.</summary>
     /// <param name="device">Where the file is.</param>
     /// <param name="name">The file.</param>
     /// <param name="number">Number of the piece.</param>

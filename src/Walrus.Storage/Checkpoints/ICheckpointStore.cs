@@ -8,7 +8,7 @@ namespace Walrus.Storage.Checkpoints;
 /// </summary>
 public interface ICheckpointStore : IAsyncDisposable
 {
-    /// <summary>Keeps the hand-over of an epoch's committee to the next, durably, in place of another if there is one.</summary>
+    /// <summary>Keeps the hand-over of an epoch's committee to the next, durably, replacing another if there is one.</summary>
     ValueTask PutHandoverAsync(Epoch epoch, ReadOnlyMemory<byte> handover);
 
     /// <summary>The hand-over of an epoch's committee, or null if there is none that is whole.</summary>

@@ -34,7 +34,7 @@ internal sealed class FileWindow(IStorageFile file) : IDisposable
             ArrayPool<byte>.Shared.Return(_buffer);
             _buffer = ArrayPool<byte>.Shared.Rent(length);
         }
-        // Who goes on where the window ends will go on; who jumps over a payload needs little of what follows.
+        // A sequential reader is likely to continue; one that jumps over a payload needs little of what follows.
         int bytes = Math.Max(length, offset <= _start + _count ? BytesAhead : BytesAfterJump);
         _count = 0;
         _start = offset;

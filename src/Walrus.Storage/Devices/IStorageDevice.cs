@@ -20,7 +20,7 @@ public interface IStorageDevice
     /// <exception cref="FileNotFoundException">It does not exist.</exception>
     IStorageFile Open(string name, FileAccess access);
 
-    /// <summary>Removes a file; who has it open can go on reading. Nothing happens when it does not exist.</summary>
+    /// <summary>Removes a file; open handles can still read it. Nothing happens when it does not exist.</summary>
     void Delete(string name);
 
     /// <summary>Gives a file another name, at once or not at all; a file that had the name is gone. Durable after <see cref="SyncNames"/>.</summary>
@@ -31,6 +31,6 @@ public interface IStorageDevice
     void SyncNames();
 
     /// <summary>Takes the exclusive lock of this name until disposed; excludes other handles and other processes.</summary>
-    /// <exception cref="DeviceLockedException">Somebody else holds it.</exception>
+    /// <exception cref="DeviceLockedException">Another process or handle holds it.</exception>
     IDisposable Lock(string name);
 }

@@ -32,7 +32,7 @@ public interface IStorageFile : IDisposable
     void Truncate(long length);
 
     /// <summary>
-    /// Gives a range back to the file system; it reads as zeros afterwards and the length stays. Nothing may be written beside it meanwhile.
+    /// Gives a range back to the file system; it reads as zeros afterwards and the length stays. Nothing may be written beside it during the call.
     /// </summary>
     /// <returns>False when this device cannot; nothing has changed then.</returns>
     bool TryPunch(long offset, long length);

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Storage.Devices;
 
-/// <summary>What a storage engine needs of the operating system and the runtime does not offer.</summary>
+/// <summary>System calls that a storage engine needs and the runtime does not offer.</summary>
 internal static partial class SystemCalls
 {
     private const int PunchHoleKeepSize = 0x01 | 0x02;

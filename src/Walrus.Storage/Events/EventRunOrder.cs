@@ -1,9 +1,9 @@
 namespace Walrus.Storage.Events;
 
-/// <summary>What every kind of log requires of runs that are appended.</summary>
+/// <summary>The order that every kind of log requires of appended runs.</summary>
 internal static class EventRunOrder
 {
-    /// <summary>Requires that they go on at a position, with blocks from a height on.</summary>
+    /// <summary>Requires that they continue at a position, with blocks from a height on.</summary>
     /// <exception cref="ArgumentException">They do not.</exception>
     public static void Require(IReadOnlyList<EventRun> runs, ulong next, ulong height)
     {

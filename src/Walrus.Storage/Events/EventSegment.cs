@@ -17,7 +17,7 @@ internal readonly record struct EventSegment(Bytes32 Ledger, EventLogStart Start
 
     private static ReadOnlySpan<byte> Magic => "WALEVENT"u8;
 
-    /// <summary>What the checksums of its records begin with, so that none of another ledger passes.</summary>
+    /// <summary>The seed of its records' checksums, so that none of another ledger passes.</summary>
     public uint Seed => Checksum.Of(Ledger.ToArray());
 
     /// <summary>Name of its file; ordinal order is order of position.</summary>

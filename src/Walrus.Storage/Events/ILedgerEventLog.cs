@@ -2,7 +2,7 @@ namespace Walrus.Storage.Events;
 
 /// <summary>
 /// The events of a ledger in their order, so that those of any age can be read. It follows from executing the ledger, and can be made
-/// again by that; it is no part of the ledger. One writer; readers on any thread meanwhile.
+/// again by that; it is not part of the ledger. One writer; readers on any thread concurrently.
 /// </summary>
 public interface ILedgerEventLog : IAsyncDisposable
 {
@@ -13,7 +13,7 @@ public interface ILedgerEventLog : IAsyncDisposable
     ulong Next { get; }
 
     /// <summary>
-    /// Makes <paramref name="start"/> the place to go on from. Events from there on are dropped; when those before do not reach up to there,
+    /// Makes <paramref name="start"/> the place to continue from. Events from there on are dropped; when those before do not reach up to there,
     /// they are dropped as well, and the log begins there.
     /// </summary>
     /// <exception cref="IOException">The device fails.</exception>

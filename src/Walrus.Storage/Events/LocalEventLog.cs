@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 
@@ -7,7 +8,7 @@ namespace Walrus.Storage.Events;
 /// A log of events in a folder: segment files, of which only the last can be torn, because each is synced before the next begins. The bytes
 /// are described in <c>docs/storage-format.md</c>.
 /// </summary>
-public sealed partial class LocalEventLog : ILedgerEventLog
+public sealed class LocalEventLog : ILedgerEventLog
 {
     private const int SegmentBytesDefault = 16 << 20;
 
@@ -16,7 +17,7 @@ public sealed partial class LocalEventLog : ILedgerEventLog
     private readonly int _segmentBytes;
     private readonly EventIndex _index = new();
 
-    // Held by whoever appends, flushes, cuts or closes.
+    // Held while appending, flushing, cutting or closing.
     private readonly SemaphoreSlim _writing = new(1, 1);
     private IStorageFile? _tail;
     private EventPoint _end;
@@ -24,6 +25,8 @@ public sealed partial class LocalEventLog : ILedgerEventLog
 
     // What readers see; exchanged whole.
     private volatile Extent _extent = new([], default, 0);
+
+    private EventSegment Last => _extent.Segments[^1];
 
     /// <summary>The log of a ledger in this folder, which is created when it does not exist.</summary>
     /// <param name="folder">The folder.</param>
@@ -43,8 +46,6 @@ public sealed partial class LocalEventLog : ILedgerEventLog
     /// <inheritdoc/>
     public ulong Next => _extent.Next;
 
-    private EventSegment Last => _extent.Segments[^1];
-
     /// <inheritdoc/>
     public async ValueTask AppendAsync(IReadOnlyList<EventRun> runs)
     {
@@ -52,7 +53,7 @@ public sealed partial class LocalEventLog : ILedgerEventLog
         await _writing.WaitAsync();
         try
         {
-            IStorageFile tail = _tail ?? throw new IOException($"{_device.Location}: the log of events has nothing to go on from.");
+            IStorageFile tail = _tail ?? throw new IOException($"{_device.Location}: the log of events has nothing to continue from.");
             EventRunOrder.Require(runs, _end.Position, _end.Height);
             if (runs.Count > 0)
                 await WriteAsync(tail, runs);
@@ -95,6 +96,54 @@ public sealed partial class LocalEventLog : ILedgerEventLog
         {
             _writing.Release();
         }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask GoOnFromAsync(EventLogStart start, CancellationToken cancellationToken = default)
+    {
+        await _writing.WaitAsync(cancellationToken);
+        try
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            CloseTail();
+            _index.Clear();
+            List<EventSegment> segments = await FindSegmentsAsync(cancellationToken);
+            Remove(segments, segments.FindIndex(segment => segment.Start.Position > start.Position));
+            if (segments.Count > 0 && await CutAsync(segments, start, cancellationToken))
+                return;
+            Remove(segments, 0);
+            _tail = await BeginSegmentAsync(start, []);
+        }
+        finally
+        {
+            _writing.Release();
+        }
+    }
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<EventRun> ReadAsync(ulong position, CancellationToken cancellationToken = default)
+    {
+        Extent extent = _extent;
+        ArgumentOutOfRangeException.ThrowIfLessThan(position, extent.Start.Position);
+        return ReadAsync(
+            extent,
+            segment => segment.Start.Position <= position,
+            point => point.Position <= position,
+            run => run.End > position,
+            cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<EventRun> ReadFromHeightAsync(ulong height, CancellationToken cancellationToken = default)
+    {
+        Extent extent = _extent;
+        ArgumentOutOfRangeException.ThrowIfLessThan(height, extent.Start.Height);
+        return ReadAsync(
+            extent,
+            segment => segment.Start.Height <= height,
+            point => point.Height < height,
+            run => run.Height >= height,
+            cancellationToken);
     }
 
     private async ValueTask WriteAsync(IStorageFile tail, IReadOnlyList<EventRun> runs)
@@ -165,6 +214,102 @@ public sealed partial class LocalEventLog : ILedgerEventLog
         _tail = null;
     }
 
-    /// <summary>What there is to read.</summary>
+    /// <summary>
+    /// The segments that belong together, oldest first. A last one without a good header is a creation that was cut short; one in the middle
+    /// takes all before it with it. They are removed.
+    /// </summary>
+    private async ValueTask<List<EventSegment>> FindSegmentsAsync(CancellationToken cancellation)
+    {
+        List<string> names = [.. _device.List().Where(EventSegment.IsName)];
+        List<EventSegment> segments = [];
+        foreach (string name in names)
+        {
+            if (await ReadHeaderAsync(name, cancellation) is { } segment && segment.FileName == name && segment.Ledger == _ledger)
+            {
+                segments.Add(segment);
+                continue;
+            }
+
+            if (name != names[^1])
+                Remove(segments, 0);
+            _device.Delete(name);
+        }
+
+        return segments;
+    }
+
+    private async ValueTask<EventSegment?> ReadHeaderAsync(string name, CancellationToken cancellation)
+    {
+        using IStorageFile file = _device.Open(name, FileAccess.Read);
+        byte[] header = new byte[EventSegment.HeaderLength];
+        int read = await file.ReadAsync(0, header, cancellation);
+        return EventSegment.Read(header.AsSpan(0, read), Path.Combine(_device.Location, name));
+    }
+
+    /// <summary>Cuts the last segment at <paramref name="start"/> and continues there; false when its events do not reach up to there.</summary>
+    private async ValueTask<bool> CutAsync(List<EventSegment> segments, EventLogStart start, CancellationToken cancellation)
+    {
+        EventSegment last = segments[^1];
+        IStorageFile file = _device.Open(last.FileName, FileAccess.ReadWrite);
+        using EventWalk walk = new(file, last.Seed, EventPoint.StartOf(last));
+        while (walk.Point.Position < start.Position && await walk.NextAsync(cancellation))
+            _index.Add(last, walk.Point);
+        if (walk.Point.Position != start.Position)
+        {
+            file.Dispose();
+            return false;
+        }
+
+        if (file.Length > walk.Point.Offset)
+            file.Truncate(walk.Point.Offset);
+        _tail = file;
+        _end = walk.Point with { Height = start.Height };
+        _extent = new Extent([.. segments], segments[0].Start, start.Position);
+        return true;
+    }
+
+    /// <summary>Removes the files of all segments from an index on; of none when it is negative.</summary>
+    private void Remove(List<EventSegment> segments, int from)
+    {
+        if (from < 0)
+            return;
+        foreach (EventSegment segment in segments.Skip(from))
+            _device.Delete(segment.FileName);
+        segments.RemoveRange(from, segments.Count - from);
+        _device.SyncNames();
+    }
+
+    /// <summary>All runs that are wanted: from the last segment on that begins before the first of them.</summary>
+    private async IAsyncEnumerable<EventRun> ReadAsync(
+        Extent extent, Func<EventSegment, bool> beginsBefore, Func<EventPoint, bool> isBefore, Predicate<EventRun> isWanted,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        IReadOnlyList<EventSegment> segments = extent.Segments;
+        int first = Enumerable.Range(0, segments.Count).LastOrDefault(i => beginsBefore(segments[i]));
+        for (int i = first; i < segments.Count; i++)
+        {
+            ulong end = i + 1 < segments.Count ? segments[i + 1].Start.Position : extent.Next;
+            using IStorageFile file = _device.Open(segments[i].FileName, FileAccess.Read);
+            using EventWalk walk = new(file, segments[i].Seed, _index.Find(segments[i], isBefore));
+            while (walk.Point.Position < end)
+            {
+                if (!await walk.NextAsync(cancellation))
+                    throw new EventLogDamagedException(Path.Combine(_device.Location, file.Name), $"event {walk.Point.Position}, at byte {walk.Point.Offset}, is not as it was written");
+                _index.Add(segments[i], walk.Point);
+                if (isWanted(walk.Run))
+                    yield return walk.Run with { Bytes = walk.Run.Bytes.ToArray() };
+            }
+        }
+    }
+
+    /// <summary>The state that readers see.</summary>
     private sealed record Extent(IReadOnlyList<EventSegment> Segments, EventLogStart Start, ulong Next);
+}
+
+/// <summary>A log of events is not as it was written. Without its folder and that of the snapshots, the next start makes it again from the journal.</summary>
+public sealed class EventLogDamagedException(string file, string what)
+    : StorageException($"The log of events is damaged: {file}: {what}. Delete its folder and that of the snapshots: the next start makes it again from the journal.")
+{
+    /// <summary>The file.</summary>
+    public string File { get; } = file;
 }

@@ -111,7 +111,7 @@ public sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) 
             await Task.CompletedTask;
             cancellation.ThrowIfCancellationRequested();
             yield return run;
-            // What was dropped meanwhile ends the reading: who goes on learns that it is gone.
+            // Reading ends at events that have been dropped since; the next call reports that they are gone.
             found = Find(next => next.End > run.End) is { } next && next.First == run.End ? next : null;
         }
     }

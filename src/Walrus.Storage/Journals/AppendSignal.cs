@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Journals;
 
-/// <summary>Wakes everybody who waits for the journal to grow.</summary>
+/// <summary>Wakes all readers that wait for the journal to grow.</summary>
 internal sealed class AppendSignal
 {
     private volatile TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -30,7 +30,7 @@ public interface ILedgerJournal : IAsyncDisposable
     /// </summary>
     /// <param name="expectedPosition">The head the caller has seen; position of the first record.</param>
     /// <param name="records">What to append, in order; unchanged by the caller until the task completes. May be empty.</param>
-    /// <param name="cancellationToken">Gives up waiting for other appends; an append that has begun is always finished.</param>
+    /// <param name="cancellationToken">Gives up waiting for other appends; an append that has started is always finished.</param>
     /// <returns>The new head.</returns>
     /// <exception cref="JournalConflictException">The head is another position; nothing was written.</exception>
     /// <exception cref="JournalFullException">There is no room; nothing was written, and a later append may succeed.</exception>

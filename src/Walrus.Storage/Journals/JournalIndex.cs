@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Remembers a durable point every so many bytes of each segment, as far as somebody has walked it, so that reading from a position does not
+/// Remembers a durable point every so many bytes of each segment, as far as it has been walked, so that reading from a position does not
 /// search its whole segment again.
 /// </summary>
 internal sealed class JournalIndex

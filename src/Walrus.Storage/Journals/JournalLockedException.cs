@@ -11,6 +11,6 @@ public sealed class JournalLockedException(string location, Exception? inner = n
     /// <summary>Which journal: a folder or a database.</summary>
     public string Location { get; } = location;
 
-    /// <summary>Whether that process is known to be frozen, and keeps all others from writing until it goes on or ends.</summary>
+    /// <summary>Whether that process is known to be frozen, and keeps all others from writing until it continues or ends.</summary>
     public bool IsHolderFrozen => InnerException is DeviceLockedException { Holder.IsFrozen: true };
 }

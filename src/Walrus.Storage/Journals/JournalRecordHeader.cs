@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>What stands before every record in a segment.</summary>
+/// <summary>The header of every record in a segment.</summary>
 /// <param name="Length">Length of the record in bytes.</param>
 /// <param name="Position">The record's position.</param>
 /// <param name="Append">

@@ -3,8 +3,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// What the holder of the lock does before it appends: looks whether all segments are there, walks the last one, refuses damage, cuts
-/// what never was whole, and makes the rest durable. A segment that another one follows was whole and durable when that was begun;
+/// Prepares the holder of the lock for appending: checks that all segments are there, walks the last one, refuses damage, cuts
+/// what never was whole, and makes the rest durable. A segment that another one follows was whole and durable when that was started;
 /// its records are verified when they are read.
 /// </summary>
 internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index, JournalPoint? durable)
@@ -105,7 +105,7 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
         if (header.BeforeLength != _previousLength)
         {
             using IStorageFile before = Open(previous.First, FileAccess.Read);
-            throw JournalFiles.Corrupted(device, before, _previousLength, $"the segment had {header.BeforeLength} bytes when the next was begun");
+            throw JournalFiles.Corrupted(device, before, _previousLength, $"the segment had {header.BeforeLength} bytes when the next was started");
         }
         return header;
     }

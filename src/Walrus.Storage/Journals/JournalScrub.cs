@@ -2,9 +2,9 @@ namespace Walrus.Storage.Journals;
 
 /// <summary>
 /// Reads a whole journal at a set rate, which verifies every record: a writer does not look into segments that were closed before it
-/// came, so damage in what nobody reads would stay unknown.
+/// came, so damage in records that are never read would stay unknown.
 /// </summary>
-/// <param name="journal">The journal; others may use it meanwhile.</param>
+/// <param name="journal">The journal; others may use it concurrently.</param>
 /// <param name="options">How fast.</param>
 public sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options = null)
 {

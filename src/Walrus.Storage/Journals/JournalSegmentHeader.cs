@@ -26,7 +26,7 @@ internal readonly record struct JournalSegmentHeader(Guid Journal, long First, u
     /// <summary>Header of a journal's first segment.</summary>
     public static JournalSegmentHeader Begin(Guid journal) => new(journal, First: 0, Chain: 0, Before: 0, BeforeLength: 0);
 
-    /// <summary>Header of the segment that goes on where this one ends.</summary>
+    /// <summary>Header of the segment that continues where this one ends.</summary>
     public JournalSegmentHeader Next(JournalPoint end) => new(Journal, end.Position, end.Chain, First, end.Offset);
 
     /// <summary>Name of the segment file that begins with this position; ordinal order is order of position.</summary>

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Journals;
@@ -7,7 +9,7 @@ namespace Walrus.Storage.Journals;
 /// durable head. One instance serves all writers and readers of a process; further instances can read while it grows.
 /// The bytes are described in <c>docs/storage-format.md</c>.
 /// </summary>
-public sealed partial class LocalLedgerJournal : ILedgerJournal
+public sealed class LocalLedgerJournal : ILedgerJournal
 {
     private const string LockName = "lock";
 
@@ -17,7 +19,7 @@ public sealed partial class LocalLedgerJournal : ILedgerJournal
     private readonly AppendSignal _appended = new();
     private readonly JournalHeadFile _headFile;
 
-    // Held by whoever acquires, appends or closes; guards every field below.
+    // Held while acquiring, appending or closing; guards every field below.
     private readonly SemaphoreSlim _writer = new(1, 1);
     private IDisposable? _lock;
     private JournalTail? _tail;
@@ -49,6 +51,118 @@ public sealed partial class LocalLedgerJournal : ILedgerJournal
                 return tail.End.Position;
             // The walk is work for the disk and the processor: it must not run on the caller's turn.
             return await Task.Run(() => RecoverAsync(cancellationToken).AsTask(), cancellationToken);
+        }
+        finally
+        {
+            _writer.Release();
+        }
+    }
+
+    /// <summary>Waits for an append in progress, closes the files and gives the lock back.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _writer.WaitAsync();
+        try
+        {
+            if (_disposed)
+                return;
+            _disposed = true;
+            _appended.Set();
+            _tail?.File.Dispose();
+            _headFile.Dispose();
+            _lock?.Dispose();
+        }
+        finally
+        {
+            _writer.Release();
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<long> AppendAsync(
+        long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default)
+    {
+        JournalLimits.Check(records);
+        await _writer.WaitAsync(cancellationToken);
+        try
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            long head = ThrowUnlessWriter();
+            if (expectedPosition != head)
+                throw new JournalConflictException(expectedPosition, head);
+            if (records.Count == 0)
+                return head;
+            // Writing and syncing block their thread: not the caller's.
+            return await Task.Run(() => CommitAsync(head, records), CancellationToken.None);
+        }
+        finally
+        {
+            _writer.Release();
+        }
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<JournalRecord> ReadAsync(
+        long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(from);
+        long head = await GetHeadAsync(cancellationToken);
+        if (from >= head)
+            yield break;
+        List<long> segments = JournalFiles.ListSegments(_device);
+        // The segment that holds `from` is the last that begins at or before it.
+        int first = segments.FindLastIndex(segment => segment <= from);
+        if (first < 0)
+            throw new JournalCorruptedException(_device.Location, 0, $"the segment with record {from} is missing");
+        for (int i = first; i < segments.Count && segments[i] < head; i++)
+        {
+            long end = i + 1 < segments.Count ? Math.Min(segments[i + 1], head) : head;
+            await foreach (JournalRecord record in ReadSegmentAsync(segments[i], Math.Max(from, segments[i]), end, cancellationToken))
+                yield return record;
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default)
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        long head = Volatile.Read(ref _head);
+        return head >= 0 ? ValueTask.FromResult(head) : JournalFiles.FindHeadAsync(_device, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default)
+    {
+        while (true)
+        {
+            Task appended = _appended.Next;
+            if (await GetHeadAsync(cancellationToken) > position)
+                return;
+            if (Volatile.Read(ref _head) >= 0)
+                await appended.WaitAsync(cancellationToken);
+            else
+                await Task.Delay(_options.PollInterval, _options.Time, cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask ReleaseWriterAsync()
+    {
+        if (!_options.IsShared)
+            return;
+        // After an append in progress: the next writer must find all of it.
+        await _writer.WaitAsync();
+        try
+        {
+            if (_disposed || _lock is null)
+                return;
+            _tail?.File.Dispose();
+            _tail = null;
+            _isOutcomeUnknown = false;
+            // Those who wait for an append look at the files from now on.
+            Publish(-1);
+            _lock.Dispose();
+            _lock = null;
         }
         finally
         {
@@ -94,23 +208,120 @@ public sealed partial class LocalLedgerJournal : ILedgerJournal
         _appended.Set();
     }
 
-    /// <summary>Waits for an append in progress, closes the files and gives the lock back.</summary>
-    public async ValueTask DisposeAsync()
+    private long ThrowUnlessWriter()
     {
-        await _writer.WaitAsync();
+        if (_isOutcomeUnknown)
+            throw new JournalUnknownOutcomeException(Volatile.Read(ref _head));
+        return _tail?.End.Position ?? throw new InvalidOperationException("Acquire the writer before the first append.");
+    }
+
+    private async Task<long> CommitAsync(long head, IReadOnlyList<ReadOnlyMemory<byte>> records)
+    {
+        // Until all of it has succeeded: whatever is thrown on the way leaves the outcome unknown.
+        _isOutcomeUnknown = true;
         try
         {
-            if (_disposed)
-                return;
-            _disposed = true;
-            _appended.Set();
-            _tail?.File.Dispose();
-            _headFile.Dispose();
-            _lock?.Dispose();
+            JournalTail tail = await RollWhenFullAsync(_tail!.Value);
+            JournalPoint end = await WriteAsync(tail, records);
+            await tail.File.SyncAsync();
+            await _headFile.WriteAsync(end);
+            _index.Add(end);
+            _tail = tail with { End = end };
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw DiskFull.Is(error) && await TryCutAsync(head) ? new JournalFullException(_device.Location, error) : new JournalUnknownOutcomeException(head, error);
+        }
+        _isOutcomeUnknown = false;
+        Publish(head + records.Count);
+        return head + records.Count;
+    }
+
+    /// <summary>Cuts off what was written of records that did not fit; false when that fails, or some of them are there.</summary>
+    private async ValueTask<bool> TryCutAsync(long head)
+    {
+        try
+        {
+            _isOutcomeUnknown = await RecoverAsync(CancellationToken.None) != head;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            _isOutcomeUnknown = true;
+        }
+        return !_isOutcomeUnknown;
+    }
+
+    private async ValueTask<JournalTail> RollWhenFullAsync(JournalTail tail)
+    {
+        if (tail.End.Offset < Math.Max(_options.SegmentBytes, JournalSegmentHeader.Length + 1))
+            return tail;
+        JournalTail next = await JournalTail.CreateAsync(_device, tail.Header.Next(tail.End));
+        _tail = next;
+        tail.File.Dispose();
+        return next;
+    }
+
+    /// <summary>One gathering write for all records; nothing is copied but the headers.</summary>
+    private static async ValueTask<JournalPoint> WriteAsync(JournalTail tail, IReadOnlyList<ReadOnlyMemory<byte>> records)
+    {
+        byte[] headers = ArrayPool<byte>.Shared.Rent(records.Count * JournalRecordHeader.Size);
+        try
+        {
+            uint seed = tail.Header.Seed;
+            var buffers = new List<ReadOnlyMemory<byte>>(records.Count * 2);
+            JournalPoint point = tail.End;
+            for (int i = 0; i < records.Count; i++)
+            {
+                Memory<byte> bytes = headers.AsMemory(i * JournalRecordHeader.Size, JournalRecordHeader.Size);
+                JournalRecordHeader header = JournalRecordHeader.Next(point.Chain, point.Position, tail.End.Position, records[i].Span);
+                header.Write(bytes.Span, seed);
+                buffers.Add(bytes);
+                if (!records[i].IsEmpty)
+                    buffers.Add(records[i]);
+                point = point.After(header);
+            }
+            await tail.File.WriteAsync(tail.End.Offset, buffers);
+            return point;
         }
         finally
         {
-            _writer.Release();
+            ArrayPool<byte>.Shared.Return(headers);
         }
+    }
+
+    private async IAsyncEnumerable<JournalRecord> ReadSegmentAsync(
+        long segment, long from, long end, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using IStorageFile file = _device.Open(JournalSegmentHeader.FileName(segment), FileAccess.Read);
+        if (await JournalFiles.ReadHeaderAsync(_device, file, cancellationToken) is not { } header || header.First != segment)
+            throw JournalFiles.Corrupted(_device, file, 0, "the segment's header is incomplete or damaged");
+        (JournalPoint? before, JournalPoint? behind) = _index.Find(segment, from);
+        JournalPoint start = await JournalSearch.ApproachAsync(
+            file, header.Seed, before ?? JournalPoint.StartOf(header), behind ?? new JournalPoint(segment, file.Length, end, Chain: 0), from, cancellationToken);
+        using var walk = new JournalWalk(file, header.Seed, start);
+        while (walk.Point.Position < end)
+        {
+            long position = walk.Point.Position;
+            if (!await walk.NextAsync(cancellationToken))
+            {
+                string what = walk.Flaw ?? $"records {position} to {end - 1} had been acknowledged and are missing";
+                throw JournalFiles.Corrupted(_device, file, walk.Point.Offset, what);
+            }
+            _index.Add(walk.Point);
+            if (position >= from)
+                yield return new JournalRecord(position, walk.Record.ToArray());
+        }
+        await CheckNextAsync(walk.Point, cancellationToken);
+    }
+
+    /// <summary>The segment that begins at this point, if there is one, must continue with what was read.</summary>
+    private async ValueTask CheckNextAsync(JournalPoint end, CancellationToken cancellationToken)
+    {
+        if (end.Position == end.Segment || !_device.List().Contains(JournalSegmentHeader.FileName(end.Position)))
+            return;
+        using IStorageFile file = _device.Open(JournalSegmentHeader.FileName(end.Position), FileAccess.Read);
+        // A segment that is being created is followed up by the next read.
+        if (await JournalFiles.ReadHeaderAsync(_device, file, cancellationToken) is { } next && next.Chain != end.Chain)
+            throw JournalFiles.Corrupted(_device, file, 0, "the segment does not continue the one before it");
     }
 }

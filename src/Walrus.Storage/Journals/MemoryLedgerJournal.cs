@@ -4,7 +4,7 @@ namespace Walrus.Storage.Journals;
 
 /// <summary>
 /// A journal in memory. Several silos of one process share one instance: there is no other process to lock out, so the expected
-/// position alone fences them, and disposing it is left to nobody: what was appended stays readable for a silo that comes back.
+/// position alone fences them, and disposing it changes nothing: what was appended stays readable for a silo that comes back.
 /// </summary>
 public sealed class MemoryLedgerJournal : ILedgerJournal
 {

@@ -18,7 +18,7 @@ public interface ISliverStore : IAsyncDisposable
 {
     /// <summary>
     /// Random identity, written when the store was created. Absent or different from the one the node remembers means that the
-    /// disk was wiped or belongs to somebody else (interfaces 8.2).
+    /// disk was wiped or belongs to another node (interfaces 8.2).
     /// </summary>
     Guid StoreId { get; }
 
@@ -31,7 +31,7 @@ public interface ISliverStore : IAsyncDisposable
     /// <summary>Keeps a blob's metadata. Not durable before a flush.</summary>
     /// <param name="blob">The blob.</param>
     /// <param name="bcs">The metadata; unchanged by the caller until the task completes.</param>
-    /// <param name="cancellationToken">Gives up waiting for room in the queue; a write that has begun is finished.</param>
+    /// <param name="cancellationToken">Gives up waiting for room in the queue; a write that has started is finished.</param>
     /// <returns>False when metadata for this blob is held already; what is held stays.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     /// <exception cref="ArgumentException">Longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
@@ -40,7 +40,7 @@ public interface ISliverStore : IAsyncDisposable
     /// <summary>Keeps a sliver. Not durable before a flush.</summary>
     /// <param name="key">Which sliver.</param>
     /// <param name="bcs">The sliver; unchanged by the caller until the task completes.</param>
-    /// <param name="cancellationToken">Gives up waiting for room in the queue; a write that has begun is finished.</param>
+    /// <param name="cancellationToken">Gives up waiting for room in the queue; a write that has started is finished.</param>
     /// <returns>False when the sliver is held already; what is held stays.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     /// <exception cref="ArgumentException">Longer than <see cref="SliverStoreLimits.PayloadBytesMax"/>.</exception>
@@ -134,7 +134,7 @@ public interface ISliverStore : IAsyncDisposable
     ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Notes that a blob ends at the start of <paramref name="end"/>, in place of what was noted before. A blob without an end is
+    /// Notes that a blob ends at the start of <paramref name="end"/>, replacing what was noted before. A blob without an end is
     /// kept until it is deleted; so is one of which nothing is held yet. Durable after a flush, like a put.
     /// </summary>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
@@ -174,7 +174,7 @@ public interface ISliverStore : IAsyncDisposable
     /// <summary>The exact length in bytes of a held sliver, or null when it is not held; reads nothing.</summary>
     int? FindSliverLength(SliverKey key);
 
-    /// <summary>What the store holds now.</summary>
+    /// <summary>The current counts and sizes.</summary>
     SliverStoreStatistics GetStatistics();
 
     // A remote store needs a round trip for each sliver, so many run at once.

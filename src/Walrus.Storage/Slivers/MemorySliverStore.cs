@@ -10,8 +10,8 @@ public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, 
 {
     private readonly Func<Guid> _newId = newId ?? (() => new Guid(RandomNumberGenerator.GetBytes(16)));
     private readonly Lock _writer = new();
-    private readonly SliverIndex<Held> _index = new();
-    private readonly BlobEnds _ends = new();
+    private readonly EntryIndex<Held> _index = new();
+    private readonly ExpiryIndex _ends = new();
     private Guid? _storeId;
     private long _liveBytes;
     private long _damaged;

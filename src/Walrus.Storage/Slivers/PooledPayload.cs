@@ -12,7 +12,7 @@ internal sealed class PooledPayload(int before, int length) : IMemoryOwner<byte>
 
     public Memory<byte> Memory => Whole[before..];
 
-    /// <summary>What stands before them, and they.</summary>
+    /// <summary>The header and the payload.</summary>
     public Memory<byte> Whole
     {
         get

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>What one walk has seen.</summary>
+/// <summary>The totals of one walk.</summary>
 /// <param name="Entries">Metadata and slivers read.</param>
 /// <param name="Bytes">Their bytes.</param>
 /// <param name="Damaged">Those that were damaged; the store has dropped them.</param>
@@ -13,7 +13,7 @@ public sealed record ScrubReport(long Entries, long Bytes, long Damaged);
 /// Reads everything a store holds at a set rate, so that damage is found while there are peers to repair it from, and not when it is
 /// asked for.
 /// </summary>
-/// <param name="store">The store; others may use it meanwhile.</param>
+/// <param name="store">The store; others may use it concurrently.</param>
 /// <param name="options">How fast.</param>
 public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null)
 {

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Slivers;
 
-/// <summary>What a sliver store holds, at one moment.</summary>
+/// <summary>The counts and sizes of a sliver store at one moment.</summary>
 /// <param name="Blobs">Blobs of which the metadata or a sliver is held.</param>
 /// <param name="Slivers">Slivers held, of both axes.</param>
 /// <param name="LiveBytes">Bytes of the metadata and slivers held, without overhead.</param>
@@ -15,7 +15,7 @@ namespace Walrus.Storage.Slivers;
 /// middle of a write. Nothing that was flushed is among them, unless it was damaged before the next flush.
 /// </param>
 /// <param name="Unwritable">Why the last write was refused, or null while the store takes writes.</param>
-/// <param name="IndexRebuilds">How often since the store was opened its index was damaged and made anew; nothing is lost by it.</param>
+/// <param name="IndexRebuilds">How often since the store was opened its index was damaged and rebuilt; nothing is lost by it.</param>
 public sealed record SliverStoreStatistics(
     long Blobs, long Slivers, long LiveBytes, long StoredBytes, int Segments, long DamagedRecords, long CutBytes, string? Unwritable,
     long IndexRebuilds = 0)

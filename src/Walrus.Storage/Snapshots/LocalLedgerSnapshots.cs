@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using Walrus.Storage.Devices;
 
@@ -120,4 +121,44 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
     private SnapshotDamagedException Damaged(IStorageFile file, string what) => new(PathOf(file), what);
 
     private string PathOf(IStorageFile file) => Path.Combine(_device.Location, file.Name);
+}
+
+/// <summary>A snapshot of the ledger is not as it was written; an older one, or the journal, has the same to say.</summary>
+public sealed class SnapshotDamagedException(string path, string what) : StorageException($"{path} is damaged: {what}.")
+{
+    /// <summary>The file.</summary>
+    public string Path { get; } = path;
+}
+
+/// <summary>
+/// How a snapshot lies in its file: a magic with the version, then frames of <c>length u32 ‖ checksum u32 ‖ bytes</c>, then one of
+/// length 2^32 - 1 whose bytes are the number of frames before it, u64 (<c>docs/storage-format.md</c>). Checksums continue from the number of the frame.
+/// </summary>
+internal static class SnapshotFile
+{
+    public const int FrameHeaderSize = 8;
+    public const uint EndLength = uint.MaxValue;
+    public const string TemporaryName = "snapshot.tmp";
+
+    private const string Prefix = "snapshot-";
+
+    public static ReadOnlySpan<byte> Magic => "WALSNAP1"u8;
+
+    public static string Name(long position) => Prefix + position.ToString("D20", CultureInfo.InvariantCulture);
+
+    public static bool TryParseName(string name, out long position)
+    {
+        position = 0;
+        return name.StartsWith(Prefix, StringComparison.Ordinal)
+            && long.TryParse(name.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out position)
+            && Name(position) == name;
+    }
+
+    public static byte[] Header(uint length, ReadOnlySpan<byte> frame, long number)
+    {
+        byte[] header = new byte[FrameHeaderSize];
+        BinaryPrimitives.WriteUInt32LittleEndian(header, length);
+        BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(4), Checksum.Of(frame, (uint)number));
+        return header;
+    }
 }

@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Spooling;
 
 /// <summary>
-/// What the spools of a folder may take together, in memory and on disk. Bodies take it as their bytes arrive, so that one announced and
-/// never sent keeps nobody out. Safe for concurrent use.
+/// The space that the spools of a folder may take together, in memory and on disk. Bodies take it as their bytes arrive, so that one announced and
+/// never sent blocks no others. Safe for concurrent use.
 /// </summary>
 /// <param name="folder">Where bodies go that memory has no room for; made when it is needed.</param>
 /// <param name="memoryBytes">Most bytes in memory.</param>

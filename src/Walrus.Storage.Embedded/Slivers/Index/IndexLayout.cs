@@ -56,13 +56,13 @@ internal static class IndexLayout
     /// <summary>All slivers of one shard and axis.</summary>
     public static ReadOnlySpan<byte> OfSlot(uint slot, Span<byte> space) => Write(space, ShardLetter, slot);
 
-    /// <summary>What is known of a blob.</summary>
+    /// <summary>The entry count and end of a blob.</summary>
     public static ReadOnlySpan<byte> Blob(BlobId blob, Span<byte> space) => Write(space, BlobLetter, blob);
 
     /// <summary>When a blob ends: epoch, blob.</summary>
     public static ReadOnlySpan<byte> Expiry(Epoch end, BlobId blob, Span<byte> space) => Write(space, ExpiryLetter, end.Value, blob);
 
-    /// <summary>What a segment is used for.</summary>
+    /// <summary>The usage of a segment.</summary>
     public static ReadOnlySpan<byte> Segment(uint number, Span<byte> space) => Write(space, SegmentLetter, number);
 
     /// <summary>A deleted range, stored as the payload of a record that would cover it.</summary>

@@ -8,10 +8,10 @@ internal sealed class IndexOpening(
 {
     private readonly uint _seed = LogFormat.SeedOf(storeId);
 
-    /// <summary>What the walk found.</summary>
+    /// <summary>The findings of the walk.</summary>
     public LogRecovery Recovery { get; private set; } = null!;
 
-    /// <summary>Whether the index had to be made anew although there was one.</summary>
+    /// <summary>Whether the index had to be rebuilt although there was one.</summary>
     public bool WasRebuilt { get; private set; }
 
     /// <summary>Opens the newest index if it fits the log, else makes another.</summary>
@@ -23,7 +23,7 @@ internal sealed class IndexOpening(
         return books;
     }
 
-    /// <summary>Makes an index anew from the segments.</summary>
+    /// <summary>Rebuilds the index from the segments.</summary>
     public async ValueTask<SliverBooks> RebuildAsync(CancellationToken cancellationToken)
     {
         WasRebuilt = true;

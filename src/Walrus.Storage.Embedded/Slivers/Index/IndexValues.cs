@@ -4,7 +4,7 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers.Index;
 
-/// <summary>What is known of a blob.</summary>
+/// <summary>The entry count and end of a blob.</summary>
 /// <param name="Entries">Entries held of it.</param>
 /// <param name="End">Epoch at whose start it ends; 0 when it has no end.</param>
 /// <param name="EndRecord">The record that says so.</param>
@@ -14,7 +14,7 @@ internal readonly record struct IndexedBlob(int Entries, Epoch End, LogPoint End
     public bool HasEnd => End.Value > 0;
 }
 
-/// <summary>What a segment is used for.</summary>
+/// <summary>The usage of a segment.</summary>
 /// <param name="Live">Records in it that still count.</param>
 /// <param name="LiveBytes">Their bytes, headers included.</param>
 /// <param name="PendingGarbage">Deleted records that may not be erased yet, because their deletion is not durable.</param>

@@ -65,7 +65,7 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>To which state of the log the index belonged at the last commit, and what it counts.</summary>
     public IndexState State => _state;
 
-    /// <summary>What a segment is used for.</summary>
+    /// <summary>The usage of a segment.</summary>
     public SegmentUse UseOf(uint segment) => _uses.GetValueOrDefault(segment);
 
     /// <summary>Segments that the books know.</summary>
@@ -75,7 +75,7 @@ internal sealed class SliverBooks : IDisposable
     public LogLocation? Find(EntryKey key) =>
         _bundles.Find(key) ?? (_entries.TryGetValue(key, out LogLocation? changed) ? changed : Catalog.FindSingle(key));
 
-    /// <summary>What is known of a blob, the open batch included.</summary>
+    /// <summary>The entry count and end of a blob, the open batch included.</summary>
     public IndexedBlob FindBlob(BlobId blob) => _blobs.TryGetValue(blob, out IndexedBlob changed) ? changed : Catalog.FindBlob(blob);
 
     /// <summary>Enters a record of the log, or a part of a bundle.</summary>
@@ -187,7 +187,7 @@ internal sealed class SliverBooks : IDisposable
     /// <summary>Makes persistent what was committed.</summary>
     public void Persist() => _database.Persist(wait: true);
 
-    /// <summary>Says that the index belongs to no state of the log any more, so that the next start makes it anew.</summary>
+    /// <summary>Says that the index belongs to no state of the log any more, so that the next start rebuilds it.</summary>
     public void Invalidate()
     {
         _database.Delete(IndexLayout.State);

@@ -135,7 +135,7 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return found;
     }
 
-    /// <summary>What can be given back, in the order it was deleted, as far as the deletion lies before a point.</summary>
+    /// <summary>Ranges that can be erased, in the order of their deletion, as far as the deletion lies before a point.</summary>
     public List<(LogPoint Deletion, LogRange Range)> ListGarbage(LogPoint durable, int limit)
     {
         List<(LogPoint, LogRange)> found = [];
@@ -150,7 +150,7 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return found;
     }
 
-    /// <summary>What all segments are used for.</summary>
+    /// <summary>The usage of all segments.</summary>
     public Dictionary<uint, SegmentUse> ReadUses()
     {
         Dictionary<uint, SegmentUse> uses = [];

@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>Lets many callers share one commit: who comes while one is running gets the next, together with everybody else.</summary>
+/// <summary>Lets many callers share one commit: all that arrive while one is running share the next.</summary>
 /// <param name="commit">Makes durable everything that was there when it began.</param>
 internal sealed class GroupCommit(Func<Task> commit)
 {

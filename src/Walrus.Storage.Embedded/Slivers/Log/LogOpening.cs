@@ -129,7 +129,7 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         }
         catch (IndexFailedException)
         {
-            // Whoever asks it first finds out as well, and has it made anew.
+            // The first query fails as well, and has it rebuilt.
             log.SetDurable(books.State.Durable);
         }
     }

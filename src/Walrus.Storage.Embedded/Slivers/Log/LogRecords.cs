@@ -164,7 +164,7 @@ internal static class LogRecords
             && Checksum.Of(bytes[location.HeaderLength..]) == header.PayloadChecksum;
     }
 
-    // Covers what a record header spells out and a part's header leaves away.
+    // Covers what a record header spells out and a part's header omits.
     private static uint PartChecksum(ReadOnlySpan<byte> header, uint seed, LogPoint place, BlobId blob, uint bundle)
     {
         Span<byte> covered = stackalloc byte[60];

@@ -30,7 +30,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     public List<LogLocation> Torn { get; } = [];
 
     /// <summary>Walks the segments, in order; the last one's end is set to where the next record goes.</summary>
-    /// <returns>False when the books do not fit the log: they have to be made anew.</returns>
+    /// <returns>False when the books do not fit the log: they have to be rebuilt.</returns>
     public async ValueTask<bool> RunAsync(IReadOnlyList<LogSegment> segments, CancellationToken cancellationToken)
     {
         if (!Fits(segments))
@@ -49,7 +49,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
         return true;
     }
 
-    /// <summary>Whether every segment is there in which the books have something, and every one that was begun since.</summary>
+    /// <summary>Whether every segment is there in which the books have something, and every one that was started since.</summary>
     private bool Fits(IReadOnlyList<LogSegment> segments)
     {
         HashSet<uint> present = [.. segments.Select(segment => segment.Number)];

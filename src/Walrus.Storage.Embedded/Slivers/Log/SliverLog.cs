@@ -127,7 +127,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>Makes durable what was appended before the call; others may append meanwhile. One caller at a time.</summary>
+    /// <summary>Makes durable what was appended before the call; others may append concurrently. One caller at a time.</summary>
     /// <returns>Up to where the log is durable now. It counts only after <see cref="SetDurable"/>.</returns>
     /// <exception cref="IOException">It is unknown what is durable beyond <see cref="DurablePoint"/>.</exception>
     public async ValueTask<LogPoint> SyncAsync()
@@ -167,7 +167,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         Publish(segment, length: 0);
     }
 
-    /// <summary>Has records that were not written whole read as zeros, as if they had never been begun. Durable after a sync.</summary>
+    /// <summary>Has records that were not written whole read as zeros, as if they had never been written. Durable after a sync.</summary>
     /// <exception cref="StoreUnwritableException">The device refused.</exception>
     public async ValueTask EraseAsync(List<LogLocation> records)
     {
@@ -217,7 +217,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             segment.File.Dispose();
     }
 
-    /// <summary>Segments are removed while nobody syncs, so what is found here stays open meanwhile.</summary>
+    /// <summary>Segments are never removed during a sync, so those found here stay open.</summary>
     private void TrimCache()
     {
         while (_cached.TryTakeOldest(out CachedStretch old))
@@ -320,3 +320,40 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 }
+
+/// <summary>
+/// Which bytes of a log the system's cache is left with: the newest. What a node is given is written once and read rarely; cached without
+/// end it displaces what is read, and on machines whose memory is promised more than once a fresh page costs many times the write.
+/// </summary>
+/// <param name="limit">Bytes that stay.</param>
+internal sealed class CachedTail(long limit)
+{
+    private readonly Queue<CachedStretch> _stretches = new();
+    private long _bytes;
+
+    /// <summary>Takes note that a segment was synced up to <paramref name="end"/>.</summary>
+    public void Add(LogSegment segment, long end)
+    {
+        if (end > segment.Synced)
+        {
+            _stretches.Enqueue(new CachedStretch(segment, segment.Synced, end - segment.Synced));
+            _bytes += end - segment.Synced;
+        }
+        // A log that was cut ends before what had been synced.
+        segment.Synced = end;
+    }
+
+    /// <summary>The oldest stretch, if there are more bytes than stay.</summary>
+    public bool TryTakeOldest(out CachedStretch oldest)
+    {
+        oldest = default;
+        if (_bytes <= limit)
+            return false;
+        oldest = _stretches.Dequeue();
+        _bytes -= oldest.Length;
+        return true;
+    }
+}
+
+/// <summary>Bytes of a segment that were synced together.</summary>
+internal readonly record struct CachedStretch(LogSegment Segment, long Offset, long Length);

@@ -36,7 +36,7 @@ internal sealed class StoreIdentity(IStorageDevice device, Func<Guid> newId)
         }
     }
 
-    /// <summary>Writes the identity, in place of the one before.</summary>
+    /// <summary>Writes the identity, replacing the one before.</summary>
     public async ValueTask<Guid> ReplaceAsync(Guid storeId)
     {
         try

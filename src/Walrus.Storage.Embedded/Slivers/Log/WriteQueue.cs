@@ -134,7 +134,7 @@ internal sealed class PutRequest(ArraySegment<LogEntry> puts, long bytes)
 internal sealed class ExclusiveRequest(Func<ValueTask> work)
     : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IWriteRequest
 {
-    /// <summary>Does the work; its error belongs to who asked for it.</summary>
+    /// <summary>Does the work; its error belongs to the caller.</summary>
     public async ValueTask RunAsync()
     {
         try

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Storage.Slivers.Log;
 
-/// <summary>What stands before every record: what it says, about what, where it belongs, and the checksums of both parts.</summary>
+/// <summary>The header of every record: its kind, subject and place, and the checksums of both parts.</summary>
 /// <param name="Kind">What the record says.</param>
 /// <param name="Key">About which entry; of <see cref="LogRecordKind.DeleteBlob"/> only the blob counts, of
 /// <see cref="LogRecordKind.DeleteShard"/> only the shard in the slot.</param>
@@ -64,4 +64,29 @@ internal readonly record struct LogRecordHeader(
 
     private static LogPoint ReadPoint(ReadOnlySpan<byte> source) =>
         new(BinaryPrimitives.ReadUInt32LittleEndian(source), BinaryPrimitives.ReadUInt32LittleEndian(source[4..]));
+}
+
+/// <summary>The kinds of record in the log.</summary>
+internal enum LogRecordKind : byte
+{
+    /// <summary>An entry is held; its bytes follow the header.</summary>
+    Put = 1,
+
+    /// <summary>One entry is held no more.</summary>
+    DeleteEntry = 2,
+
+    /// <summary>Nothing of a blob is held any more.</summary>
+    DeleteBlob = 3,
+
+    /// <summary>No sliver of a shard is held any more.</summary>
+    DeleteShard = 4,
+
+    /// <summary>Everything before a point of the log was durable when this was written.</summary>
+    Durable = 5,
+
+    /// <summary>A blob ends at the start of an epoch.</summary>
+    End = 6,
+
+    /// <summary>Several entries of a blob are held; each follows with a short header of its own.</summary>
+    Bundle = 7,
 }

@@ -3,12 +3,12 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>When which blob ends, in memory and in the order of epochs. For one thread at a time.</summary>
-internal sealed class BlobEnds
+internal sealed class ExpiryIndex
 {
     private readonly Dictionary<BlobId, Epoch> _ends = [];
     private readonly SortedDictionary<Epoch, HashSet<BlobId>> _byEpoch = [];
 
-    /// <summary>Notes an end, in place of the one before.</summary>
+    /// <summary>Notes an end, replacing the one before.</summary>
     public void Set(BlobId blob, Epoch end)
     {
         ArgumentOutOfRangeException.ThrowIfZero(end.Value, nameof(end));

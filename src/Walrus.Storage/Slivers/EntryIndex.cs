@@ -5,10 +5,10 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Which entries are held, and where. One thread changes it at a time (the store's writer); any number read meanwhile.
+/// Which entries are held, and where. One thread changes it at a time (the store's writer); any number read concurrently.
 /// </summary>
 /// <typeparam name="T">Where an entry is.</typeparam>
-internal sealed class SliverIndex<T> where T : notnull
+internal sealed class EntryIndex<T> where T : notnull
 {
     private readonly ConcurrentDictionary<BlobId, Dictionary<uint, T>> _blobs = new();
     private readonly SortedSet<BlobId> _order = [];
