@@ -36,7 +36,7 @@ public static class NodeExtensions
             provider.GetRequiredService<BoundedWork>(),
             provider.GetRequiredService<RecoveryTally>(),
             provider.GetRequiredService<PeerObservations>()));
-        services.AddSingleton<ShardSyncs>();
+        services.AddSingleton<ShardIntakes>();
 
         services.AddSingleton<ChallengeMembers>();
         services.AddHostedService<NodeDriver>();

@@ -5,7 +5,7 @@ namespace Walrus.Grains.Contracts.Slivers;
 
 /// <summary>
 /// One shard at one storage node, on the silo of that node; the key is <c>node-name/shard</c> (<see cref="SliverGrainKey"/>).
-/// It admits writes and answers what the shard holds; bytes are verified and appended outside its turns.
+/// It owns the shard's transfer, recovery, challenge answers and deletion. Requests read its state from the node's memory and do not call it.
 /// </summary>
 [Alias("walrus.sliver")]
 public interface ISliverGrain : IGrainWithStringKey
@@ -18,7 +18,7 @@ public interface ISliverGrain : IGrainWithStringKey
     [Alias("held")]
     Task MarkHeldAsync(BlobId blob);
 
-    /// <summary>The blob is certified and its pair is not here: it counts as backlog until it is held.</summary>
+    /// <summary>The blob is certified and its pair is not here: the shard has it recovered, and counts it as backlog until then.</summary>
     [Alias("lacks")]
     Task MarkMissingAsync(BlobId blob);
 

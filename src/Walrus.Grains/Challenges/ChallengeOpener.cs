@@ -53,7 +53,7 @@ internal sealed partial class ChallengeOpener(
             return null;
         ulong now = clock.GetUnixMilliseconds();
         if (FindPreimage(round, now) is not { } preimage)
-            return round.AnybodyMs > now ? TimeSpan.FromMilliseconds(round.AnybodyMs - now) : null;
+            return round.WithoutChainMs > now ? TimeSpan.FromMilliseconds(round.WithoutChainMs - now) : null;
         try
         {
             await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new OpenChallenge(round.Epoch, round.Number, preimage)), cancellation);
@@ -61,7 +61,7 @@ internal sealed partial class ChallengeOpener(
         }
         catch (Exception failure) when (!cancellation.IsCancellationRequested)
         {
-            // Somebody else opened it, or it is over: the next look shows which.
+            // Another process opened it, or it is over: the next attempt shows which.
             Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
             return PauseAfterFailure;
         }
@@ -81,15 +81,15 @@ internal sealed partial class ChallengeOpener(
     {
         if (_chain?.Preimage(round.Epoch, round.Number) is { } element)
             return element;
-        return round.IsFree || (round.AnybodyMs > 0 && nowMs >= round.AnybodyMs) ? default(Bytes32) : null;
+        return round.IsFree || (round.WithoutChainMs > 0 && nowMs >= round.WithoutChainMs) ? default(Bytes32) : null;
     }
 
     /// <summary>A round that has its nonces.</summary>
     /// <param name="Epoch">The epoch.</param>
     /// <param name="Number">The round.</param>
     /// <param name="IsFree">Whether the network has no hash chain.</param>
-    /// <param name="AnybodyMs">From when on it can be opened without the chain; 0 for never.</param>
-    private sealed record Unopened(Epoch Epoch, byte Number, bool IsFree, ulong AnybodyMs);
+    /// <param name="WithoutChainMs">From when on it can be opened without the chain; 0 for never.</param>
+    private sealed record Unopened(Epoch Epoch, byte Number, bool IsFree, ulong WithoutChainMs);
 
     private static partial class Log
     {

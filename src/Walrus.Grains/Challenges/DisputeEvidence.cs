@@ -13,7 +13,7 @@ namespace Walrus.Grains.Challenges;
 /// <summary>Asks both sides of a dispute what their answers were computed from, and the disputed one for its proofs.</summary>
 public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients)
 {
-    /// <summary>What was compared; null when the shards of the disputing node agree by now, or it shows nothing.</summary>
+    /// <summary>The values that were compared; null when the shards of the disputing node agree by now, or it shows nothing.</summary>
     /// <param name="question">What was asked.</param>
     /// <param name="answers">Answers that were shown.</param>
     /// <param name="by">The disputing node.</param>
@@ -74,7 +74,7 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
         }
         catch (Exception nothing) when (nothing is StorageNodeException or BcsException)
         {
-            // Bytes that are no symbol prove nothing either.
+            // Bytes that do not decode as a symbol prove nothing either.
             return null;
         }
     }

@@ -16,7 +16,7 @@ public sealed class ReadsPausedException() : Exception("reads are paused for a s
 /// </summary>
 public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
 {
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     // Nothing is paused before this time, whatever the ledger says until then.
     private ulong _quietUntilMs;
@@ -44,7 +44,7 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
 
     private async Task WaitWhileAsync(Func<bool> isHeld, CancellationToken cancellation)
     {
-        using CancellationTokenSource limit = new(LongestWait, clock.Underlying);
+        using CancellationTokenSource limit = new(MaxWait, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         try
         {
@@ -63,20 +63,20 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
     {
         if (nowMs < Volatile.Read(ref _quietUntilMs))
             return null;
-        (ChallengeRound? round, ulong quietUntilMs) = replica.Read(machine => Look(machine, nowMs));
+        (ChallengeRound? round, ulong quietUntilMs) = replica.Read(machine => Lookup(machine, nowMs));
         Volatile.Write(ref _quietUntilMs, quietUntilMs);
         return round;
     }
 
-    private static (ChallengeRound? Round, ulong QuietUntilMs) Look(LedgerMachine machine, ulong nowMs)
+    private static (ChallengeRound? Round, ulong QuietUntilMs) Lookup(LedgerMachine machine, ulong nowMs)
     {
         if (machine.RunningRound is { } running)
             return (running, 0);
         if (machine.ChallengeSchedule is not { } schedule)
             return (null, 0);
         // Until the ledger has the block that is due at the pause, this clock decides.
-        if (machine.ChallengeBlockDueMs <= nowMs && schedule.RoundAt(nowMs) is { } begun && nowMs < schedule.ForgottenMs(begun))
-            return (new ChallengeRound((byte)begun), 0);
+        if (machine.ChallengeBlockDueMs <= nowMs && schedule.RoundAt(nowMs) is { } started && nowMs < schedule.ForgottenMs(started))
+            return (new ChallengeRound((byte)started), 0);
         int next = schedule.RoundAt(nowMs) + 1 ?? 0;
         return (null, next < schedule.Rounds ? schedule.PauseMs(next) : schedule.EndMs);
     }

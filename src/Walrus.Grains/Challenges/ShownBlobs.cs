@@ -3,7 +3,7 @@ using Walrus.Ledger;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>What the ledger says of blobs that a storage challenge asks for.</summary>
+/// <summary>Ledger queries about the blobs that a storage challenge asks for.</summary>
 public static class ShownBlobs
 {
     /// <summary>Whether a blob was asked for in this epoch and has been deleted or found invalid since: its symbols are shown until nothing can be disputed (proof of storage 4).</summary>

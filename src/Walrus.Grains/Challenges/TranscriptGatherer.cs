@@ -19,7 +19,7 @@ public sealed class TranscriptGatherer(
 {
     private const int EventPage = 1000;
 
-    /// <summary>The transcript; null while no round was opened, and when the epoch ended meanwhile: its nodes show their answers no longer.</summary>
+    /// <summary>The transcript; null while no round was opened, and when the epoch has ended, because nodes no longer show its answers.</summary>
     /// <exception cref="EventsNotKeptException">This process does not have the epoch's events.</exception>
     public async Task<ChallengeTranscript?> GatherAsync(CancellationToken cancellation)
     {
@@ -48,7 +48,7 @@ public sealed class TranscriptGatherer(
         _ => null,
     };
 
-    /// <summary>What the opened rounds of the current epoch ask for.</summary>
+    /// <summary>The questions of the current epoch's opened rounds.</summary>
     private static ImmutableArray<OpenedQuestion> OpenedQuestions(LedgerMachine machine) =>
     [
         .. machine.Challenge.Rounds.Where(static round => round.Opening is not null).Select(round => new OpenedQuestion(
@@ -121,7 +121,7 @@ public sealed class TranscriptGatherer(
             [.. answers.Values.OrderBy(static shown => shown.Shard).Select(static shown => new TranscriptAnswers(shown.Shard, shown.Answers))], [.. disputes]);
     }
 
-    /// <summary>What a shard committed to; null when its node does not show it.</summary>
+    /// <summary>The answers that a shard committed to; null when its node does not show them.</summary>
     private async Task<ShardAnswers?> FindAnswersAsync(Epoch epoch, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, CancellationToken cancellation)
     {
         try
@@ -136,6 +136,6 @@ public sealed class TranscriptGatherer(
         }
     }
 
-    /// <summary>What an opened round asks for.</summary>
+    /// <summary>The question of an opened round.</summary>
     private sealed record OpenedQuestion(byte Round, ChallengeSeed Seed, ImmutableArray<TranscriptBlob> Blobs);
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Grains.Nodes.Shards;
@@ -9,14 +8,8 @@ namespace Walrus.Grains.Nodes.Shards;
 /// </summary>
 public sealed class IncomingShards
 {
-    private ImmutableHashSet<ShardIndex> _shards = [];
+    internal ShardTable? Table { get; init; }
 
     /// <summary>Whether the shard is on its way.</summary>
-    public bool Contains(ShardIndex shard) => Volatile.Read(ref _shards).Contains(shard);
-
-    /// <summary>From now on these are on their way, and no others.</summary>
-    internal void Expect(IEnumerable<ShardIndex> shards) => Volatile.Write(ref _shards, [.. shards]);
-
-    /// <summary>The shard is waited for no longer.</summary>
-    internal void End(ShardIndex shard) => ImmutableInterlocked.Update(ref _shards, static (set, ended) => set.Remove(ended), shard);
+    public bool Contains(ShardIndex shard) => Table?.Find(shard)?.Phase == ShardPhase.InTransfer;
 }

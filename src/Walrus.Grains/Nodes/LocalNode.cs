@@ -11,6 +11,13 @@ public sealed class LocalNode
 {
     private volatile bool _stopped;
 
+    /// <summary>Creates a running node.</summary>
+    public LocalNode()
+    {
+        Shards = new ShardTable(this);
+        Incoming = new IncomingShards { Table = Shards };
+    }
+
     /// <summary>Name its operator gave it: the key of its grains (interfaces 7.1).</summary>
     public required string Name { get; init; }
 
@@ -32,13 +39,16 @@ public sealed class LocalNode
     /// <summary>Remembers which ledger the slivers belong to.</summary>
     public ILedgerBookmark Bookmark { get; init; } = new MemoryLedgerBookmark();
 
-    /// <summary>Whether this process was started to go on with a ledger that lacks blocks which the node followed.</summary>
+    /// <summary>Whether this process was started to continue with a ledger that lacks blocks which the node followed.</summary>
     public bool LedgerWasRestored { get; init; }
 
     /// <summary>Shards that it is being given.</summary>
-    public IncomingShards Incoming { get; } = new();
+    public IncomingShards Incoming { get; }
 
-    /// <summary>How it behaves in storage challenges (development controls).</summary>
+    /// <summary>The state of its shards, as their grains have written it.</summary>
+    internal ShardTable Shards { get; }
+
+    /// <summary>Its behaviour in storage challenges (development controls).</summary>
     public ChallengeConduct Conduct { get; set; }
 
     /// <summary>How far the clock is off by which it takes part in storage challenges (development controls).</summary>
@@ -64,4 +74,20 @@ public sealed class LocalNodes(IEnumerable<LocalNode> nodes)
     /// <exception cref="Contracts.Nodes.NodeUnavailableException">This process does not host it.</exception>
     public LocalNode Get(string name) =>
         _byName.TryGetValue(name, out LocalNode? node) ? node : throw new Contracts.Nodes.NodeUnavailableException(name);
+}
+
+/// <summary>How a node behaves in storage challenges: honestly, unless a developer wants to see it caught.</summary>
+public enum ChallengeConduct
+{
+    /// <summary>As the protocol wants it.</summary>
+    Honest,
+
+    /// <summary>It reveals no nonce and commits to nothing.</summary>
+    StaysSilent,
+
+    /// <summary>It commits to answers that it made up.</summary>
+    AnswersWrongly,
+
+    /// <summary>It disputes the answers of all other members.</summary>
+    DisputesAll,
 }

@@ -20,6 +20,6 @@ internal sealed class NodeMemory
     /// <summary>The last epoch that it entered; zero before the first.</summary>
     [Id(3)] public Epoch Entered { get; set; }
 
-    /// <summary>The epoch in which it went on with a restored ledger; zero when it never did.</summary>
+    /// <summary>The epoch in which it continued with a restored ledger; zero when it never did.</summary>
     [Id(4)] public Epoch Restored { get; set; }
 }

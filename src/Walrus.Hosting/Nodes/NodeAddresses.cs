@@ -9,7 +9,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// Has the ledger name the URLs that this start gives its nodes, before they listen. With an old one, uploads would go to whoever
+/// Records the nodes' current URLs on the ledger before they listen. With a stale URL, uploads would go to whichever program
 /// listens there now.
 /// </summary>
 internal sealed class NodeAddresses(IReadOnlyList<HostedNode> nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters accounts) : IHostedService

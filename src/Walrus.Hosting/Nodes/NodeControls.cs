@@ -9,7 +9,7 @@ using Walrus.Grains.Placement;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// What developers and operators can do to the storage nodes of the cluster, whichever process hosts them: those of the genesis, and those that joined
+/// Development and operator controls for the storage nodes of the cluster, whichever process hosts them: those of the genesis, and those that joined
 /// later and are in this process.
 /// </summary>
 internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, CommitteeDirectory committees, IGrainFactory grains)

@@ -19,7 +19,7 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
 
     private volatile Dice? _answers;
 
-    /// <summary>Injects a fault, in place of the one before.</summary>
+    /// <summary>Injects a fault, replacing the previous one.</summary>
     /// <exception cref="NotSupportedException">The node's store cannot be made to rot.</exception>
     public async Task InjectAsync(NodeFault fault, CancellationToken cancellation)
     {

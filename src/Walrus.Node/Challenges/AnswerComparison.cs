@@ -9,7 +9,7 @@ using Walrus.Ledger.Challenges;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Holds the answers that other members committed to against the node's own (proof of storage 4).</summary>
+/// <summary>Compares the answers that other members committed to with the node's own (proof of storage 4).</summary>
 public sealed class AnswerComparison(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, EpochAnswers answers, PairInquiry inquiry, NetworkClock clock)
 {
@@ -22,7 +22,7 @@ public sealed class AnswerComparison(
     private readonly Lock _lock = new();
     private Epoch _epoch;
 
-    /// <summary>Compares with whoever has not been compared with in this epoch.</summary>
+    /// <summary>Checks the shards that have no verdict yet in this epoch.</summary>
     /// <returns>Shards to dispute, and when to ask those again that did not answer; null when none is left.</returns>
     internal async Task<(IReadOnlyList<ShardIndex> Wrong, TimeSpan? Again)> CompareAsync(ChallengeDuty duty)
     {
@@ -68,7 +68,7 @@ public sealed class AnswerComparison(
             return _settled.Contains(shard);
     }
 
-    /// <summary>What follows for a shard; null when nobody shows its answers.</summary>
+    /// <summary>The verdict on a shard; null when its node does not show its answers.</summary>
     private async Task<PairVerdict?> JudgeAsync(CommitteeSnapshot committee, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, RoundAnswers own)
     {
         if (await FindAnswersAsync(committee.Epoch, holder, shard, commitment) is not { } theirs)

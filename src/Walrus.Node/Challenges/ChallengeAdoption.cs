@@ -32,7 +32,7 @@ internal sealed partial class ChallengeAdoption(LocalNodes nodes, LedgerReplica 
         }
         catch (Exception refused) when (refused is LedgerRefusedException or LedgerSilentException)
         {
-            // The network goes on as before; the next start tries again.
+            // The network continues without challenges; the next start tries again.
             Log.NotAdopted(logger, refused.Message);
         }
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Walrus.Client.Work;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
@@ -23,11 +24,11 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
     private const int BlobsAtOnce = 16;
 
     // Some read while others compute.
-    private const int ShardsAtOnce = 4;
+    internal const int ShardsAtOnce = 4;
 
     private readonly ScrubOptions _pace = pace ?? new ScrubOptions { BytesPerSecond = 256 << 20 };
 
-    /// <summary>What a seed asks about blobs, the size of whose symbols the slivers in the store tell.</summary>
+    /// <summary>The question for a seed. Symbol sizes are taken from the slivers in the store.</summary>
     /// <param name="seed">R.</param>
     /// <param name="challenged">C, ascending.</param>
     /// <param name="findLength">Bytes of a blob of which the store has no sliver, as the ledger says.</param>
@@ -39,12 +40,18 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
     /// <param name="shards">The node's shards.</param>
     /// <param name="isExcused">Whether slivers of a blob that are not held count as zeros: it is on the node's certified deny list, or cannot be recovered.</param>
     /// <param name="cancellation">Stops reading and computing.</param>
-    public async Task<NodeAnswers> AnswerAsync(
-        ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, CancellationToken cancellation)
+    public Task<NodeAnswers> AnswerAsync(
+        ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, CancellationToken cancellation) =>
+        AnswerAsync(question, shards, isExcused, StartReading(), cancellation);
+
+    /// <summary>A reader whose users share one rate limit.</summary>
+    internal SliverBlocks StartReading() => new(store, parameters, new ReadPace(_pace));
+
+    internal async Task<NodeAnswers> AnswerAsync(
+        ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, SliverBlocks blocks, CancellationToken cancellation)
     {
         ConcurrentBag<SliverKey> lacking = [];
         ShardAnswers?[] answers = new ShardAnswers?[shards.Count];
-        SliverBlocks blocks = new(store, parameters, new ReadPace(_pace));
         ParallelOptions options = new() { MaxDegreeOfParallelism = ShardsAtOnce, CancellationToken = cancellation };
         await Parallel.ForAsync(0, shards.Count, options, async (i, stopping) =>
             answers[i] = await AnswerAsync(question, shards[i], isExcused, blocks, lacking, sink: null, stopping));
@@ -55,7 +62,7 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
     /// <summary>Has the values of one shard with all shards written to <paramref name="sink"/>; null if it lacks a sliver.</summary>
     internal Task<ShardAnswers?> WriteValuesAsync(
         ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused, IPairValuesSink sink, CancellationToken cancellation) =>
-        AnswerAsync(question, shard, isExcused, new SliverBlocks(store, parameters, new ReadPace(_pace)), [], sink, cancellation);
+        AnswerAsync(question, shard, isExcused, StartReading(), [], sink, cancellation);
 
     private async Task<ShardAnswers?> AnswerAsync(
         ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused, SliverBlocks blocks, ConcurrentBag<SliverKey> lacking,
@@ -133,5 +140,42 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
         }
 
         public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
+    }
+}
+
+/// <summary>A node's answers to a challenge.</summary>
+/// <param name="Shards">Answers of the shards that can answer, in the order in which they were asked for.</param>
+/// <param name="Lacking">Slivers that the other shards lack, ordered by shard and blob: they are to be recovered.</param>
+public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableArray<SliverKey> Lacking)
+{
+    /// <summary>Shards that cannot answer, ascending.</summary>
+    public IEnumerable<ShardIndex> ShardsLeftOut => Lacking.Select(static sliver => sliver.Shard).Distinct();
+}
+
+/// <summary>Reads the challenged blocks of slivers out of a store, no faster than the pace allows.</summary>
+internal sealed class SliverBlocks(ISliverStore store, RedStuffParameters parameters, ReadPace pace)
+{
+    // The minimum that a disk reads for a block.
+    private const int PageSize = 4 << 10;
+
+    /// <summary>Bytes that the blocks of a sliver take.</summary>
+    public int LengthOf(ChallengedBlob blob, Axis axis) => parameters.SymbolsPerSliver(axis) * blob.BlockLength;
+
+    /// <summary>Reads the blocks of all symbols of a sliver; false when it is not held, or damaged.</summary>
+    public async ValueTask<bool> TryReadAsync(ChallengedBlob blob, ShardIndex shard, Axis axis, Memory<byte> target, CancellationToken cancellation)
+    {
+        SliverKey key = new(blob.Id, shard, axis);
+        int symbols = parameters.SymbolsPerSliver(axis), length = symbols * blob.SymbolSize;
+        SliverPieces pieces = new(Sliver.BcsLength(length), Sliver.DataOffset(length) + blob.BlockOffset, blob.BlockLength, blob.SymbolSize, symbols);
+        try
+        {
+            bool isHeld = await store.ReadPiecesAsync(key, pieces, target, cancellation);
+            await pace.KeepAsync(Math.Min(length, (long)symbols * PageSize), cancellation);
+            return isHeld;
+        }
+        catch (SliverCorruptedException)
+        {
+            return false;
+        }
     }
 }

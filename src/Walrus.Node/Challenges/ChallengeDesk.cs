@@ -21,7 +21,7 @@ public sealed class ChallengeDesk(LocalNode node, LedgerReplica replica, Committ
         return bytes;
     }
 
-    /// <summary>What the answer of a shard with another was computed from.</summary>
+    /// <summary>The values behind the answer for a pair of shards.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, IndexOutOfRange, SliverNotFound.</exception>
     public async ValueTask<ReadOnlyMemory<byte>> ShowValuesAsync(Epoch epoch, ShardIndex shard, ShardIndex other, CancellationToken cancellation)
     {

@@ -5,7 +5,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>What a member has to do next in an epoch's storage challenge.</summary>
+/// <summary>A member's next step in an epoch's storage challenge.</summary>
 internal enum ChallengeStep
 {
     /// <summary>Nothing, until the ledger moves or it is time.</summary>
@@ -21,8 +21,8 @@ internal enum ChallengeStep
     Compare,
 }
 
-/// <summary>What a member has to do next, as the ledger and its clock say (proof of storage 2 and 4).</summary>
-/// <param name="Step">What.</param>
+/// <summary>A member's next task, according to the ledger and its clock (proof of storage 2 and 4).</summary>
+/// <param name="Step">The step to take.</param>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Member">The member.</param>
 /// <param name="Schedule">Times of the epoch's rounds.</param>

@@ -1,4 +1,7 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
@@ -27,7 +30,7 @@ public sealed partial class ChallengeMember(
     // Up to where it knew the ledger, and with it the clock, when it began to wait for time; -1 while it does not.
     private long _waitingAt = -1;
 
-    /// <summary>What it answered in this epoch.</summary>
+    /// <summary>Its answers in this epoch.</summary>
     public EpochAnswers Answers => answers;
 
     /// <summary>Has the node look at what is due. Returns at once.</summary>
@@ -76,11 +79,11 @@ public sealed partial class ChallengeMember(
         }
     }
 
-    private async Task WaitAsync(Task moved, long position, TimeSpan longest)
+    private async Task WaitAsync(Task moved, long position, TimeSpan timeout)
     {
         using CancellationTokenSource awake = new();
         Volatile.Write(ref _waitingAt, position);
-        await Task.WhenAny(moved, Task.Delay(longest, clock, awake.Token));
+        await Task.WhenAny(moved, Task.Delay(timeout, clock, awake.Token));
         Volatile.Write(ref _waitingAt, -1);
         await awake.CancelAsync();
     }
@@ -176,5 +179,24 @@ public sealed partial class ChallengeMember(
 
         [LoggerMessage(4, LogLevel.Warning, "Node {Node} disputes the answers of {Shards} shards in epoch {Epoch}.")]
         public static partial void Disputing(ILogger logger, string node, int shards, Epoch epoch);
+    }
+}
+
+/// <summary>The part of each storage node of this process in storage challenges.</summary>
+public sealed class ChallengeMembers(
+    LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, StorageNodeClients clients, NodeHealers healers,
+    IGrainFactory grains, BoundedWork work, NetworkClock clock, ILogger<ChallengeMember> logger)
+{
+    private readonly ConcurrentDictionary<string, ChallengeMember> _members = new(StringComparer.Ordinal);
+
+    /// <summary>The part of one node.</summary>
+    public ChallengeMember For(LocalNode node) => _members.GetOrAdd(node.Name, _ => Create(node));
+
+    private ChallengeMember Create(LocalNode node)
+    {
+        NodeHealer healer = healers.For(node);
+        EpochAnswers answers = new(node, replica, committees, healer, grains, work);
+        AnswerComparison comparison = new(node, replica, committees, clients, answers, new PairInquiry(node, replica, clients, healer), clock);
+        return new ChallengeMember(node, replica, submitters, answers, comparison, clock, logger);
     }
 }

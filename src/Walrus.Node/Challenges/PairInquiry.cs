@@ -89,7 +89,7 @@ public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNo
         return VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadata>(theirs.Memory.Span[Bytes32.Length..]), parameters);
     }
 
-    /// <summary>What is recovered in its place is right, or proves that the blob is inconsistent.</summary>
+    /// <summary>Recovery yields either the correct sliver or a proof that the blob is inconsistent.</summary>
     private async Task DropAsync(SliverKey sliver)
     {
         await node.Store.DeleteSliverAsync(sliver);

@@ -54,7 +54,7 @@ internal sealed class StoreSweeper(LocalNode node, LedgerReplica replica)
         return end <= now ? default : new Verdict(end, IsUnknown: true);
     }
 
-    /// <summary>What becomes of a blob.</summary>
+    /// <summary>The sweep's decision about a blob.</summary>
     /// <param name="Ends">When it ends; null: it has ended.</param>
     /// <param name="IsUnknown">Whether the ledger does not know it.</param>
     private readonly record struct Verdict(Epoch? Ends, bool IsUnknown);

@@ -39,6 +39,12 @@ public sealed partial class BlobRebuilder(
         await _slots.WaitAsync(cancellation);
         try
         {
+            if (node.Store.ContainsMetadata(blob) && Lost(node, blob).Length == 0)
+            {
+                await node.Store.FlushAsync(cancellation);
+                return [];
+            }
+
             VerifiedBlobMetadata metadata = await reader.ReadMetadataAsync(blob, reading.For(blob), cancellation);
             await node.Store.PutMetadataAsync(blob, BcsFormat.ToBytes(metadata.Metadata), cancellation);
             HashSet<ShardIndex> rebuilt = [];
@@ -68,7 +74,7 @@ public sealed partial class BlobRebuilder(
     /// <inheritdoc/>
     public void Dispose() => _slots.Dispose();
 
-    /// <summary>What is not held, and does not come with a shard that is on its way.</summary>
+    /// <summary>The missing slivers, except those that a running transfer will bring.</summary>
     private SliverKey[] Lost(LocalNode node, BlobId blob)
     {
         bool moves = replica.Read(machine => machine.MovesWithShards(blob));

@@ -26,7 +26,7 @@ public sealed partial class InconsistencyReporter(
 {
     /// <summary>Returns when the ledger knows that the blob is invalid.</summary>
     /// <exception cref="InconsistencyNotCertifiedException">Too few nodes confirm it.</exception>
-    /// <exception cref="LedgerRefusedException">The epoch ended meanwhile.</exception>
+    /// <exception cref="LedgerRefusedException">The epoch ended before the certificate was submitted.</exception>
     public async Task ReportAsync(LocalNode node, BlobId blob, InconsistencyProof proof, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(node);

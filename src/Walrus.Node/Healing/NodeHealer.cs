@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Nodes;
@@ -19,26 +19,26 @@ public sealed class NodeHealers(IGrainFactory grains, LedgerReplica replica, Com
 }
 
 /// <summary>
-/// Rebuilds, one after the other, the certified blobs that a storage node lacks. It runs outside the actors' turns; what cannot be
-/// rebuilt now, because too many peers are away, is tried again with growing pauses.
+/// Schedules the recoveries that a node's shards ask for. It works blob by blob, outside the actors' turns, because one read of a blob can
+/// serve all of the node's shards. A blob that cannot be rebuilt while too many peers are away is retried with growing pauses.
 /// </summary>
 public sealed partial class NodeHealer(
     LocalNode node, IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees, BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
 
     // A blob is usually certified before the publisher is done with this node: its own slivers are on their way.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan ClockGrain = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
 
-    // Later than any time: being worked on. Who takes the blob on again meanwhile puts an earlier one in its place, and it has its turn anew.
-    private const long InWork = long.MaxValue;
+    // Later than any due time, so a blob that is added again during its recovery gets another turn.
+    private const long InProgress = long.MaxValue;
 
     private readonly Lock _lock = new();
 
-    // With the time before which nothing is done about it.
+    // Each blob with the timestamp at which it is due.
     private readonly Dictionary<BlobId, long> _backlog = [];
     private TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _running;
@@ -54,14 +54,27 @@ public sealed partial class NodeHealer(
     }
 
     /// <summary>Takes on a blob that was certified just now.</summary>
-    public void AddFresh(BlobId blob) => Add(blob, Patience);
+    public void AddFresh(BlobId blob) => Add(blob, GracePeriod);
 
     /// <summary>Takes on a blob of a shard that the node was given, or that it has lacked for long.</summary>
     public void Add(BlobId blob) => Add(blob, TimeSpan.Zero);
 
-    private void Add(BlobId blob, TimeSpan patience)
+    /// <summary>Takes on a blob at once if it is from an earlier epoch, and after the grace period otherwise.</summary>
+    internal void AddByAge(BlobId blob) => Add(blob, replica.Read(machine => machine.MovesWithShards(blob)) ? TimeSpan.Zero : GracePeriod);
+
+    /// <summary>Ends the grace period of a blob that has arrived in full.</summary>
+    internal void NoteHeld(BlobId blob)
     {
-        long due = clock.GetTimestamp() + (long)(patience.TotalSeconds * clock.TimestampFrequency);
+        lock (_lock)
+        {
+            if (_backlog.TryGetValue(blob, out long due) && due != InProgress && due > clock.GetTimestamp() && node.Shards.Lacking(blob).Length == 0)
+                _backlog.Remove(blob);
+        }
+    }
+
+    private void Add(BlobId blob, TimeSpan delay)
+    {
+        long due = clock.GetTimestamp() + (long)(delay.TotalSeconds * clock.TimestampFrequency);
         lock (_lock)
         {
             if (_backlog.TryGetValue(blob, out long known) && known <= due)
@@ -79,26 +92,27 @@ public sealed partial class NodeHealer(
     private async Task RunAsync()
     {
         TimeSpan pause = FirstPause;
-        while (Look() is { } turn)
+        while (NextTurn() is { } turn)
         {
             int healed = 0;
             foreach (BlobId blob in turn.Due)
                 healed += await TryHealAsync(blob) ? 1 : 0;
             if (healed > 0)
             {
-                await TryWakeNodeAsync();
+                // The node may now hold enough to attest its epoch.
+                await NodeDriver.TryWakeAsync(grains, node, logger);
                 pause = FirstPause;
                 continue;
             }
 
             await Task.WhenAny(turn.Added, Task.Delay(turn.Due.Count == 0 ? turn.Wait : pause, clock.Underlying));
             if (turn.Due.Count > 0)
-                pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks));
+                pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, MaxPause.Ticks));
         }
     }
 
-    /// <summary>What can be worked on now, and how long until there is more; null, once, when nothing is left.</summary>
-    private Turn? Look()
+    /// <summary>The blobs that are due, and the time until the next one is; null, once, when nothing is left.</summary>
+    private Turn? NextTurn()
     {
         lock (_lock)
         {
@@ -109,7 +123,7 @@ public sealed partial class NodeHealer(
             long now = clock.GetTimestamp();
             List<BlobId> due = [.. _backlog.Where(entry => entry.Value <= now).Select(static entry => entry.Key)];
             double wait = (_backlog.Values.Min() - now) / (double)clock.TimestampFrequency;
-            return new Turn(due, TimeSpan.FromSeconds(Math.Max(wait, 0)) + ClockGrain, _added.Task);
+            return new Turn(due, TimeSpan.FromSeconds(Math.Max(wait, 0)) + TimerResolution, _added.Task);
         }
     }
 
@@ -127,14 +141,14 @@ public sealed partial class NodeHealer(
     private void Begin(BlobId blob)
     {
         lock (_lock)
-            _backlog[blob] = InWork;
+            _backlog[blob] = InProgress;
     }
 
     private void End(BlobId blob, bool healed)
     {
         lock (_lock)
         {
-            if (_backlog[blob] != InWork)
+            if (_backlog.GetValueOrDefault(blob) != InProgress)
                 return;
             if (healed)
                 _backlog.Remove(blob);
@@ -162,30 +176,29 @@ public sealed partial class NodeHealer(
 
     private async Task HealAsync(BlobId blob)
     {
-        IReadOnlyList<ShardIndex> rebuilt = await rebuilder.RebuildAsync(node, blob);
-        foreach (ShardIndex shard in rebuilt)
-            await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard)).MarkHeldAsync(blob);
-    }
-
-    /// <summary>The node may attest its epoch once it holds what its new shards need.</summary>
-    private async Task TryWakeNodeAsync()
-    {
         try
         {
-            await grains.GetGrain<INodeGrain>(node.Name).WakeAsync();
+            await rebuilder.RebuildAsync(node, blob);
         }
-        catch (Exception failure)
+        finally
         {
-            // The next block wakes it as well.
-            Log.NotWoken(logger, node.Name, failure);
+            // Shards hear of the outcome only where the table and the store disagree.
+            ShardIndex[] listed = node.Shards.Lacking(blob);
+            ShardIndex[] lacking = replica.Read(machine => machine.IsCertified(blob)) ? node.Store.WithoutPair(blob, committees.ShardsOf(node.Name)) : [];
+            foreach (ShardIndex shard in listed.Except(lacking))
+                await Shard(shard).MarkHeldAsync(blob);
+            foreach (ShardIndex shard in lacking.Except(listed))
+                await Shard(shard).MarkMissingAsync(blob);
         }
     }
 
     private async Task ForgetAsync(BlobId blob)
     {
-        foreach (ShardIndex shard in committees.ShardsOf(node.Name))
-            await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard)).ForgetAsync(blob);
+        foreach (ShardIndex shard in committees.ShardsOf(node.Name).Union(node.Shards.Lacking(blob)))
+            await Shard(shard).ForgetAsync(blob);
     }
+
+    private ISliverGrain Shard(ShardIndex shard) => grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard));
 
     private readonly record struct Turn(List<BlobId> Due, TimeSpan Wait, Task Added);
 
@@ -193,8 +206,5 @@ public sealed partial class NodeHealer(
     {
         [LoggerMessage(1, LogLevel.Information, "Node {Node} cannot rebuild its part of blob {Blob} yet.")]
         public static partial void NotHealed(ILogger logger, string node, BlobId blob, Exception failure);
-
-        [LoggerMessage(2, LogLevel.Warning, "The grain of node {Node} could not be woken.")]
-        public static partial void NotWoken(ILogger logger, string node, Exception failure);
     }
 }

@@ -1,11 +1,15 @@
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Watching;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Queries;
 using Walrus.Storage;
 using Walrus.Storage.Slivers;
@@ -29,7 +33,7 @@ internal sealed partial class NodeScrub(
     /// <summary>Has the next walk begin at once, or as soon as the present one is done.</summary>
     public void Request() => _request.Writer.TryWrite(true);
 
-    /// <summary>Goes on until it is cancelled.</summary>
+    /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         if (plan == ScrubPlan.OnRequest)
@@ -60,12 +64,12 @@ internal sealed partial class NodeScrub(
             read.Add(report.Bytes, new KeyValuePair<string, object?>("node", node.Name));
             if (report.Damaged > 0)
                 Log.Damaged(logger, node.Name, report.Damaged, report.Entries);
-            LookForWhatIsGone();
+            FindUnindexed();
             State = new ScrubState(IsRunning: false, time.GetUtcNow(), report.Entries, report.Damaged);
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {
-            // A store or an actor that cannot be reached now; the next walk begins anew.
+            // The store or an actor is unreachable; the next walk starts from the beginning.
             Log.NotWalked(logger, node.Name, failure);
         }
         finally
@@ -78,11 +82,12 @@ internal sealed partial class NodeScrub(
     {
         if (damage.Key is { } key)
             await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, key.Shard)).MarkMissingAsync(key.Blob);
-        healer.Add(damage.Blob);
+        else
+            healer.Add(damage.Blob);
     }
 
-    /// <summary>An index that was made anew does not list what could not be read for it: only the ledger knows that it should be there.</summary>
-    private void LookForWhatIsGone()
+    /// <summary>A rebuilt index omits unreadable records, so only the ledger knows that they should exist.</summary>
+    private void FindUnindexed()
     {
         long rebuilds = node.Store.GetStatistics().IndexRebuilds;
         if (rebuilds == _indexRebuilds)
@@ -99,8 +104,7 @@ internal sealed partial class NodeScrub(
     }
 
     private bool Lacks(BlobId blob) =>
-        !node.Store.ContainsMetadata(blob)
-        || committees.ShardsOf(node.Name).Any(shard => !node.Store.ContainsSliver(new(blob, shard, Axis.Primary)) || !node.Store.ContainsSliver(new(blob, shard, Axis.Secondary)));
+        !node.Store.ContainsMetadata(blob) || node.Store.WithoutPair(blob, committees.ShardsOf(node.Name)).Length > 0;
 
     private static partial class Log
     {
@@ -110,4 +114,51 @@ internal sealed partial class NodeScrub(
         [LoggerMessage(2, LogLevel.Warning, "The walk over the store of node {Node} broke off.")]
         public static partial void NotWalked(ILogger logger, string node, Exception failure);
     }
+}
+
+/// <summary>One <see cref="NodeScrub"/> for each storage node of the process, as long as the process runs.</summary>
+/// <param name="plan">When and how fast; null: only when asked.</param>
+/// <param name="services">The services of the process.</param>
+internal sealed class NodeScrubs(ScrubPlan? plan, IServiceProvider services) : BackgroundService
+{
+    // The nodes need the whole process, which is not there yet when this is made.
+    private readonly Lazy<Dictionary<string, NodeScrub>> _scrubs = new(() => Create(plan ?? ScrubPlan.OnRequest, services));
+
+    /// <summary>The scrub of a node of this process.</summary>
+    public NodeScrub Of(LocalNode node) => _scrubs.Value[node.Name];
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        Task.WhenAll(_scrubs.Value.Values.Select(scrub => scrub.RunAsync(stoppingToken)));
+
+    private static Dictionary<string, NodeScrub> Create(ScrubPlan plan, IServiceProvider services)
+    {
+        Counter<long> read = services.GetRequiredService<IMeterFactory>().Create(WalrusTelemetry.Name).CreateCounter<long>(
+            "walrus.node.scrubbed", "By", "Bytes that were read over to find damage, counted when the walk over the node's store has ended.");
+        return services.GetRequiredService<LocalNodes>().All.ToDictionary(static node => node.Name, node => Create(node, plan, read, services));
+    }
+
+    private static NodeScrub Create(LocalNode node, ScrubPlan plan, Counter<long> read, IServiceProvider services) => new(
+        node,
+        plan,
+        read,
+        services.GetRequiredService<NodeHealers>().For(node),
+        services.GetRequiredService<LedgerReplica>(),
+        services.GetRequiredService<CommitteeDirectory>(),
+        services.GetRequiredService<IGrainFactory>(),
+        services.GetRequiredService<NetworkClock>().Underlying,
+        services.GetRequiredService<ILogger<NodeScrub>>());
+}
+
+/// <summary>How the storage nodes of a process read over what they hold, to find damage while peers can still repair it.</summary>
+/// <param name="BytesPerSecond">Most bytes read in a second, per node.</param>
+public sealed record ScrubPlan(long BytesPerSecond)
+{
+    /// <summary>Rate where none is asked for: 8 MiB a second; 1 TiB takes 36 hours.</summary>
+    public const long DefaultBytesPerSecond = 8 << 20;
+
+    /// <summary>Time between the end of one walk and the start of the next (10 minutes): a small store is not read all the time.</summary>
+    public TimeSpan Pause { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>Nodes that read over what they hold only when an operator asks for it.</summary>
+    internal static ScrubPlan OnRequest { get; } = new(DefaultBytesPerSecond) { Pause = Timeout.InfiniteTimeSpan };
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.Recovery;
 using Walrus.Client.Work;
@@ -42,6 +43,54 @@ public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory
                 Sliver recovered = await recoverer.RecoverAsync(sliver, committee, self, token);
                 await node.Store.PutSliverAsync(key, recovered.ToBytes(), token);
             });
+        }
+    }
+}
+
+/// <summary>Symbols for lost slivers of one axis, computed from the node's own slivers of the other axis instead of being fetched.</summary>
+internal sealed class OwnSymbols
+{
+    private const long ExpansionBytes = 64 << 20;
+
+    private readonly IReadOnlyList<SliverExpansion> _sources;
+
+    private OwnSymbols(IReadOnlyList<SliverExpansion> sources) => _sources = sources;
+
+    /// <summary>Expands what is held, as far as memory for it goes.</summary>
+    public static async Task<OwnSymbols> OfAsync(
+        ISliverStore store, VerifiedBlobMetadata metadata, Axis lostAxis, BoundedWork work, CancellationToken cancellation)
+    {
+        long each = (long)metadata.Parameters.Shards * (metadata.SymbolSize + 2 * Bytes32.Length);
+        int maxSources = (int)Math.Min(metadata.Parameters.SymbolsPerSliver(lostAxis), ExpansionBytes / each);
+        List<SliverExpansion> sources = [];
+        foreach (SliverKey key in store.ListSlivers(metadata.BlobId).Where(key => key.Axis == lostAxis.Orthogonal()).Take(maxSources))
+        {
+            if (await ExpandAsync(store, key, metadata, work, cancellation) is { } expansion)
+                sources.Add(expansion);
+        }
+
+        return new OwnSymbols(sources);
+    }
+
+    /// <summary>The symbols of one lost sliver.</summary>
+    public IReadOnlyList<GeneralRecoverySymbol> Of(SliverIndex lost) => [.. _sources.Select(source => source.RecoverySymbol(lost))];
+
+    private static async Task<SliverExpansion?> ExpandAsync(
+        ISliverStore store, SliverKey key, VerifiedBlobMetadata metadata, BoundedWork work, CancellationToken cancellation)
+    {
+        try
+        {
+            using IMemoryOwner<byte>? bytes = await store.ReadSliverAsync(key, cancellation);
+            if (bytes is null)
+                return null;
+            Sliver sliver = Sliver.FromBytes(bytes.Memory, key.Axis);
+            SliverExpansion expansion = await work.RunAsync(() => new SliverExpansion(sliver, metadata.Parameters), cancellation);
+            return expansion.Root == metadata.RootOf(sliver.Index, key.Axis) ? expansion : null;
+        }
+        catch (SliverCorruptedException)
+        {
+            // The store has dropped it, and the rebuilder's next round recovers it.
+            return null;
         }
     }
 }

@@ -12,12 +12,13 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// Gets lost slivers back by way of the whole blob: reads it from the other nodes, verified, and encodes what was lost anew. Cheaper than
+/// Gets lost slivers back by way of the whole blob: reads it from the other nodes, verified, and encodes the lost pairs again. Cheaper than
 /// symbols when many slivers of one blob are lost. Never more expanded bytes than a group of pairs in memory.
 /// </summary>
 public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, ReadingCommittees reading, string spoolFolder)
 {
     private const long GroupBytes = 64 << 20;
+    private const long WriteBytes = 4 << 20;
 
     /// <summary>Stores the pairs of these shards.</summary>
     /// <exception cref="BlobUnavailableException">Too few other nodes answer.</exception>
@@ -31,8 +32,7 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         await using SpoolStream writing = new(spool);
         await using (BlobRead read = await reader.OpenAsync(metadata, reading.For(metadata.BlobId), null, ConsistencyCheck.Default, cancellation))
             await read.CopyToAsync(writing, cancellation);
-        long perPair = metadata.SliverLength(Axis.Primary) + (long)metadata.SliverLength(Axis.Secondary);
-        foreach (ShardIndex[] group in lacking.Chunk((int)Math.Max(1, GroupBytes / perPair)))
+        foreach (ShardIndex[] group in lacking.Chunk(PairsIn(GroupBytes, metadata)))
             await EncodeAsync(node, metadata, group, spool, cancellation);
     }
 
@@ -53,11 +53,16 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
                 }
             },
             cancellation);
-        foreach (SliverPairIndex pair in pairs)
+        foreach (SliverPairIndex[] batch in pairs.Chunk(PairsIn(WriteBytes, metadata)))
         {
-            ShardIndex shard = parameters.ShardOf(pair, blob);
-            await node.Store.PutSliverAsync(new SliverKey(blob, shard, Axis.Primary), slivers[pair, Axis.Primary].ToBytes(), cancellation);
-            await node.Store.PutSliverAsync(new SliverKey(blob, shard, Axis.Secondary), slivers[pair, Axis.Secondary].ToBytes(), cancellation);
+            IEnumerable<SliverPayload> payloads =
+                from axis in Enum.GetValues<Axis>()
+                from pair in batch
+                select new SliverPayload(parameters.ShardOf(pair, blob), axis, slivers[pair, axis].ToBytes());
+            await node.Store.PutSliversAsync(blob, metadata: default, [.. payloads], cancellation);
         }
     }
+
+    private static int PairsIn(long bytes, VerifiedBlobMetadata metadata) =>
+        (int)Math.Max(1, bytes / (metadata.SliverLength(Axis.Primary) + (long)metadata.SliverLength(Axis.Secondary)));
 }

@@ -6,7 +6,7 @@ using Walrus.Grains.Nodes;
 
 namespace Walrus.Hosting.Nodes;
 
-/// <summary>What the storage nodes of this process hold and have proven, and what they have to repair.</summary>
+/// <summary>Metrics of this process's storage nodes: stored bytes, damage, repairs and unproven shards.</summary>
 internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, IMeterFactory meters) : IHostedService
 {
     private readonly LocalNode[] _nodes = [.. nodes.All];

@@ -1,5 +1,7 @@
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Placement;
+using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Challenges;
@@ -15,8 +17,8 @@ using Walrus.Ledger.Blobs;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>
-/// A storage node in the committee. It signs what its shards hold, and follows the ledger: <see cref="NodeFollower"/> has the how.
-/// Deciding whether to sign reads only the replica and the store.
+/// A storage node in the committee. It signs what its shards hold, and follows the ledger through a <see cref="NodeFollower"/>.
+/// Deciding whether to sign reads only the replica, the shard table and the store.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
 internal sealed class NodeGrain : Grain, INodeGrain
@@ -28,21 +30,23 @@ internal sealed class NodeGrain : Grain, INodeGrain
     private readonly FollowedLedger _ledger;
     private readonly NodeFollower _follower;
     private readonly ChallengeMember _challenge;
+    private readonly NodeHealer _healer;
+    private readonly ILogger _logger;
+    private IGrainTimer? _retry;
     private bool _following;
-    private bool _movedMeanwhile;
+    private bool _isWoken;
 
     public NodeGrain(
         [PersistentState("node")] IPersistentState<NodeMemory> memory,
         LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, NodeHealers healers,
-        ShardSyncs syncs, CheckpointSigner checkpoints, ChallengeMembers challenges, LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
+        ShardIntakes intakes, CheckpointSigner checkpoints, ChallengeMembers challenges, LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
     {
         _node = nodes.Get(this.GetPrimaryKeyString());
-        (_replica, _committees, _checkpoints) = (replica, committees, checkpoints);
+        (_replica, _committees, _checkpoints, _logger) = (replica, committees, checkpoints, logger);
+        _healer = healers.For(_node);
         _challenge = challenges.For(_node);
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
-        _follower = new NodeFollower(
-            _node, memory, replica, committees, Sliver, healers.For(_node), syncs.For(_node), new NodeAttester(_node, replica, committees, submitters, logger),
-            _ledger, logger);
+        _follower = new NodeFollower(_node, memory, replica, committees, GrainFactory, _healer, intakes.For(_node), submitters, _ledger, logger);
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken) => _follower.RecognizeStoreAsync();
@@ -63,8 +67,9 @@ internal sealed class NodeGrain : Grain, INodeGrain
                 return new ConfirmationReply(ConfirmationRefusal.MissingSlivers, null, null);
             await _node.Store.FlushAsync();
         }
-        // What was looked at are the shards of one epoch: it cannot be signed for another.
+        // The check covers the shards of one epoch, so it cannot be signed for another.
         while (_replica.Read(static machine => machine.Epoch) != epoch);
+        _healer.NoteHeld(blob);
         StorageConfirmation confirmation = new(blob, new BlobPersistence(deletableObject));
         SignedMessage signed = await Task.Run(() => SignedMessage.Sign(_node.ProtocolKey, epoch, confirmation));
         return new ConfirmationReply(ConfirmationRefusal.None, signed.SerializedMessage.ToArray(), signed.Signature.ToArray());
@@ -75,18 +80,29 @@ internal sealed class NodeGrain : Grain, INodeGrain
 
     public async Task WakeAsync()
     {
-        _movedMeanwhile = true;
+        _isWoken = true;
         _challenge.Wake();
+        if (_node.Stopped)
+            _follower.NoteAbsence();
         if (_following || _node.Stopped)
             return;
         _following = true;
         try
         {
-            while (_movedMeanwhile)
+            while (_isWoken)
             {
-                _movedMeanwhile = false;
+                _isWoken = false;
                 await _follower.FollowAsync();
             }
+        }
+        catch
+        {
+            // Callers that came during this walk have already returned, and the next block may be far away.
+            _retry?.Dispose();
+            _retry = this.RegisterGrainTimer(
+                () => NodeDriver.TryWakeAsync(GrainFactory, _node, _logger),
+                new GrainTimerCreationOptions(NodeDriver.PauseAfterFailure, Timeout.InfiniteTimeSpan) { Interleave = true });
+            throw;
         }
         finally
         {
@@ -100,20 +116,22 @@ internal sealed class NodeGrain : Grain, INodeGrain
         return await _challenge.SettleAsync();
     }
 
-    public async Task<NodeReport> ReportAsync()
+    public Task<NodeReport> ReportAsync()
     {
-        ShardReport[] shards = await Task.WhenAll(_committees.ShardsOf(_node.Name).Select(shard => Sliver(shard).ReportAsync()));
+        ShardReport[] shards = [.. _committees.ShardsOf(_node.Name).Select(_node.ReportOf)];
         Epoch epoch = _replica.Read(static machine => machine.Epoch);
-        return new NodeReport(_follower.Status, epoch, shards, _follower.Backlog, _follower.Cursor, [.. _follower.ReadOnlyShards])
+        return Task.FromResult(new NodeReport(_follower.Status, epoch, shards, _follower.Backlog, _follower.Cursor, [.. _follower.ReadOnlyShards])
         {
             StoredBytes = _node.Store.GetStatistics().StoredBytes,
-        };
+        });
     }
 
-    private bool AllShardsHold(BlobId blob) =>
-        _committees.ShardsOf(_node.Name) is { IsEmpty: false } shards && shards.All(shard => _node.Store.HoldsPair(blob, shard));
-
-    private ISliverGrain Sliver(ShardIndex shard) => GrainFactory.GetGrain<ISliverGrain>(SliverGrainKey.Of(_node.Name, shard));
+    private bool AllShardsHold(BlobId blob)
+    {
+        CommitteeSnapshot committee = _committees.Current;
+        return _committees.ShardsOf(_node.Name) is { IsEmpty: false } shards
+            && shards.All(shard => _node.Shards.TakesWrites(shard, committee)) && _node.Store.WithoutPair(blob, shards).Length == 0;
+    }
 
     private static ConfirmationRefusal Registration(BlobInfo? info, ObjectId? deletableObject, Epoch now)
     {
@@ -121,5 +139,52 @@ internal sealed class NodeGrain : Grain, INodeGrain
             return ConfirmationRefusal.Invalid;
         bool registered = info?.IsConfirmable(deletableObject, now) ?? false;
         return registered ? ConfirmationRefusal.None : ConfirmationRefusal.NotRegistered;
+    }
+}
+
+/// <summary>Wakes the grains of this process's storage nodes at start and whenever the ledger moves.</summary>
+internal sealed partial class NodeDriver(
+    LocalNodes nodes, LedgerReplica replica, IGrainFactory grains, NetworkClock clock, ILogger<NodeDriver> logger) : BackgroundService
+{
+    public static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await replica.WaitForPositionAsync(1, stoppingToken);
+        await Task.WhenAll(nodes.All.Select(node => FollowAsync(node, stoppingToken)));
+    }
+
+    /// <summary>Has the node follow the ledger. A failure is logged, and returned as false.</summary>
+    public static async Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger)
+    {
+        try
+        {
+            await grains.GetGrain<INodeGrain>(node.Name).WakeAsync();
+            return true;
+        }
+        catch (Exception failure)
+        {
+            Log.NotWoken(logger, node.Name, failure);
+            return false;
+        }
+    }
+
+    private async Task FollowAsync(LocalNode node, CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            Task moved = replica.NextMove();
+            // Placement fails while the silo is still joining.
+            if (await TryWakeAsync(grains, node, logger))
+                await moved.WaitAsync(cancellationToken);
+            else
+                await Task.Delay(PauseAfterFailure, clock.Underlying, cancellationToken);
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Warning, "The grain of node {Node} could not be woken.")]
+        public static partial void NotWoken(ILogger logger, string node, Exception failure);
     }
 }

@@ -1,4 +1,5 @@
 using Walrus.Core.Identifiers;
+using Walrus.Ledger;
 using Walrus.Ledger.Nodes;
 
 namespace Walrus.Grains.Nodes;
@@ -19,7 +20,7 @@ internal sealed class NodeStanding(Func<NodeMemory> memory)
     /// <summary>The same in the words of HTTP API 7.7.</summary>
     public string Text => Status.Target is { } target ? $"{Status.Kind} ({target})" : $"{Status.Kind}";
 
-    /// <summary>An epoch begins for the node, or begins anew because it lost its store.</summary>
+    /// <summary>Enters an epoch, or enters it again after the store was lost.</summary>
     public void Enter(NodeEpoch epoch, bool lostStore)
     {
         bool isMember = !epoch.Plan.Owned.IsEmpty;
@@ -52,4 +53,24 @@ internal sealed class NodeStanding(Func<NodeMemory> memory)
     }
 
     private void Become(NodeStatus next) => memory().Status = Status.Become(next).Kind.ToString();
+}
+
+/// <summary>A node's duties in an epoch.</summary>
+/// <param name="Epoch">The epoch.</param>
+/// <param name="Plan">What becomes of its shards.</param>
+/// <param name="CaughtUp">Its status after catching up, if it was away.</param>
+internal sealed record NodeEpoch(Epoch Epoch, ShardPlan Plan, NodeStatus CaughtUp)
+{
+    /// <summary>Before the first.</summary>
+    public static NodeEpoch None { get; } = new(new Epoch(0), ShardPlan.Of([], [], []), NodeStatus.Standby);
+
+    /// <summary>The current epoch of the ledger. A node that is not registered has no part in it.</summary>
+    public static NodeEpoch Of(LedgerMachine machine, string node, IEnumerable<ShardIndex> stored)
+    {
+        ObjectId id = machine.Nodes().FirstOrDefault(known => known.Name == node)?.Id ?? default;
+        return new NodeEpoch(
+            machine.Epoch,
+            ShardPlan.Of(id, machine.PreviousCommittee, machine.CurrentCommittee, stored),
+            NodeStatus.CaughtUp(id, machine.PreviousCommittee, machine.CurrentCommittee));
+    }
 }

@@ -15,7 +15,7 @@ namespace Walrus.Node.Recovery;
 internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedWork work)
 {
     /// <exception cref="StorageNodeRefusalException">InvalidProof (also: bytes that do not decode).</exception>
-    /// <exception cref="NodeUnavailableException">The node was stopped meanwhile.</exception>
+    /// <exception cref="NodeUnavailableException">The node was stopped during verification.</exception>
     public async ValueTask<SignedMessage> JudgeAsync(
         VerifiedBlobMetadata metadata, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellation)
     {

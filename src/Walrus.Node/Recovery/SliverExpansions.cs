@@ -1,6 +1,7 @@
 using System.Buffers;
 using Walrus.Client.Work;
 using Walrus.Core.Bcs;
+using Walrus.Core.Buffers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
@@ -15,77 +16,29 @@ namespace Walrus.Node.Recovery;
 /// </summary>
 internal sealed class SliverExpansions(ISliverSource held, BoundedWork work, long capacityBytes)
 {
-    private readonly Lock _lock = new();
-    private readonly Dictionary<SliverKey, LinkedListNode<Entry>> _entries = [];
-    private readonly LinkedList<Entry> _byUse = new();
-    private long _bytes;
+    private readonly LruCache<SliverKey, Lazy<Task<SliverExpansion?>>> _cache = new(capacityBytes);
 
     /// <summary>Bytes of the expansions that are kept.</summary>
-    public long Bytes
-    {
-        get
-        {
-            lock (_lock)
-                return _bytes;
-        }
-    }
+    public long Bytes => _cache.Weight;
 
     /// <summary>The expansion of a held sliver, or null when it is not held, or no longer.</summary>
     public async ValueTask<SliverExpansion?> FindAsync(SliverKey key, VerifiedBlobMetadata metadata, CancellationToken cancellation)
     {
         if (!held.Contains(key))
             return null;
-        Entry entry = Touch(key, metadata);
+        Lazy<Task<SliverExpansion?>> entry = _cache.GetOrAdd(key, new(() => ExpandAsync(key, metadata)), MemoryOf(metadata));
         SliverExpansion? expansion = null;
         try
         {
-            expansion = await entry.Expansion.Value.WaitAsync(cancellation);
+            expansion = await entry.Value.WaitAsync(cancellation);
             return expansion;
         }
         finally
         {
-            // Only what there is stays; a request that gave up says nothing about it.
-            if (expansion is null && entry.Expansion.Value.IsCompleted)
-                Forget(key, entry);
+            // Failures are not cached. A cancelled request leaves the expansion running for others.
+            if (expansion is null && entry.Value.IsCompleted)
+                _cache.Remove(key, entry);
         }
-    }
-
-    private Entry Touch(SliverKey key, VerifiedBlobMetadata metadata)
-    {
-        lock (_lock)
-        {
-            if (_entries.Remove(key, out LinkedListNode<Entry>? known))
-            {
-                _byUse.Remove(known);
-                _entries[key] = _byUse.AddFirst(known.Value);
-                return known.Value;
-            }
-
-            Entry entry = new(key, MemoryOf(metadata), new Lazy<Task<SliverExpansion?>>(() => ExpandAsync(key, metadata)));
-            if (entry.Bytes > capacityBytes)
-                return entry;
-            _entries[key] = _byUse.AddFirst(entry);
-            _bytes += entry.Bytes;
-            while (_bytes > capacityBytes)
-                Remove(_byUse.Last!);
-            return entry;
-        }
-    }
-
-    private void Forget(SliverKey key, Entry entry)
-    {
-        lock (_lock)
-        {
-            if (_entries.TryGetValue(key, out LinkedListNode<Entry>? node) && node.Value == entry)
-                Remove(node);
-        }
-    }
-
-    private void Remove(LinkedListNode<Entry> node)
-    {
-        _entries.Remove(node.Value.Key);
-        _byUse.Remove(node);
-        _bytes -= node.Value.Bytes;
     }
 
     private async Task<SliverExpansion?> ExpandAsync(SliverKey key, VerifiedBlobMetadata metadata)
@@ -123,6 +76,17 @@ internal sealed class SliverExpansions(ISliverSource held, BoundedWork work, lon
         RedStuffParameters parameters = metadata.Parameters;
         return (long)parameters.Shards * (metadata.SymbolSize + 2 * Core.Identifiers.Bytes32.Length);
     }
+}
 
-    private sealed record Entry(SliverKey Key, long Bytes, Lazy<Task<SliverExpansion?>> Expansion);
+/// <summary>Where slivers are read that are to be expanded.</summary>
+internal interface ISliverSource
+{
+    /// <summary>Whether the sliver is held.</summary>
+    bool Contains(SliverKey key);
+
+    /// <summary>The sliver, or null when it is not held, or no longer.</summary>
+    ValueTask<IMemoryOwner<byte>?> ReadAsync(SliverKey key, CancellationToken cancellation);
+
+    /// <summary>A sliver was found not to be the blob's, whatever the store's checksum says: it is dropped and recovered.</summary>
+    ValueTask DropAsync(SliverKey key);
 }

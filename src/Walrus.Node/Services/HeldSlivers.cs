@@ -104,7 +104,6 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     private async ValueTask QueueAsync(BlobId blob, ShardIndex shard)
     {
         await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard)).MarkMissingAsync(blob);
-        healer.Add(blob);
     }
 
     private async ValueTask<MemoryLease> LeaseAsync(long bytes, CancellationToken cancellation)

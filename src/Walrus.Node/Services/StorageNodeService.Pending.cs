@@ -73,7 +73,7 @@ public sealed partial class StorageNodeService
     private async Task StorePendingAsync(SliverKey key, byte[] sliver)
     {
         // The shard may have gone to another node meanwhile.
-        if (_committees.Current.HolderOf(key.Shard).Name == _node.Name && await _admissions.IsAdmittedAsync(key.Shard))
+        if (_node.Shards.TakesWrites(key.Shard, _committees.Current))
             await _node.Store.PutSliverAsync(key, sliver);
     }
 

@@ -41,7 +41,6 @@ public sealed partial class StorageNodeService : IStorageNode
     private readonly ProofJudge _judge;
     private readonly ShardSource _shards;
     private readonly NodeHealthReporter _health;
-    private readonly ShardAdmissions _admissions;
     private readonly TimeProvider _time;
     private readonly ReadPause _pause;
     private readonly PendingUploads _pending;
@@ -61,7 +60,6 @@ public sealed partial class StorageNodeService : IStorageNode
         _judge = new ProofJudge(node, replica, work);
         _shards = new ShardSource(node, _held, replica, committees, work);
         _health = new NodeHealthReporter(node, replica, grains, time);
-        _admissions = new ShardAdmissions(node.Name, grains, committees);
         _pending = new PendingUploads(pending ?? new PendingUploadOptions(), StorePendingAsync);
         _logger = logger ?? NullLogger<StorageNodeService>.Instance;
     }
@@ -115,7 +113,7 @@ public sealed partial class StorageNodeService : IStorageNode
         SliverKey key = KeyOf(blob, pair, axis);
         RequireAssigned(key.Shard);
         await RequireRegisteredAsync(blob, cancellation);
-        if (!await _admissions.IsAdmittedAsync(key.Shard))
+        if (!_node.Shards.TakesWrites(key.Shard, _committees.Current))
             throw NotAssigned(key.Shard);
         if (_node.Store.ContainsSliver(key))
             return StoreOutcome.AlreadyStored;

@@ -9,7 +9,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Nodes;
+namespace Walrus.Node.Tests.Healing;
 
 public sealed class NodeHealerTests
 {

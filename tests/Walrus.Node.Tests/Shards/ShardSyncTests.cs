@@ -6,10 +6,11 @@ using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Shards;
 
 /// <summary>A shard's slivers go to its owner in the current committee, in order, page by page, and to nobody else (HTTP API 7.8).</summary>
 public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassFixture<ShardSyncTests.SecondEpoch>

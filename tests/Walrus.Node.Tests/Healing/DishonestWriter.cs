@@ -9,11 +9,12 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Healing;
 
 /// <summary>Has a blob certified whose primary sliver of one pair is other data than its columns say; each sliver verifies by itself.</summary>
 internal sealed class DishonestWriter

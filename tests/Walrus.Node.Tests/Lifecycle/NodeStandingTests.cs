@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger.Nodes;
 
-namespace Walrus.Grains.Tests.Nodes;
+namespace Walrus.Node.Tests.Lifecycle;
 
 /// <summary>A node's status follows from its memberships, from how long it was away and from its store (control plane 5.5).</summary>
 public sealed class NodeStandingTests

@@ -6,10 +6,11 @@ using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Committees;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Shards;
 
 /// <summary>Shards go to their new owners, whatever their previous owners do (control plane 5).</summary>
 public sealed class ShardMovesTests
@@ -42,7 +43,7 @@ public sealed class ShardMovesTests
             await NodeWatch.AssertServesAsync(network, Newcomer, blob.BlobId);
         NodeReport report = await network.Nodes[Newcomer].ReportAsync();
         Assert.Equal(("Active", 0), (report.Status, report.Backlog));
-        Assert.All(report.Shards, static shard => Assert.Equal(Contracts.Slivers.ShardStatus.Ready, shard.Status));
+        Assert.All(report.Shards, static shard => Assert.Equal(Grains.Contracts.Slivers.ShardStatus.Ready, shard.Status));
     }
 
     [Fact]

@@ -1,8 +1,9 @@
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Expiry;
 
 /// <summary>Nodes delete what the ledger says has ended. What it does not know may belong to a ledger that comes back.</summary>
 public sealed class UnknownBlobsTests

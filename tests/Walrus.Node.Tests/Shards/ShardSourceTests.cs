@@ -7,7 +7,7 @@ using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Node.Tests.Support;
 
-namespace Walrus.Node.Tests.Migration;
+namespace Walrus.Node.Tests.Shards;
 
 /// <summary>A shard goes to its owner, who signs for it, and to nobody else (HTTP API 7.8).</summary>
 [Collection(NodeCollection.Name)]

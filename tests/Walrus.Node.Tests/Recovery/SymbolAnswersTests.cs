@@ -8,9 +8,10 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Recovery;
 
 /// <summary>Real nodes give symbols that verify and decode, in every form of HTTP API 7.5, and refuse the rest.</summary>
 public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture) : IClassFixture<SymbolAnswersTests.StoredFixture>

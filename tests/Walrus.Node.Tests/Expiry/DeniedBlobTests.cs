@@ -4,12 +4,13 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Expiry;
 
 /// <summary>A blob that is denied network-wide is dropped by every node, and forbidden to who asks for it (control plane 1.10).</summary>
 public sealed class DeniedBlobTests

@@ -5,10 +5,11 @@ using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Healing;
 
 /// <summary>Nodes that lose slivers get them back from the others, read little for it, and serve them again.</summary>
 public sealed class RecoveryTests

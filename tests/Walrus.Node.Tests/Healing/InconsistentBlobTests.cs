@@ -7,10 +7,11 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Healing;
 
 /// <summary>A certified blob that was encoded dishonestly: whoever finds it out proves it, and the whole network drops it (control plane 6.3).</summary>
 public sealed class InconsistentBlobTests

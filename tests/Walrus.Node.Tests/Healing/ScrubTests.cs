@@ -1,11 +1,12 @@
 using System.Text.Json;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
+using Walrus.Grains.Tests.Networks;
 using Walrus.Hosting.Nodes;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Node.Tests.Healing;
 
 /// <summary>What rots on a disk is found and rebuilt though nobody reads it.</summary>
 public sealed class ScrubTests

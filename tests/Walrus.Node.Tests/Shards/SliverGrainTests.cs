@@ -1,0 +1,99 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Buffers;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Contracts.Nodes;
+using Walrus.Grains.Contracts.Slivers;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Slivers;
+using Walrus.Grains.Tests.Networks;
+using Walrus.Storage.Slivers;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Shards;
+
+public sealed class SliverGrainTests : IAsyncLifetime
+{
+    private WalrusNetwork _network = null!;
+    private LocalNode _node = null!;
+    private SliverKey _sliver;
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    private IGrainFactory Factory => _network.Services(0).GetRequiredService<IGrainFactory>();
+
+    private ISliverGrain Shard => Factory.GetGrain<ISliverGrain>(SliverGrainKey.Of(_node.Name, _sliver.Shard));
+
+    public async ValueTask InitializeAsync()
+    {
+        _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Seed = 62 });
+        _node = _network.Services(0).GetRequiredService<LocalNodes>().Get("node-0");
+        // The network starts with a quorum of attestations, which need not include every node.
+        await NodeWatch.EventuallyAsync(
+            () => _network.Ledger.Read(static machine => machine.Nodes().All(node => node.LastSyncDone >= machine.Epoch)), "every member has attested");
+        BlobId blob = (await _network.Client.StoreAsync(new byte[3000], epochs: 5, permanent: true)).BlobId;
+        await NodeWatch.EventuallyHoldsAsync(_network, 0, blob);
+        _sliver = new SliverKey(blob, NodeWatch.Member(_network, 0).Shards[0], Axis.Primary);
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    [Fact]
+    public async Task Only_a_challenge_activates_healthy_shards()
+    {
+        await NodeWatch.AssertServesAsync(_network, 0, _sliver.Blob);
+        Assert.Equal(3, (await NodeWatch.Client(_network, 0).GetHealthAsync(detailed: true, Test)).ShardSummary.Ready);
+        Assert.Equal(0, await CountActivationsAsync());
+
+        await _network.Clock.AdvanceEpochsAsync(1, Test);
+
+        Assert.Equal(12, await CountActivationsAsync());
+        Assert.NotNull(_node.Shards.Find(_sliver.Shard)?.FindResponse(new Epoch(1), round: 0)?.Answers);
+    }
+
+    [Fact]
+    public async Task A_shard_recovers_what_it_lacks_and_remembers_it_across_activations()
+    {
+        await _network.Nodes[0].StopAsync();
+        await _node.Store.DeleteSliverAsync(_sliver, Test);
+        await Shard.MarkMissingAsync(_sliver.Blob);
+        await Shard.AsReference<Orleans.Core.Internal.IGrainManagementExtension>().DeactivateOnIdle();
+        // Late news about the blob does not hide the loss.
+        await Shard.MarkHeldAsync(_sliver.Blob);
+        await Shard.ForgetAsync(_sliver.Blob);
+        Assert.Equal(new ShardReport(_sliver.Shard, ShardStatus.InRecovery, 1), await Shard.ReportAsync());
+
+        await _network.Nodes[0].StartAsync();
+
+        await NodeWatch.EventuallyAsync(() => _node.Shards.Lacking(_sliver.Blob).Length == 0, "the shard has recovered");
+        await NodeWatch.AssertServesAsync(_network, 0, _sliver.Blob);
+    }
+
+    [Fact]
+    public async Task A_shard_that_is_being_deleted_takes_no_writes_and_is_not_confirmed()
+    {
+        using PooledBytes bytes = await NodeWatch.GetAsync(_network, _sliver);
+        SliverPairIndex pair = NodeWatch.Committee(_network).Parameters.PairOf(_sliver.Shard, _sliver.Blob);
+        INodeGrain node = Factory.GetGrain<INodeGrain>(_node.Name);
+        Assert.Equal(ConfirmationRefusal.None, (await node.ConfirmAsync(_sliver.Blob, deletableObject: null)).Refusal);
+
+        _node.Shards.Open(_sliver.Shard).Phase = ShardPhase.Deleting;
+
+        StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(
+            async () => await NodeWatch.Client(_network, 0).PutSliverAsync(_sliver.Blob, pair, _sliver.Axis, bytes.Memory, Test));
+        Assert.Equal(StorageNodeReason.ShardNotAssigned, refused.Reason);
+        Assert.Equal(ConfirmationRefusal.MissingSlivers, (await node.ConfirmAsync(_sliver.Blob, deletableObject: null)).Refusal);
+    }
+
+    [Fact]
+    public async Task A_shard_that_the_node_owns_refuses_to_be_deleted()
+    {
+        Assert.False(await Shard.AsReference<IOwnShard>().ReleaseAsync(lostSince: default, restored: default));
+
+        Assert.True(_node.Store.ContainsSliver(_sliver));
+        Assert.Equal(SliverAdmission.Admitted, await Shard.AdmitAsync());
+    }
+
+    private async Task<int> CountActivationsAsync() =>
+        (await Factory.GetGrain<IManagementGrain>(0).GetActiveGrains(Shard.GetGrainId().Type)).Count;
+}
