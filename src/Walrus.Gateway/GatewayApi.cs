@@ -74,25 +74,26 @@ public static class GatewayApi
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
         BlobUploader uploader = new(
             services.GetRequiredService<StorageNodeClients>(),
-            new MemoryBudget(options.EncodeMemory, time),
+            new MemoryBudget(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (144L << 20) },
             services.GetRequiredService<BoundedWork>(),
             time,
             verifier: services.GetRequiredService<LedgerFounding>().Signatures,
             meters: meters);
-        ConcurrencyLimiter places = Limiters.Create(options.Limits.Stores, waiting: int.MaxValue);
+        ConcurrencyLimiter limiter = Limiters.Create(options.Limits.Stores, waiting: int.MaxValue);
         Publisher publisher = new(
-            blob => grains.GetGrain<IBlobGrain>(blob.ToString()),
+            options,
+            blob => grains.GetGrain<IBlobStoreGrain>(IBlobStoreGrain.KeyPrefix + blob),
             services.GetRequiredService<LedgerReplica>(),
+            services.GetRequiredService<ILedgerOrderer>(),
             committees,
-            services.GetRequiredService<AccountSubmitters>().For(options.Account),
+            services.GetRequiredService<AccountSubmitters>(),
             uploader,
-            places,
+            limiter,
             time,
             services.GetRequiredService<ILogger<Publisher>>(),
-            blocked,
-            options.BurnsAfterStore);
+            blocked);
         RequestTally stores = new(meters, "walrus.stores", "{store}", "Requests to store a blob, by what became of them.");
-        UploadRelay relay = ActivatorUtilities.CreateInstance<UploadRelay>(services, uploader, places);
+        UploadRelay relay = ActivatorUtilities.CreateInstance<UploadRelay>(services, uploader, limiter);
         MapStores(routes, services, options, stores, publisher, relay);
     }
 

@@ -4,17 +4,17 @@ using Walrus.Gateway.Publishing;
 
 namespace Walrus.Gateway.Batching;
 
-/// <summary>What became of a batch.</summary>
+/// <summary>The result of a batch.</summary>
 /// <param name="Outcome">The outcome for its quilt.</param>
 /// <param name="Index">Where each file lies.</param>
 internal sealed record StoredBatch(StoreOutcome Outcome, QuiltIndex Index);
 
 /// <summary>Small files of several clients on their way into one quilt.</summary>
-/// <param name="mostFiles">How many one quilt holds.</param>
+/// <param name="maxFiles">How many one quilt holds.</param>
 /// <param name="before">Completes when the batch before this one is stored.</param>
-internal sealed class UploadBatch(int mostFiles, Task before)
+internal sealed class UploadBatch(int maxFiles, Task before)
 {
-    private const long MostBytes = 32 << 20;
+    private const long MaxBytes = 32 << 20;
 
     private readonly TaskCompletionSource<StoredBatch> _stored = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _full = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -30,7 +30,7 @@ internal sealed class UploadBatch(int mostFiles, Task before)
     {
         lock (_files)
         {
-            if (_isClosed || _files.Count == mostFiles || (_files.Count > 0 && _bytes + file.Length > MostBytes))
+            if (_isClosed || _files.Count == maxFiles || (_files.Count > 0 && _bytes + file.Length > MaxBytes))
             {
                 _full.TrySetResult();
                 return null;

@@ -19,10 +19,10 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
 
     /// <summary>Stores a file with others for which the same was asked.</summary>
     /// <param name="file">The bytes; in use until the task has completed.</param>
-    /// <param name="request">What was asked for.</param>
-    /// <param name="begun">The clock's timestamp when the request came.</param>
+    /// <param name="request">The parameters of the store.</param>
+    /// <param name="arrival">When the request came.</param>
     /// <returns>The batch, and the file's name in it.</returns>
-    public async Task<(StoredBatch Batch, string Name)> StoreAsync(IBlobSource file, StoreRequest request, long begun)
+    public async Task<(StoredBatch Batch, string Name)> StoreAsync(IBlobSource file, StoreRequest request, Arrival arrival)
     {
         (UploadBatch batch, string name, bool isFirst) = Join(file, request);
         if (isFirst)
@@ -30,7 +30,7 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
             // A retry must find the same quilt: it does not wait for others.
             if (request.Key is null)
                 await batch.GatherAsync(wait, time);
-            await batch.EndAsync(StoreAsync(batch, request, begun));
+            await batch.EndAsync(StoreAsync(batch, request, arrival));
         }
 
         return (await batch.Stored, name);
@@ -50,11 +50,11 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
         }
     }
 
-    private async Task<StoredBatch> StoreAsync(UploadBatch batch, StoreRequest request, long begun)
+    private async Task<StoredBatch> StoreAsync(UploadBatch batch, StoreRequest request, Arrival arrival)
     {
         Quilt? quilt = null;
         // Others wait for it too: it does not end with its first client.
-        StoreOutcome outcome = await publisher.StoreAsync(PackAsync, request, begun, CancellationToken.None);
+        StoreOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, CancellationToken.None);
         return new StoredBatch(outcome, quilt!.Index);
 
         Task<IBlobSource> PackAsync()

@@ -17,7 +17,7 @@ namespace Walrus.Gateway.Publishing;
 /// <param name="guard">Answers what goes wrong.</param>
 /// <param name="resumable">Takes bodies that come in parts.</param>
 /// <param name="batches">Puts small files of several clients into one quilt.</param>
-/// <param name="gate">Lets in those with a token; null: everybody stores here.</param>
+/// <param name="gate">Checks tokens; null if none is required.</param>
 internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intake, StoreGuard guard, ResumableEndpoints resumable, UploadBatches batches, TokenGate? gate = null)
 {
     private const string Batch = "batch";
@@ -45,15 +45,16 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
             StoreRequest request = Complete(http, StoreRequest.Parse(query), isBatched ? QuiltAnswer.Attributes : FileAttributes(http.Request));
             token?.RequireRequest(request);
             token?.RequireAnnounced(http.Request.ContentLength);
+            Arrival arrival = publisher.Now();
             await using Upload upload = await ReceiveAsync(http, body);
             token?.Spend(upload.Spool.Length);
             if (isBatched)
             {
-                await StoreBatchedAsync(http, upload, request);
+                await StoreBatchedAsync(http, upload, request, arrival);
                 return;
             }
 
-            StoreOutcome outcome = await publisher.StoreAsync(upload.Spool, request, upload.Begun, http.RequestAborted);
+            StoreOutcome outcome = await publisher.StoreAsync(upload.Spool, request, arrival, http.RequestAborted);
             await http.JsonAsync(json => StoreOutcomeJson.Write(json, outcome), StoreOutcomeJson.CodeOf(outcome));
         });
     }
@@ -67,10 +68,11 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
             StoreRequest request = Complete(http, StoreRequest.Parse(http.Request.Query), QuiltAnswer.Attributes);
             token?.RequireRequest(request);
             string boundary = QuiltForm.BoundaryOf(http.Request);
+            Arrival arrival = publisher.Now();
             await using Upload upload = await ReceiveAsync(http, body);
             Quilt? quilt = null;
             // Packed when its turn comes: until then a quilt takes nothing but the room of its body.
-            StoreOutcome outcome = await publisher.StoreAsync(PackAsync, request, upload.Begun, http.RequestAborted);
+            StoreOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, http.RequestAborted);
             await http.JsonAsync(json => QuiltAnswer.Write(json, outcome, quilt!.Index.Patches), StoreOutcomeJson.CodeOf(outcome));
 
             async Task<IBlobSource> PackAsync()
@@ -82,13 +84,13 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
         });
     }
 
-    private async Task StoreBatchedAsync(HttpContext http, Upload upload, StoreRequest request)
+    private async Task StoreBatchedAsync(HttpContext http, Upload upload, StoreRequest request, Arrival arrival)
     {
-        (StoredBatch batch, string name) = await batches.StoreAsync(upload.Spool, request, upload.Begun);
+        (StoredBatch batch, string name) = await batches.StoreAsync(upload.Spool, request, arrival);
         await http.JsonAsync(json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), StoreOutcomeJson.CodeOf(batch.Outcome));
     }
 
-    /// <summary>Who names the file in <c>Content-Disposition</c> gets its name and type with the blob object.</summary>
+    /// <summary>With a <c>Content-Disposition</c>, the blob object gets the name and type of the file.</summary>
     private static BlobAttributes FileAttributes(HttpRequest request)
     {
         string name = request.Headers.ContentDisposition.ToString();

@@ -41,7 +41,6 @@ internal sealed partial class StoreGuard(ILogger logger)
         MemoryBudgetException => new(StatusCodes.Status429TooManyRequests, "the publisher has no memory left to encode this blob; please try again later"),
         SpoolFullException full => new(ErrorStatus.Unavailable, full.IsDiskFull ? "DISK_FULL" : "SPOOL_FULL", $"the gateway has no room for this upload: {full.Message}"),
         LedgerRefusedException refused => new(refused.ToEnvelope()),
-        LifetimeOverException => new(ErrorStatus.DeadlineExceeded, "LIFETIME_OVER", failure.Message),
         InsufficientConfirmationsException => new(ErrorStatus.DeadlineExceeded, "INSUFFICIENT_CONFIRMATIONS", failure.Message),
         QuiltRefusedException => Refusals.Invalid(failure.Message),
         _ => null,

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Objects;
 
 namespace Walrus.Gateway.Publishing;
 
@@ -17,6 +18,12 @@ internal abstract record StoreOutcome
     public sealed record NewlyCreated(LedgerBlob Blob, ResourceOperation Operation, ulong Cost, ObjectId? SharedBlob) : StoreOutcome
     {
         public override BlobId BlobId => Blob.BlobId;
+
+        public static NewlyCreated Of(BlobObject blob, ResourceOperation operation, ulong cost, ObjectId? shared)
+        {
+            LedgerStorage space = new(blob.Storage.Id, blob.Storage.Start, blob.Storage.End, blob.Storage.Size);
+            return new(new LedgerBlob(blob.Id, blob.BlobId, blob.Size, blob.RegisteredEpoch, blob.CertifiedEpoch, blob.Deletable, space, Attributes: []), operation, cost, shared);
+        }
     }
 
     /// <summary>A sufficient permanent copy was there: by the event that certified it, or by an object of the publisher.</summary>

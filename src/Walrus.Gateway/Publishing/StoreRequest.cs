@@ -1,12 +1,14 @@
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 using Walrus.Ledger.Blobs;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>What a client asked for when it stored a blob (HTTP API 5.1).</summary>
+/// <summary>The parameters of a store (HTTP API 5.1).</summary>
 internal sealed record StoreRequest
 {
     /// <summary>Names of the query's parameters.</summary>
@@ -22,7 +24,7 @@ internal sealed record StoreRequest
     /// <summary>Account that receives the blob object.</summary>
     public required Address? Receiver { get; init; }
 
-    /// <summary>Wrap the blob object so that anybody can extend it.</summary>
+    /// <summary>Wrap the blob object so that any account can extend it.</summary>
     public required bool Share { get; init; }
 
     /// <summary>Store even when a sufficient permanent copy is certified.</summary>
@@ -34,8 +36,22 @@ internal sealed record StoreRequest
     /// <summary>Attributes that the new blob object gets.</summary>
     public BlobAttributes Attributes { get; init; } = BlobAttributes.Empty;
 
-    /// <summary>What tells a retry from another store of the same bytes; null: nothing does.</summary>
+    /// <summary>Tells a retry from another store of the same bytes. It is also one of the <see cref="Attributes"/>.</summary>
     public IdempotencyKey? Key { get; init; }
+
+    /// <summary>A hash that is equal, at every gateway, for stores of a blob that may share one result.</summary>
+    public string Fingerprint(Address account, Epoch epoch, bool burns)
+    {
+        BcsWriter writer = new(128);
+        writer.Value(account);
+        writer.U32(epoch.Value);
+        writer.U32(Epochs);
+        writer.Option(Receiver, static (w, receiver) => w.Value(receiver));
+        foreach (bool flag in (ReadOnlySpan<bool>)[Permanent, Share, Force, ReuseResources, burns])
+            writer.Bool(flag);
+        writer.Value(Attributes);
+        return Convert.ToBase64String(SHA256.HashData(writer.Written.Span));
+    }
 
     /// <summary>Reads the strict query of <c>PUT /v1/blobs</c> and <c>PUT /v1/quilts</c>.</summary>
     /// <exception cref="RefusalException">A parameter is unknown, repeated or malformed; or both permanent and deletable were asked for.</exception>

@@ -5,7 +5,7 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>Takes in bodies: so many at a time, and as many bytes as the spool has room for. Nothing else is held while a client sends.</summary>
-internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, ConcurrencyLimiter places, TimeSpan silence, TimeProvider time)
+internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, ConcurrencyLimiter limiter, TimeSpan silence, TimeProvider time)
 {
     private const int LargestInMemory = 32 << 20;
 
@@ -20,11 +20,10 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Concurrenc
     /// <exception cref="SpoolFullException">There is no room for it.</exception>
     public async Task<Upload> ReceiveAsync(HttpContext http, UploadBody body, Func<ValueTask>? admit = null)
     {
-        long begun = time.GetTimestamp();
         long? announced = http.Request.ContentLength;
         RequireRoom(announced);
-        IDisposable place = TakePlace();
-        Upload upload = new(begun, place, new BlobSpool(space, announced <= LargestInMemory ? LargestInMemory : BlobSpool.DefaultMemoryThreshold));
+        IDisposable lease = Enter();
+        Upload upload = new(lease, new BlobSpool(space, announced <= LargestInMemory ? LargestInMemory : BlobSpool.DefaultMemoryThreshold));
         try
         {
             if (admit is not null)
@@ -47,7 +46,7 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Concurrenc
     /// <exception cref="SpoolFullException">There is no room for it.</exception>
     public async Task AppendAsync(UploadBody body, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write, long length)
     {
-        using IDisposable place = TakePlace();
+        using IDisposable lease = Enter();
         await body.CopyToAsync(write, length, limit, silence, time);
     }
 
@@ -62,21 +61,18 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Concurrenc
         space.RequireDisk(announced > LargestInMemory ? announced.Value : 0);
     }
 
-    private IDisposable TakePlace() => places.TryEnter()
+    private IDisposable Enter() => limiter.TryEnter()
         ?? throw new RefusalException(StatusCodes.Status429TooManyRequests, "the publisher is receiving too many requests; please try again later");
 }
 
 /// <summary>A body that is here; disposing makes room for another.</summary>
-internal sealed class Upload(long begun, IDisposable place, BlobSpool spool) : IAsyncDisposable
+internal sealed class Upload(IDisposable lease, BlobSpool spool) : IAsyncDisposable
 {
-    /// <summary>The clock's timestamp when the request came.</summary>
-    public long Begun => begun;
-
     public BlobSpool Spool => spool;
 
     public async ValueTask DisposeAsync()
     {
         await spool.DisposeAsync();
-        place.Dispose();
+        lease.Dispose();
     }
 }

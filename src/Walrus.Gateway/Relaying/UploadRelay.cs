@@ -11,7 +11,7 @@ namespace Walrus.Gateway.Relaying;
 
 /// <summary>Encodes blobs that clients have registered, brings them to the nodes and returns the certificate; the client certifies (HTTP API 8).</summary>
 internal sealed partial class UploadRelay(
-    LedgerReplica replica, CommitteeDirectory committees, BlobUploader uploader, ConcurrencyLimiter places, ILogger<UploadRelay> logger)
+    LedgerReplica replica, CommitteeDirectory committees, BlobUploader uploader, ConcurrencyLimiter limiter, ILogger<UploadRelay> logger)
 {
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
@@ -32,7 +32,7 @@ internal sealed partial class UploadRelay(
     /// <exception cref="InsufficientConfirmationsException">Too few nodes confirmed.</exception>
     public async Task<ConfirmationCertificate> StoreAsync(IBlobSource source, RelayRequest request, CancellationToken cancellation)
     {
-        using IDisposable place = await places.AcquireAsync(1, cancellation);
+        using IDisposable lease = await limiter.AcquireAsync(1, cancellation);
         using PreparedBlob prepared = await uploader.PrepareAsync(committees.Current.Parameters, source, cancellation);
         if (prepared.Metadata.BlobId != request.Blob)
             throw RefusalException.Malformed($"the body is blob {prepared.Metadata.BlobId}, not {request.Blob}");

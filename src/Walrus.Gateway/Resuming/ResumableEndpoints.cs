@@ -154,7 +154,7 @@ internal sealed class ResumableEndpoints(
         try
         {
             // It continues without its client, who finds the answer when he comes again.
-            StoreOutcome outcome = await publisher.StoreAsync(turn, request with { Key = key, Attributes = key.AddTo(BlobAttributes.Empty) }, begun: 0, CancellationToken.None);
+            StoreOutcome outcome = await publisher.StoreAsync(turn, request with { Key = key, Attributes = key.AddTo(BlobAttributes.Empty) }, publisher.Now(), CancellationToken.None);
             turn.End(StoreOutcomeJson.CodeOf(outcome), Encoding.UTF8.GetString(WalrusJson.ToUtf8(json => StoreOutcomeJson.Write(json, outcome))));
         }
         finally

@@ -4,9 +4,7 @@ using Walrus.Grains.Contracts.Ledger;
 namespace Walrus.Grains.Contracts.Blobs;
 
 /// <summary>
-/// Coordinates one blob's way onto the network, for each of its blob objects; the key is the blob id's text form.
-/// It has no state: what is true of the blob, also that a store of it was begun and not finished, stands on the ledger. It never carries
-/// sliver bytes.
+/// The blob grain as gateways without <see cref="IBlobStoreGrain"/> call it during a rolling upgrade; the key is the blob id's text form.
 /// </summary>
 [Alias("walrus.blob")]
 public interface IBlobGrain : IGrainWithStringKey
@@ -25,7 +23,7 @@ public interface IBlobGrain : IGrainWithStringKey
     [Alias("register"), ResponseTimeout(LostAfter)]
     Task<SubmissionReply> RegisterAsync(Guid operation, LedgerSubmission registration);
 
-    /// <summary>Submits the certificate: the point of availability. Asks nodes that did not confirm to repair themselves.</summary>
+    /// <summary>Submits the certificate: the point of availability.</summary>
     [Alias("certify"), ResponseTimeout(LostAfter)]
     Task<SubmissionReply> CertifyAsync(Guid operation, LedgerSubmission certification, string[] lagging);
 }

@@ -1,4 +1,5 @@
 using Orleans.Concurrency;
+using Walrus.Core.Identifiers;
 
 namespace Walrus.Grains.Contracts.Ledger;
 
@@ -29,7 +30,18 @@ public interface ILedgerGrain : IGrainWithIntegerKey
 /// <summary>A signed transaction in the bytes of the ledger format.</summary>
 /// <param name="SignedTransaction">Transaction, scheme, signature and public key; not to be changed after sending.</param>
 [GenerateSerializer, Immutable, Alias("walrus.submission")]
-public sealed record LedgerSubmission([property: Id(0)] byte[] SignedTransaction);
+public sealed record LedgerSubmission([property: Id(0)] byte[] SignedTransaction)
+{
+    /// <summary>A condition for ordering it. Orderers of other clusters, and of releases without this field, ignore it.</summary>
+    [Id(1)]
+    public PaymentFence? Fence { get; init; }
+}
+
+/// <summary>Has a payment for a blob refused if the sender has made another fenced payment for that blob since this one was planned.</summary>
+/// <param name="Blob">The blob.</param>
+/// <param name="PlannedAt">Journal entries that the sender had applied when it decided to pay.</param>
+[GenerateSerializer, Immutable, Alias("walrus.payment-fence")]
+public sealed record PaymentFence([property: Id(0)] BlobId Blob, [property: Id(1)] long PlannedAt);
 
 /// <summary>What became of a submitted transaction.</summary>
 /// <param name="Refusal">Reason name when the transaction was refused and is in no block; otherwise null.</param>

@@ -1,24 +1,89 @@
 using Orleans.Placement;
-using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Blobs;
 using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Blobs;
-using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Blobs;
 
 /// <summary>
-/// Coordinates one blob. Every decision about money and certificates is the ledger's, which also knows what was begun and never
-/// finished: the grain plans from the replica, passes signed transactions on, and keeps no state. It comes to life beside the gateway
-/// that works on the blob: a call that leaves the process can be lost with another.
+/// Knows which store of a blob leads, at whichever gateway, and how the last ones ended. It keeps this in memory only: after its loss the
+/// next leader reads from the ledger how far its predecessor got, and the orderer's <see cref="PaymentFences"/> stop a second payment.
+/// It activates at the first gateway that stores the blob, so an uncontended store makes two local calls.
 /// </summary>
 [PreferLocalPlacement]
-internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, IGrainFactory grains, ClusterNodes cluster) : Grain, IBlobGrain
+internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock) : Grain, IBlobStoreGrain, IBlobGrain
 {
+    private const int MaxResults = 256;
+
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(IBlobStoreGrain.LeaseSeconds);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
+    private static readonly StoreTurn Waiting = new(Leads: false, null, []);
+
+    private readonly TimeProvider _time = clock.Underlying;
+    private readonly List<FinishedStore> _finished = [];
+    private TaskCompletionSource? _nextFinish;
+    private Guid? _leader;
+    private long _renewedAt;
+
+    public async Task<StoreTurn> JoinAsync(StoreClaim claim, bool wait)
+    {
+        long joinedAt = _time.GetTimestamp();
+        if (claim.Deleted is { } deleted)
+            _finished.RemoveAll(store => store.Result.Created?.Id == deleted);
+        Task? timeout = null;
+        // Calls interleave at the await, so each round decides from the current state.
+        while (true)
+        {
+            if (FindResult(claim, joinedAt) is { } result)
+                return new StoreTurn(Leads: false, result, []);
+            if (TryLead(claim.Operation))
+                return new StoreTurn(Leads: true, null, [.. _finished.Select(static store => store.Result.Created?.Id).OfType<ObjectId>()]);
+            if (!wait || timeout is { IsCompleted: true })
+                return Waiting;
+            _nextFinish ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            await Task.WhenAny(_nextFinish.Task, timeout ??= Task.Delay(MaxWait, _time));
+        }
+    }
+
+    public Task RenewAsync(Guid operation)
+    {
+        TryLead(operation);
+        return Task.CompletedTask;
+    }
+
+    public Task FinishAsync(StoreClaim claim, SharedResult? result)
+    {
+        // A leader that was replaced may still report an object. Its failure says nothing about its successor.
+        if (result is not null && (result.Created is not null || _leader == claim.Operation))
+            _finished.Add(new FinishedStore(claim.Fingerprint, result, _time.GetTimestamp()));
+        if (_finished.Count > MaxResults)
+            _finished.RemoveAt(0);
+        if (_leader == claim.Operation)
+            _leader = null;
+        _nextFinish?.SetResult();
+        _nextFinish = null;
+        return Task.CompletedTask;
+    }
+
+    private SharedResult? FindResult(StoreClaim claim, long joinedAt) => _finished.FindLast(store =>
+    {
+        TimeSpan ago = _time.GetElapsedTime(store.FinishedAt, joinedAt);
+        // An object also serves a client that was still sending its body. A failure only reaches stores that were waiting.
+        return store.Fingerprint == claim.Fingerprint && (store.Result.Created is null ? ago < claim.Age && ago < MaxWait : ago < claim.Age || claim.HasKey);
+    })?.Result;
+
+    private bool TryLead(Guid operation)
+    {
+        if (_leader is { } leader && leader != operation && _time.GetElapsedTime(_renewedAt) < Lease)
+            return false;
+        (_leader, _renewedAt) = (operation, _time.GetTimestamp());
+        return true;
+    }
+
+    // IBlobGrain: the calls of a gateway of an earlier release arrive here while its own silo shuts down.
     public async Task<StorePlan> PlanAsync(StoreIntent intent)
     {
         await replica.RequireCaughtUpAsync();
@@ -32,16 +97,10 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, IG
 
     public Task<SubmissionReply> RegisterAsync(Guid operation, LedgerSubmission registration) => ledger.SubmitAsync(registration);
 
-    public async Task<SubmissionReply> CertifyAsync(Guid operation, LedgerSubmission certification, string[] lagging)
-    {
-        SubmissionReply reply = await ledger.SubmitAsync(certification);
-        if (reply.Effects is null || BcsFormat.FromBytes<TransactionEffects>(reply.Effects).Status.AbortReason is not null)
-            return reply;
-        // Nodes of other clusters follow the ledger on their own.
-        foreach (string node in lagging.Where(cluster.Hosts))
-            grains.GetGrain<INodeGrain>(node).WakeAsync().Ignore();
-        return reply;
-    }
+    // Lagging nodes find the certificate on the ledger, which they follow.
+    public Task<SubmissionReply> CertifyAsync(Guid operation, LedgerSubmission certification, string[] lagging) => ledger.SubmitAsync(certification);
 
     private BlobId Blob => BlobId.Parse(this.GetPrimaryKeyString());
+
+    private sealed record FinishedStore(string Fingerprint, SharedResult Result, long FinishedAt);
 }

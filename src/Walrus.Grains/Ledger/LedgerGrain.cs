@@ -33,7 +33,7 @@ internal sealed class LedgerGrain(
     public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("order transaction");
-        return await (await _ordering.GetAsync()).SubmitAsync(submission.SignedTransaction);
+        return await (await _ordering.GetAsync()).SubmitAsync(submission.SignedTransaction, submission.Fence);
     }
 
     public Task<long> GetHeadAsync() => _ordering.GetHeadAsync();

@@ -60,9 +60,9 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     }
 
     /// <summary>Orders one signed transaction; answers once it is durable, or refused.</summary>
-    public Task<SubmissionReply> SubmitAsync(byte[] signedTransaction)
+    public Task<SubmissionReply> SubmitAsync(byte[] signedTransaction, PaymentFence? fence = null)
     {
-        PendingSubmission submission = new(signedTransaction, _clock.GetTimestamp());
+        PendingSubmission submission = new(signedTransaction, _clock.GetTimestamp()) { Fence = fence };
         _intake.Submit(submission);
         return submission.Reply;
     }

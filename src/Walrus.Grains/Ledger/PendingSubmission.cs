@@ -23,6 +23,8 @@ internal sealed class PendingSubmission(byte[] bytes, long arrived)
     /// <summary>Timestamp of arrival, to bound how long an early nonce waits for the ones before it.</summary>
     public long Arrived { get; } = arrived;
 
+    public PaymentFence? Fence { get; init; }
+
     public Task<SubmissionReply> Reply => _reply.Task;
 
     public Address Sender => Transaction.Transaction.Sender;

@@ -18,6 +18,7 @@ internal sealed class SubmissionIntake
     private readonly SubmissionChecks _checks;
     private readonly Channel<Work> _work;
     private readonly NonceQueue _early;
+    private readonly PaymentFences _fences = new();
     private volatile bool _closed;
 
     /// <summary>Opens the intake.</summary>
@@ -72,6 +73,7 @@ internal sealed class SubmissionIntake
     public void Collect(LedgerMachine machine, BlockBatch batch)
     {
         BatchNonces next = new(machine);
+        _fences.StartBlock(_head());
         long bytes = 0;
         while (batch.Count < _options.TransactionsPerBlock && bytes < _options.BytesPerBlock && _work.Reader.TryRead(out Work work))
         {
@@ -141,6 +143,12 @@ internal sealed class SubmissionIntake
         long bytes = 0;
         for (PendingSubmission? ready = submission; ready is not null; ready = _early.Take(ready.Sender, next.Of(ready.Sender)))
         {
+            if (ready.Fence is { } fence && ready.Nonce == next.Of(ready.Sender) && !_fences.TryPass(ready.Sender, fence.Blob, fence.PlannedAt))
+            {
+                ready.Refuse(SubmissionRefusals.StalePlan, _head());
+                continue;
+            }
+
             batch.Add(ready);
             bytes += ready.Transaction.Transaction.Bytes.Length;
             next.Advance(ready);

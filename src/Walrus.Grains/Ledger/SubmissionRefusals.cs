@@ -8,4 +8,7 @@ public static class SubmissionRefusals
 
     /// <summary>The disk of the ledger's journal is full. Nothing is ordered until there is room again.</summary>
     public const string JournalFull = "LEDGER_JOURNAL_FULL";
+
+    /// <summary>The submission's fence stopped it: the sender has to read the ledger again and decide whether it still needs to pay.</summary>
+    public const string StalePlan = "STALE_PLAN";
 }

@@ -3,6 +3,8 @@ using System.Diagnostics;
 using Npgsql;
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 using Walrus.Server.Tests;
 using Walrus.Servers;
@@ -31,6 +33,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     private readonly ServerProcessHandle?[] _nodes;
     private readonly ServerProcessHandle?[] _gateways;
     private readonly HttpClient[] _clients;
+    private readonly TestLink[] _links;
     private readonly ConcurrentQueue<Task<TimeSpan>> _noticed = new();
 
     private ServerCluster(ClusterPlan plan, string name, DataFolder folder, string? database, Dictionary<string, string> environment)
@@ -42,7 +45,9 @@ internal sealed class ServerCluster : IAsyncDisposable
         _firstNodePort = first;
         _gatewayPorts = [.. Enumerable.Range(first + plan.Nodes, plan.Gateways)];
         _siloPorts = [.. Enumerable.Range(first + plan.Nodes + plan.Gateways, plan.Nodes + plan.Gateways)];
-        _clients = [.. _gatewayPorts.Select(static port => new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}") })];
+        _clients = [.. _gatewayPorts.Select(static port =>
+            new HttpClient(new SocketsHttpHandler { Expect100ContinueTimeout = Timeout.InfiniteTimeSpan }) { BaseAddress = new Uri($"http://127.0.0.1:{port}") })];
+        _links = plan.HasLinks ? [.. Enumerable.Range(first, plan.Nodes).Select(static port => new TestLink(port))] : [];
         _nodes = new ServerProcessHandle?[plan.Nodes];
         _gateways = new ServerProcessHandle?[plan.Gateways];
     }
@@ -87,8 +92,27 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>How long after its end the others gave up each process that was killed.</summary>
     public Task<TimeSpan[]> GivenUpAfterAsync() => Task.WhenAll(_noticed);
 
-    /// <summary>Where a storage node listens.</summary>
-    public Uri NodeUrl(int index) => new($"http://127.0.0.1:{_firstNodePort + index}");
+    /// <summary>Where a storage node is reached.</summary>
+    public Uri NodeUrl(int index) => new($"http://127.0.0.1:{(_plan.HasLinks ? _links[index].Port : _firstNodePort + index)}");
+
+    /// <summary>Connection string of the journal's database; null when the processes share a folder.</summary>
+    public string? Database => _database;
+
+    /// <summary>The account of the first gateway.</summary>
+    public Address FirstAccount
+    {
+        get
+        {
+            using Ed25519Account account = new KeyRing(KeysFolder, seed: null).Account(NetworkFounder.GatewayAccount);
+            return account.Address;
+        }
+    }
+
+    public void SetLinks(LinkState state)
+    {
+        foreach (TestLink link in _links)
+            link.State = state;
+    }
 
     /// <summary>Reaches a gateway, whichever process it is at the moment; fails while there is none.</summary>
     public HttpClient Gateway(int index) => _clients[index];
@@ -104,7 +128,7 @@ internal sealed class ServerCluster : IAsyncDisposable
         assembly: Server);
 
     public async Task StartGatewayAsync(int index) => _gateways[index] = await ServerProcessHandle.StartAsync(
-        [.. Shared($"gateway-{index}"), "--roles", "gateway", "--account", NetworkFounder.GatewayName(index), "--gateway-port", $"{_gatewayPorts[index]}"],
+        [.. Shared($"gateway-{index}"), "--roles", "gateway", "--account", NetworkFounder.GatewayName(_plan.SharesAccount ? 0 : index), "--gateway-port", $"{_gatewayPorts[index]}"],
         EnvironmentOf($"gateway-{index}", _siloPorts[_plan.Nodes + index]),
         _gatewayPorts[index],
         Server);
@@ -178,6 +202,8 @@ internal sealed class ServerCluster : IAsyncDisposable
 
         foreach (HttpClient client in _clients)
             client.Dispose();
+        foreach (TestLink link in _links)
+            await link.DisposeAsync();
         await Members.DisposeAsync();
         _folder.Dispose();
     }

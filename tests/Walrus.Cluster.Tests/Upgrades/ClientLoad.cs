@@ -55,6 +55,14 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
     /// <summary>Every client finishes what it does, and no more.</summary>
     public void End() => _isOver = true;
 
+    /// <summary>Stores a blob at each gateway and reads it at the next, without a second attempt: each mix of releases has to serve both.</summary>
+    public Task UseEveryGatewayAsync() => Task.WhenAll(Enumerable.Range(0, cluster.Gateways).Select(async gateway =>
+    {
+        int blob = Interlocked.Increment(ref _next);
+        _stored[blob] = (await new WalrusTestClient(cluster.Gateway(gateway)).StoreAsync(BytesOf(blob), Lifetime)).BlobId;
+        Check(blob, await new WalrusTestClient(cluster.Gateway((gateway + 1) % cluster.Gateways)).ReadAsync(_stored[blob]));
+    }));
+
     /// <summary>Reads every acknowledged blob at a gateway.</summary>
     public async Task ReadAllAsync(int gateway)
     {

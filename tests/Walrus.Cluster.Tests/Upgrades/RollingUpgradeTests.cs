@@ -9,34 +9,54 @@ namespace Walrus.Cluster.Tests.Upgrades;
 public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     private const string FirstRelease = "bfb3fe5";
+    private const string LastRelease = "ced25bd";
 
-    private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
 
     [Theory]
     [InlineData(Membership.Postgres)]
     [InlineData(Membership.Redis)]
-    public async Task Clients_notice_only_that_a_gateway_is_away(Membership membership)
+    public Task From_the_first_release(Membership membership) => UpgradeAsync(FirstRelease, membership, gatewaysFirst: false);
+
+    [Fact]
+    public Task From_the_last_release_nodes_first() => UpgradeAsync(LastRelease, Membership.Postgres, gatewaysFirst: false);
+
+    [Fact]
+    public Task From_the_last_release_gateways_first() => UpgradeAsync(LastRelease, Membership.Redis, gatewaysFirst: true);
+
+    /// <summary>Clients notice only that a gateway is away.</summary>
+    private async Task UpgradeAsync(string release, Membership membership, bool gatewaysFirst)
     {
-        string old = await ReleasedServer.BuildAsync(FirstRelease);
-        ClusterPlan plan = new(membership, Nodes: 4, Shards: 100) { Server = old, Epoch = Epoch };
+        string old = await ReleasedServer.BuildAsync(release);
+        // An old and a new gateway then compete for nonces, and two new ones share them under an old orderer.
+        ClusterPlan plan = new(membership, Nodes: 4, Shards: 100) { Server = old, Epoch = Epoch, SharesAccount = gatewaysFirst };
         await using ServerCluster cluster = await ServerCluster.StartAsync(plan, postgres, redis);
         cluster.Server = ClusterPlan.PresentServer;
         ClientLoad load = new(cluster, writers: 2, readers: 2, seed: 3);
         Task running = load.RunAsync();
-        for (int node = 0; node < cluster.Nodes; node++)
-            Assert.Empty(await ReplaceAsync($"node {node}", () => cluster.StopNodeAsync(node), () => cluster.StartNodeAsync(node)));
-        for (int gateway = 0; gateway < cluster.Gateways; gateway++)
-        {
-            IEnumerable<FailedAttempt> failed = await ReplaceAsync($"gateway {gateway}", () => cluster.StopGatewayAsync(gateway), () => cluster.StartGatewayAsync(gateway));
-            Assert.All(failed, attempt => Assert.True(attempt.Gateway == gateway && attempt.WasNotAnswered, attempt.ToString()));
-        }
-
+        await (gatewaysFirst ? ReplaceGatewaysAsync() : ReplaceNodesAsync());
+        await (gatewaysFirst ? ReplaceNodesAsync() : ReplaceGatewaysAsync());
         load.End();
         await running;
         Say($"{load.Writes} blobs stored, {load.Reads} read, {load.Failed.Count} attempts at a gateway that was away");
         for (int gateway = 0; gateway < cluster.Gateways; gateway++)
             await load.ReadAllAsync(gateway);
         await VerifyLedgerAsync(cluster.Gateway(0).BaseAddress!);
+
+        async Task ReplaceNodesAsync()
+        {
+            for (int node = 0; node < cluster.Nodes; node++)
+                Assert.Empty(await ReplaceAsync($"node {node}", () => cluster.StopNodeAsync(node), () => cluster.StartNodeAsync(node)));
+        }
+
+        async Task ReplaceGatewaysAsync()
+        {
+            for (int gateway = 0; gateway < cluster.Gateways; gateway++)
+            {
+                IEnumerable<FailedAttempt> failed = await ReplaceAsync($"gateway {gateway}", () => cluster.StopGatewayAsync(gateway), () => cluster.StartGatewayAsync(gateway));
+                Assert.All(failed, attempt => Assert.True(attempt.Gateway == gateway && attempt.WasNotAnswered, attempt.ToString()));
+            }
+        }
 
         async Task<IEnumerable<FailedAttempt>> ReplaceAsync(string process, Func<Task> stop, Func<Task> start)
         {
@@ -46,6 +66,7 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
             Say($"start {process} of this release");
             await start();
             await UntilRepairedAsync(cluster);
+            await load.UseEveryGatewayAsync();
             Say($"{process} has what it missed; meanwhile {load.Writes - writes} blobs stored, {load.Reads - reads} read");
             foreach (IGrouping<string, FailedAttempt> kind in load.Failed.Skip(failed).GroupBy(static attempt => $"gateway {attempt.Gateway}: {attempt.Failure.Message}"))
                 output.WriteLine($"    {kind.Count()} attempts, {kind.Key}");

@@ -30,7 +30,7 @@ public sealed class IdempotencyTests(GatewayFixture fixture)
         using JsonDocument stored = JsonDocument.Parse(await PutAsync(bytes, "restart" + query, query));
         JsonElement created = stored.RootElement.GetProperty("newlyCreated");
         string id = created.TryGetProperty("sharedBlobObject", out JsonElement shared) ? shared.GetString()! : created.GetProperty("blobObject").GetProperty("id").GetString()!;
-        TestPublisher restarted = new(fixture.Network);
+        TestPublisher restarted = new(fixture.Network) { Activation = "restarted" };
         ulong balance = restarted.Balance;
         StoreOutcome outcome = await restarted.StoreAsync(bytes, key: "restart" + query);
         Assert.Equal(ObjectId.Parse(id), Assert.IsType<StoreOutcome.AlreadyCertified>(outcome).Object);

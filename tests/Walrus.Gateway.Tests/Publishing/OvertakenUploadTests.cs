@@ -1,5 +1,6 @@
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
+using Walrus.Http;
 using Walrus.Ledger.Committees;
 using Walrus.Testing;
 
@@ -60,9 +61,9 @@ public sealed class OvertakenUploadTests
     {
         await using WalrusNetwork network = await StartAsync(seed: 215);
         TestPublisher publisher = PublisherWithChangeAt(network, Moment.SomeConfirmed, static network => network.Clock.AdvanceEpochsAsync(1, Test));
-        LifetimeOverException over = await Assert.ThrowsAsync<LifetimeOverException>(() => publisher.StoreAsync(GatewayFixture.Bytes(21, Length), epochs: 1));
+        RefusalException over = await Assert.ThrowsAsync<RefusalException>(() => publisher.StoreAsync(GatewayFixture.Bytes(21, Length), epochs: 1));
         Assert.Contains("epoch 2", over.Message, StringComparison.Ordinal);
-        Assert.Equal(1, publisher.Blob!.Registrations);
+        Assert.Equal(1, publisher.Registrations);
     }
 
     [Fact]
@@ -116,7 +117,7 @@ public sealed class OvertakenUploadTests
         ulong before = publisher.Balance;
         StoreOutcome.NewlyCreated created = Assert.IsType<StoreOutcome.NewlyCreated>(await publisher.StoreAsync(bytes));
         Assert.Equal((1U, certifiedIn), (created.Blob.RegisteredEpoch.Value, created.Blob.CertifiedEpoch?.Value));
-        Assert.Equal(1, publisher.Blob!.Registrations);
+        Assert.Equal(1, publisher.Registrations);
         ulong price = (ulong)RedStuffParameters.StorageUnits(new RedStuffParameters(31).EncodedLength(Length)) * (5 * 100 + 2000);
         Assert.Equal((price, price), (created.Cost, before - publisher.Balance));
         Assert.Equal(bytes, await network.Client.ReadAsync(created.Blob.BlobId));

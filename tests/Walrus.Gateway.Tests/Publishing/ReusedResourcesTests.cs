@@ -38,7 +38,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         ulong balance = publisher.Balance;
         Gateway.Publishing.StoreOutcome.NewlyCreated extended = Created(await publisher.StoreAsync(bytes, epochs: 6, reuse: true));
         Assert.Equal(new ResourceOperation.ReuseAndExtend(Encoded, 4, WasCertified: false), extended.Operation);
-        Assert.Equal(0, publisher.Blob!.Registrations);
+        Assert.Equal(0, publisher.Registrations);
         AssertLasts(extended.Blob.Id, 6);
         Assert.Equal((PriceOf(4), balance - PriceOf(4)), (extended.Cost, publisher.Balance));
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(extended.Blob.BlobId));

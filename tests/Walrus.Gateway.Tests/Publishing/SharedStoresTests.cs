@@ -1,6 +1,10 @@
 using System.Collections.Concurrent;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
 using Walrus.Client.Writing;
+using Walrus.Core.Encoding;
 using Walrus.Gateway.Publishing;
+using Walrus.Ledger.Commands;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
@@ -15,11 +19,11 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     {
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
-        long begun = TimeProvider.System.GetTimestamp();
-        Task<StoreOutcome>[] stores = [.. Enumerable.Range(0, 6).Select(_ => publisher.StoreAsync(GatewayFixture.Bytes(61, Size), begun: begun))];
+        Arrival arrival = publisher.Publisher.Now();
+        Task<StoreOutcome>[] stores = [.. Enumerable.Range(0, 6).Select(_ => publisher.StoreAsync(GatewayFixture.Bytes(61, Size), arrival: arrival))];
         StoreOutcome.NewlyCreated[] created = [.. (await Task.WhenAll(stores)).Select(Created)];
         Assert.Single(created.Distinct());
-        Assert.Equal(1, publisher.Blob!.Registrations);
+        Assert.Equal(1, publisher.Registrations);
         Assert.Equal(balance - created[0].Cost, publisher.Balance);
     }
 
@@ -28,10 +32,10 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     {
         TestPublisher publisher = new(fixture.Network);
         byte[] bytes = GatewayFixture.Bytes(66, Size);
-        long begun = TimeProvider.System.GetTimestamp();
+        Arrival arrival = publisher.Publisher.Now();
         StoreOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes));
         ulong balance = publisher.Balance;
-        Assert.Equal(first, await publisher.StoreAsync(bytes, begun: begun));
+        Assert.Equal(first, await publisher.StoreAsync(bytes, arrival: arrival));
         Assert.Equal(balance, publisher.Balance);
         Assert.NotEqual(first, await publisher.StoreAsync(bytes));
         Assert.NotEqual(balance, publisher.Balance);
@@ -67,7 +71,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         uploads.GoOn();
         StoreOutcome.NewlyCreated created = Created(await publisher.StoreAsync(bytes));
         Assert.IsType<ResourceOperation.FromScratch>(created.Operation);
-        Assert.Equal((1, 0ul, balance - paid), (publisher.Blob!.Registrations, created.Cost, publisher.Balance));
+        Assert.Equal((1, 0ul, balance - paid), (publisher.Registrations, created.Cost, publisher.Balance));
     }
 
     [Fact]
@@ -83,6 +87,89 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         Assert.Equal(balance, after.Balance);
         Created(await after.StoreAsync(bytes));
         Assert.NotEqual(balance, after.Balance);
+    }
+
+    [Fact]
+    public async Task A_leader_whose_client_leaves_hands_its_registration_to_another_gateway()
+    {
+        SliverUploads uploads = new(hold: true);
+        TestPublisher first = new(fixture.Network, uploads.Look), second = new(fixture.Network);
+        using CancellationTokenSource client = new();
+        byte[] bytes = GatewayFixture.Bytes(601, Size);
+        Task<StoreOutcome> left = first.StoreAsync(bytes, client: client.Token);
+        await uploads.Begun;
+        ulong balance = first.Balance;
+        Task<StoreOutcome> waiting = second.StoreAsync(bytes);
+        await client.CancelAsync();
+        uploads.GoOn();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
+        Created(await waiting);
+        Assert.Equal((0, balance), (second.Registrations, second.Balance));
+    }
+
+    [Fact]
+    public async Task Two_leaders_that_both_send_a_registration_pay_once()
+    {
+        Func<Task> registering = Rendezvous(), certifying = Rendezvous();
+        TestPublisher[] gateways = [.. Enumerable.Range(0, 2).Select(
+            index => new TestPublisher(fixture.Network) { Activation = $"{index}", BeforeRegistration = registering, BeforeCertificate = certifying })];
+        StoreOutcome[] outcomes = await Task.WhenAll(gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size))));
+        Assert.Equal(Created(outcomes[0]).Blob, Created(outcomes[1]).Blob);
+        Assert.Single(fixture.Network.Ledger.Read(machine => machine.FindBlob(outcomes[0].BlobId)!.Objects));
+
+        static Func<Task> Rendezvous()
+        {
+            TaskCompletionSource both = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            int arrived = 0;
+            return () =>
+            {
+                if (Interlocked.Increment(ref arrived) == 2)
+                    both.SetResult();
+                return both.Task;
+            };
+        }
+    }
+
+    [Theory]
+    [InlineData("?epochs=5", "?epochs=5", true)]
+    [InlineData("?permanent=true&share=true&force=true", "?permanent=true&share=true&force=true", true)]
+    [InlineData("?send_object_to=0x12", "?send_object_to=0x12", true)]
+    [InlineData("?send_object_to=0x12", "?send_object_to=0x13", false)]
+    [InlineData("?send_object_to=0x12", "", false)]
+    [InlineData("?permanent=true&force=true", "?permanent=true&share=true&force=true", false)]
+    [InlineData("?permanent=true&force=true", "", false)]
+    [InlineData("?epochs=5", "?epochs=4", false)]
+    public async Task Only_an_equal_store_shares_a_result_through_the_grain_or_after_its_loss(string first, string second, bool isShared)
+    {
+        foreach (string activation in new[] { "", "lost" })
+        {
+            Publisher leader = new TestPublisher(fixture.Network).Publisher, other = new TestPublisher(fixture.Network) { Activation = activation }.Publisher;
+            Arrival arrival = other.Now();
+            StoreOutcome.NewlyCreated led = await StoreAsync(leader, first), followed = await StoreAsync(other, second);
+            Assert.Equal(isShared, (led.Blob, led.SharedBlob) == (followed.Blob, followed.SharedBlob));
+
+            async Task<StoreOutcome.NewlyCreated> StoreAsync(Publisher publisher, string query) => Created(await publisher.StoreAsync(
+                new MemoryBlobSource(GatewayFixture.Bytes(603, 100)), StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(query))), arrival, TestContext.Current.CancellationToken));
+        }
+    }
+
+    [Fact]
+    public async Task A_later_store_at_a_gateway_whose_ledger_lags_gets_its_own_object()
+    {
+        TestPublisher publisher = new(fixture.Network);
+        byte[] bytes = GatewayFixture.Bytes(604, 100);
+        StoreOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes));
+        Assert.NotEqual(first.Blob.Id, Created(await publisher.StoreAsync(bytes, arrival: publisher.Publisher.Now() with { Height = 0 })).Blob.Id);
+    }
+
+    [Fact]
+    public async Task A_result_whose_object_was_deleted_is_not_shared()
+    {
+        TestPublisher publisher = new(fixture.Network);
+        byte[] bytes = GatewayFixture.Bytes(605, 100);
+        StoreOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes, key: "deleted"));
+        await publisher.SubmitAsync(new DeleteBlob(first.Blob.Id));
+        Assert.NotEqual(first.Blob.Id, Created(await publisher.StoreAsync(bytes, key: "deleted")).Blob.Id);
     }
 
     private static StoreOutcome.NewlyCreated Created(StoreOutcome outcome) => Assert.IsType<StoreOutcome.NewlyCreated>(outcome);

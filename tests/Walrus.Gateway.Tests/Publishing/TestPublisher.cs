@@ -12,6 +12,7 @@ using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Resuming;
 using Walrus.Grains.Contracts.Blobs;
+using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Http;
 using Walrus.Ledger.Accounts;
@@ -23,9 +24,12 @@ using Walrus.Testing;
 namespace Walrus.Gateway.Tests.Publishing;
 
 /// <summary>A publisher over a network, into whose every step a test can look.</summary>
-internal sealed class TestPublisher
+internal sealed class TestPublisher : ILedgerOrderer
 {
     private readonly WalrusNetwork _network;
+    private readonly ILedgerOrderer _ledger;
+    private int _registrations;
+    private int _certificates;
 
     public TestPublisher(WalrusNetwork network, Func<HttpRequestMessage, Task<HttpResponseMessage?>>? look = null, BlobUploaderOptions? options = null)
     {
@@ -42,11 +46,14 @@ internal sealed class TestPublisher
             work,
             TimeProvider.System,
             options);
+        _ledger = services.GetRequiredService<ILedgerOrderer>();
         Publisher = new Publisher(
-            id => Blob ??= new WatchedBlob(grains.GetGrain<IBlobGrain>(id.ToString())) { BeforeCertificate = BeforeCertificate, AlsoLagging = AlsoLagging },
+            services.GetRequiredService<GatewayOptions>(),
+            id => grains.GetGrain<IBlobStoreGrain>(IBlobStoreGrain.KeyPrefix + Activation + id),
             network.Ledger,
+            this,
             committees,
-            services.GetRequiredService<AccountSubmitters>().For(Account),
+            services.GetRequiredService<AccountSubmitters>(),
             uploader,
             Limiters.Create(8, waiting: int.MaxValue),
             TimeProvider.System,
@@ -73,18 +80,40 @@ internal sealed class TestPublisher
     /// <summary>The account that pays.</summary>
     public Ed25519Account Account { get; }
 
+    /// <summary>Runs before the first certificate reaches the ledger.</summary>
     public Func<Task>? BeforeCertificate { get; init; }
 
-    /// <summary>Names of nodes that are said to lag beside those that do.</summary>
-    public string[] AlsoLagging { get; init; } = [];
+    /// <summary>Runs before a registration reaches the ledger.</summary>
+    public Func<Task>? BeforeRegistration { get; init; }
 
-    /// <summary>The grain of the blob that was stored.</summary>
-    public WatchedBlob? Blob { get; private set; }
+    /// <summary>Publishers that differ in this reach different grains, as if the grain had been lost or activated twice.</summary>
+    public string Activation { get; init; } = "";
+
+    /// <summary>Registrations that were sent to the ledger.</summary>
+    public int Registrations => _registrations;
+
+    async Task<SubmissionReply> ILedgerOrderer.SubmitAsync(LedgerSubmission submission)
+    {
+        Transaction transaction = SignedTransaction.FromBytes(submission.SignedTransaction).Transaction;
+        if (transaction.Commands.OfType<RegisterBlob>().Any())
+        {
+            Interlocked.Increment(ref _registrations);
+            await (BeforeRegistration?.Invoke() ?? Task.CompletedTask);
+        }
+
+        if (transaction.HasCertificates && Interlocked.Increment(ref _certificates) == 1)
+            await (BeforeCertificate?.Invoke() ?? Task.CompletedTask);
+        return await _ledger.SubmitAsync(submission);
+    }
+
+    Task ILedgerOrderer.StartAsync(CancellationToken cancellation) => _ledger.StartAsync(cancellation);
+
+    Task<long> ILedgerOrderer.AdvanceClockAsync(TimeSpan by) => _ledger.AdvanceClockAsync(by);
 
     public ulong Balance => _network.Ledger.Read(machine => machine.FindAccount(Account.Address)!.Balance);
 
     public Task<Gateway.Publishing.StoreOutcome> StoreAsync(
-        byte[] bytes, uint epochs = 5, bool permanent = false, bool reuse = false, long? begun = null, CancellationToken? client = null, string? key = null)
+        byte[] bytes, uint epochs = 5, bool permanent = false, bool reuse = false, Arrival? arrival = null, CancellationToken? client = null, string? key = null)
     {
         StoreRequest request = StoreRequest.Parse(new Microsoft.AspNetCore.Http.QueryCollection(new Dictionary<string, Microsoft.Extensions.Primitives.StringValues>
         {
@@ -99,6 +128,6 @@ internal sealed class TestPublisher
         }
 
         return Publisher.StoreAsync(
-            new MemoryBlobSource(bytes), request, begun ?? TimeProvider.System.GetTimestamp(), client ?? TestContext.Current.CancellationToken);
+            new MemoryBlobSource(bytes), request, arrival ?? Publisher.Now(), client ?? TestContext.Current.CancellationToken);
     }
 }

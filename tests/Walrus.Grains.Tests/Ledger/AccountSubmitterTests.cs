@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Grains.Contracts.Accounts;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -97,6 +99,76 @@ public sealed class AccountSubmitterTests
         Assert.Equal(2ul, ledger.Received);
     }
 
+    [Fact]
+    public async Task Processes_that_share_an_account_take_different_nonces()
+    {
+        await using Ledger ledger = await Ledger.StartAsync(TimeSpan.FromMinutes(5));
+        TaskCompletionSource allSigned = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        int calls = 0;
+        ledger.Orderer.Submit = async submission =>
+        {
+            if (Interlocked.Increment(ref calls) == Payments)
+                allSigned.SetResult();
+            await allSigned.Task;
+            return await ledger.Sequencer.SubmitAsync(submission.SignedTransaction);
+        };
+        await ledger.PayAsync(Payments, grain: new AccountGrain(new NetworkClock(new FakeTimeProvider())));
+        Assert.Equal(Payments, calls);
+    }
+
+    [Fact]
+    public async Task Processes_that_cannot_reach_the_grain_still_pay()
+    {
+        await using Ledger ledger = await Ledger.StartAsync();
+        ledger.Orderer.Submit = submission => ledger.Sequencer.SubmitAsync(submission.SignedTransaction);
+        await ledger.PayAsync(Payments, areEqual: false, new LostGrain());
+    }
+
+    [Fact]
+    public void A_gap_is_closed_by_the_next_lease_after_a_release_or_an_expiry()
+    {
+        FakeTimeProvider time = new();
+        NonceLeases leases = new(time);
+        Assert.Equal([7ul, 8, 9], [leases.Lease(7), leases.Lease(7), leases.Lease(3)]);
+        leases.Release(8);
+        time.Advance(NonceLeases.Duration / 2);
+        Assert.Equal(8ul, leases.Lease(7));
+        time.Advance(NonceLeases.Duration / 2);
+        Assert.Equal([7ul, 9], [leases.Lease(7), leases.Lease(7)]);
+    }
+
+    [Fact]
+    public async Task A_dead_leaders_payment_that_waited_for_a_nonce_is_refused_after_its_successors()
+    {
+        await using Ledger ledger = await Ledger.StartAsync(TimeSpan.FromMinutes(5));
+        PaymentFence fence = new(default, ledger.Sequencer.Head);
+        Task<SubmissionReply> dead = ledger.Sequencer.SubmitAsync(ledger.Sign(nonce: 1), fence);
+        SubmissionReply paid = await ledger.Sequencer.SubmitAsync(ledger.Sign(nonce: 0), fence);
+        Assert.Equal((SubmissionRefusals.StalePlan, 1ul), ((await dead).Refusal, ledger.Received));
+        Assert.Equal(paid.Effects, (await ledger.Sequencer.SubmitAsync(ledger.Sign(nonce: 0), fence)).Effects);
+        Assert.Equal(SubmissionRefusals.StalePlan, (await ledger.Sequencer.SubmitAsync(ledger.Sign(nonce: 1), fence)).Refusal);
+        Assert.Null((await ledger.Sequencer.SubmitAsync(ledger.Sign(nonce: 1), fence with { PlannedAt = paid.Head })).Refusal);
+    }
+
+    [Fact]
+    public void Plans_older_than_the_orderers_memory_are_refused()
+    {
+        PaymentFences fences = new(capacity: 1);
+        fences.StartBlock(head: 5);
+        Assert.False(fences.TryPass(Receiver, default, plannedAt: 4));
+        Assert.True(fences.TryPass(Receiver, default, plannedAt: 5) && fences.TryPass(default, default, plannedAt: 5));
+        fences.StartBlock(head: 6);
+        Assert.False(fences.TryPass(Receiver, default, plannedAt: 5));
+        Assert.True(fences.TryPass(Receiver, default, plannedAt: 6));
+    }
+
+    private sealed class LostGrain : IAccountGrain
+    {
+        public Task<ulong> LeaseNonceAsync(ulong ledgerNonce) => throw new TimeoutException();
+
+        public Task ReleaseNonceAsync(ulong nonce) => throw new TimeoutException();
+    }
+
     /// <summary>An orderer in memory, and a way to it that loses what the test wants.</summary>
     private sealed class Ledger : IAsyncDisposable
     {
@@ -136,12 +208,13 @@ public sealed class AccountSubmitterTests
             return ledger;
         }
 
-        public async Task PayAsync(int payments, bool areEqual = true)
+        /// <summary>Pays from one process, or from two if there is a grain for them to share.</summary>
+        public async Task PayAsync(int payments, bool areEqual = true, IAccountGrain? grain = null)
         {
-            AccountSubmitter submitter = new(Account, Orderer, _replica, _clock);
+            AccountSubmitter[] submitters = [.. Enumerable.Range(0, grain is null ? 1 : 2).Select(_ => new AccountSubmitter(Account, Orderer, _replica, _clock) { Grain = grain })];
             ulong[] amounts = [.. Enumerable.Range(1, payments).Select(number => areEqual ? 1 : (ulong)number)];
             TransactionEffects[] effects = await Task.WhenAll(amounts
-                .Select(amount => submitter.SubmitAsync(new TransactionBuilder().Add(new TransferWal(Receiver, amount)), TestContext.Current.CancellationToken)));
+                .Select((amount, index) => submitters[index % submitters.Length].SubmitAsync(new TransactionBuilder().Add(new TransferWal(Receiver, amount)), TestContext.Current.CancellationToken)));
             Assert.Equal(payments, effects.Select(static effect => effect.Digest).Distinct().Count());
             Assert.Equal(amounts.Aggregate(0ul, static (sum, amount) => sum + amount), Received);
         }

@@ -54,7 +54,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
         int served = store.Where(static span => span.Source == "Microsoft.AspNetCore" && span.Name.StartsWith("PUT", StringComparison.Ordinal) && span.Text("url.path")?.EndsWith("/metadata", StringComparison.Ordinal) == true).Count(span => known.Contains(span.Parent));
         (string Step, bool IsThere)[] steps =
         [
-            ("the blob actor", Has("Microsoft.Orleans.Application", "IBlobGrain/CertifyAsync")),
+            ("the blob actor", Has("Microsoft.Orleans.Application", "IBlobStoreGrain/FinishAsync")),
             ("the ledger actor", Has("Microsoft.Orleans.Application", "ILedgerGrain/SubmitAsync")),
             ("the ledger", Has("Walrus", "order transaction")),
             ("an upload to every node", sent.Length == Nodes),

@@ -1,18 +1,20 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Contracts.Accounts;
 using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Signs and submits the transactions of one account, which only this process uses: nonces are given out here, in order. Several
-/// transactions may be in flight; one whose outcome is unknown is sent again, byte for byte, and one that was refused because of its nonce,
-/// or of too many others, is signed and sent anew. No two are ever the same bytes, which the ledger would take for one.
+/// Signs and submits the transactions of one account, with nonces from the account's grain. Several may be in flight. One whose outcome is
+/// unknown is sent again byte for byte; one that was refused for its nonce, or for a full queue, is signed again.
 /// </summary>
 public sealed class AccountSubmitter
 {
@@ -27,9 +29,10 @@ public sealed class AccountSubmitter
     private readonly LedgerReplica _replica;
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
+    private readonly HashSet<TransactionDigest> _inFlight = [];
 
-    // By nonce. There are two with one nonce when the second takes the place of a first that does not come.
-    private readonly Dictionary<ulong, List<TransactionDigest>> _inFlight = [];
+    // Used while the grain cannot be reached.
+    private readonly NonceLeases _localNonces;
 
     /// <summary>A submitter for <paramref name="account"/>.</summary>
     public AccountSubmitter(Ed25519Account account, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock)
@@ -38,7 +41,13 @@ public sealed class AccountSubmitter
         _ledger = ledger;
         _replica = replica;
         _time = clock.Underlying;
+        _localNonces = new NonceLeases(_time);
     }
+
+    /// <summary>The account's grain; null outside a cluster.</summary>
+    internal IAccountGrain? Grain { get; init; }
+
+    private ulong LedgerNonce => _replica.Read(machine => machine.FindAccount(Address)?.Nonce ?? 0);
 
     /// <summary>The account.</summary>
     public Address Address => _account.Address;
@@ -49,7 +58,7 @@ public sealed class AccountSubmitter
     public Task<TransactionEffects> SubmitAsync(TransactionBuilder commands, CancellationToken cancellation = default) =>
         SubmitAsync(commands, _ledger.SubmitAsync, cancellation);
 
-    /// <summary>As the other overload, by way of another actor, which must pass the submission on to the ledger.</summary>
+    /// <summary>As the other overload, through a function that must pass the submission on to the ledger.</summary>
     /// <exception cref="LedgerRefusedException">The transaction was refused, or aborted.</exception>
     /// <exception cref="LedgerSilentException">Whether it was applied is not known.</exception>
     public async Task<TransactionEffects> SubmitAsync(
@@ -57,28 +66,27 @@ public sealed class AccountSubmitter
     {
         await _replica.WaitForPositionAsync(1, cancellation);
         long started = _time.GetTimestamp();
-        for (string? refused = null; ;)
+        while (true)
         {
-            SubmissionReply reply = await SignAndSendAsync(commands, refused == Reason.EWrongNonce, by, cancellation);
+            SubmissionReply reply = await SignAndSendAsync(commands, by, cancellation);
             if (reply.Refusal is not { } refusal)
             {
                 TransactionEffects effects = BcsFormat.FromBytes<TransactionEffects>(reply.Effects);
                 return effects.Status.AbortReason is { } abort ? throw new LedgerRefusedException(abort) : effects;
             }
 
-            // Refused means in no block, now or later: signing anew cannot apply it twice.
+            // Refused means in no block, now or later: signing again cannot apply it twice.
             bool mayPass = refusal is Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted;
             if (!mayPass || _time.GetElapsedTime(started) > Limit)
                 throw new LedgerRefusedException(refusal);
-            refused = refusal;
             await Task.Delay(RetryPause, _time, cancellation);
         }
     }
 
     private async Task<SubmissionReply> SignAndSendAsync(
-        TransactionBuilder commands, bool hasWaited, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellation)
+        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellation)
     {
-        SignedTransaction signed = Sign(commands, hasWaited);
+        SignedTransaction signed = await SignAsync(commands);
         try
         {
             SubmissionReply reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellation);
@@ -88,44 +96,57 @@ public sealed class AccountSubmitter
         }
         finally
         {
-            Release(signed);
+            await ReleaseAsync(signed);
         }
     }
 
-    /// <summary>Signs with the first nonce that is free; or, after waiting in vain for the transaction with the ledger's next nonce, in its place.</summary>
-    private SignedTransaction Sign(TransactionBuilder commands, bool hasWaited)
+    private async Task<SignedTransaction> SignAsync(TransactionBuilder commands)
     {
-        lock (_lock)
+        while (true)
         {
-            (ulong nonce, NetworkIdentity network) = _replica.Read(machine => (machine.FindAccount(Address)?.Nonce ?? 0, new NetworkIdentity(machine.Network, machine.Epoch)));
-            if (hasWaited && _inFlight.TryGetValue(nonce, out List<TransactionDigest>? late) && late.Count == 1)
+            ulong nonce = await LeaseNonceAsync();
+            (NetworkId network, Epoch epoch) = _replica.Read(static machine => (machine.Network, machine.Epoch));
+            SignedTransaction signed = commands.Sign(network, _account, nonce, epoch.Plus(1));
+            lock (_lock)
             {
-                SignedTransaction instead = With(nonce);
-                if (instead.Digest != late[0])
-                {
-                    late.Add(instead.Digest);
-                    return instead;
-                }
+                // An expired lease is handed out again, and the ledger would take equal commands with one nonce for one transaction.
+                if (nonce >= LedgerNonce && _inFlight.Add(signed.Digest))
+                    return signed;
             }
-
-            while (_inFlight.ContainsKey(nonce))
-                nonce++;
-            SignedTransaction signed = With(nonce);
-            _inFlight.Add(nonce, [signed.Digest]);
-            return signed;
-
-            SignedTransaction With(ulong number) => commands.Sign(network.Id, _account, number, network.Epoch.Plus(1));
         }
     }
 
-    private void Release(SignedTransaction signed)
+    private async Task<ulong> LeaseNonceAsync()
+    {
+        try
+        {
+            if (Grain is not null)
+                return await Grain.LeaseNonceAsync(LedgerNonce);
+        }
+        catch (Exception lost) when (LostActor.IsLost(lost))
+        {
+            // Guessing is safe: the ledger refuses a nonce that another process took, and the transaction is signed again.
+        }
+
+        return _localNonces.Lease(LedgerNonce);
+    }
+
+    private async Task ReleaseAsync(SignedTransaction signed)
     {
         lock (_lock)
+            _inFlight.Remove(signed.Digest);
+        ulong nonce = signed.Transaction.Nonce;
+        if (nonce < LedgerNonce)
+            return;
+        _localNonces.Release(nonce);
+        try
         {
-            List<TransactionDigest> holders = _inFlight[signed.Transaction.Nonce];
-            holders.Remove(signed.Digest);
-            if (holders.Count == 0)
-                _inFlight.Remove(signed.Transaction.Nonce);
+            if (Grain is not null)
+                await Grain.ReleaseNonceAsync(nonce);
+        }
+        catch (Exception lost) when (LostActor.IsLost(lost))
+        {
+            // The lease expires by itself.
         }
     }
 
@@ -153,6 +174,4 @@ public sealed class AccountSubmitter
             await Task.Delay(RetryPause, _time, cancellation);
         }
     }
-
-    private readonly record struct NetworkIdentity(Walrus.Ledger.Networks.NetworkId Id, Epoch Epoch);
 }

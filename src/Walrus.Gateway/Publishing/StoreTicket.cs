@@ -1,0 +1,151 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Http;
+using Walrus.Client.Ledger;
+using Walrus.Client.Writing;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Grains.Contracts.Blobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
+
+namespace Walrus.Gateway.Publishing;
+
+/// <summary>The moment a request arrived, before its body. It shares the result of an equal store that finishes later.</summary>
+/// <param name="Timestamp">By this process's steady clock.</param>
+/// <param name="Height">By this process's copy of the ledger.</param>
+internal readonly record struct Arrival(long Timestamp, ulong Height);
+
+/// <summary>One store's place at the blob's grain: it joins, waits, and then either has the result of an equal store or leads.</summary>
+internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica replica, TimeProvider time, ILogger logger)
+{
+    private const string NoQuorum = "INSUFFICIENT_CONFIRMATIONS";
+
+    private static readonly TimeSpan RenewalPeriod = TimeSpan.FromSeconds(IBlobStoreGrain.LeaseSeconds) / 5;
+
+    private readonly Guid _operation = Guid.CreateVersion7();
+    private string? _fingerprint;
+    private ObjectId? _deleted;
+
+    public required VerifiedBlobMetadata Metadata { get; init; }
+
+    public required StoreRequest Request { get; init; }
+
+    /// <summary>The account that pays.</summary>
+    public required Address Account { get; init; }
+
+    /// <summary>The epoch in which the store joined.</summary>
+    public required Epoch Epoch { get; init; }
+
+    public required Arrival Arrival { get; init; }
+
+    /// <summary>Whether the object is burned once it is certified.</summary>
+    public required bool Burns { get; init; }
+
+    /// <summary>Whether the store has the lead, which only <see cref="LeadAsync"/> gives up.</summary>
+    public bool Leads { get; private set; }
+
+    /// <summary>Objects of other stores that have finished.</summary>
+    public ObjectId[] Taken { get; private set; } = [];
+
+    public BlobId Blob => Metadata.BlobId;
+
+    public ulong EncodedLength => (ulong)Metadata.Parameters.EncodedLength(Metadata.UnencodedLength);
+
+    private StoreClaim Claim => new(
+        _operation, _fingerprint ??= Request.Fingerprint(Account, Epoch, Burns), time.GetElapsedTime(Arrival.Timestamp), Request.Key is not null, _deleted);
+
+    /// <summary>Returns the result of an equal store; null if this one <see cref="Leads"/> or has to ask again.</summary>
+    /// <exception cref="RefusalException">An equal store has failed.</exception>
+    public async Task<StoreOutcome?> JoinAsync(bool wait, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        // An abandoned call could be given the lead and block the blob until the lease expires.
+        StoreTurn turn = await LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
+        (Leads, Taken) = (turn.Leads, turn.Taken);
+        if (turn.Result is { FailureReason: { } reason, FailureMessage: { } message })
+            throw new RefusalException(reason == NoQuorum ? ErrorStatus.DeadlineExceeded : ErrorStatus.Unavailable, reason, message);
+        if (turn.Result?.Created is not { } created)
+            return null;
+        if (!Exists(created))
+            await replica.RequireCaughtUpAsync(cancellationToken);
+        if (Burns || Exists(created))
+            return ToOutcome(created);
+        _deleted = created.Id;
+        return null;
+    }
+
+    /// <summary>Runs the store while it renews the lease, then reports to the grain.</summary>
+    public async Task<StoreOutcome> LeadAsync(Func<Task<StoreOutcome>> store)
+    {
+        PeriodicTimer timer = new(RenewalPeriod, time);
+        Task renewing = RenewAsync(timer);
+        SharedResult? result = null;
+        try
+        {
+            StoreOutcome outcome = await store();
+            // The next leader reads any other outcome from the ledger.
+            if (outcome is StoreOutcome.NewlyCreated created)
+                result = new SharedResult(ToShared(created));
+            return outcome;
+        }
+        catch (Exception slow) when (slow is InsufficientConfirmationsException or LedgerSilentException or LedgerBehindException)
+        {
+            // Otherwise each waiting store would run into the same timeout, one after the other.
+            result = new SharedResult(null, slow is InsufficientConfirmationsException ? NoQuorum : "TEMPORARILY_UNAVAILABLE", slow.Message);
+            throw;
+        }
+        finally
+        {
+            timer.Dispose();
+            await renewing;
+            await NotifyAsync(() => grain.FinishAsync(Claim, result));
+        }
+    }
+
+    private async Task RenewAsync(PeriodicTimer timer)
+    {
+        while (await timer.WaitForNextTickAsync())
+            await NotifyAsync(() => grain.RenewAsync(_operation));
+    }
+
+    private async Task NotifyAsync(Func<Task> call)
+    {
+        try
+        {
+            await call();
+        }
+        catch (Exception lost) when (LostActor.IsLost(lost))
+        {
+            LogUnreachable(logger, Blob, lost.Message);
+        }
+    }
+
+    private bool Exists(CreatedBlob created) => replica.Read(machine => machine.FindBlobObject(created.SharedBlob ?? created.Id)) is { CertifiedEpoch: not null };
+
+    private static CreatedBlob ToShared(StoreOutcome.NewlyCreated created)
+    {
+        (LedgerBlob blob, LedgerStorage space) = (created.Blob, created.Blob.Storage);
+        uint extended = (created.Operation as ResourceOperation.ReuseAndExtend)?.EpochsExtended ?? 0;
+        return new CreatedBlob(
+            blob.Id, blob.RegisteredEpoch, blob.CertifiedEpoch, space.Id, space.Start, space.End, space.Size, created.Operation.Name, extended, created.Cost, created.SharedBlob);
+    }
+
+    private StoreOutcome.NewlyCreated ToOutcome(CreatedBlob created)
+    {
+        ResourceOperation[] operations =
+        [
+            new ResourceOperation.FromScratch(EncodedLength, Request.Epochs),
+            new ResourceOperation.ReuseStorage(EncodedLength),
+            new ResourceOperation.ReuseRegistration(EncodedLength),
+            new ResourceOperation.ReuseAndExtend(EncodedLength, created.EpochsExtended, WasCertified: true),
+            new ResourceOperation.ReuseAndExtend(EncodedLength, created.EpochsExtended, WasCertified: false),
+        ];
+        LedgerBlob blob = new(
+            created.Id, Blob, (ulong)Metadata.UnencodedLength, created.RegisteredEpoch, created.CertifiedEpoch, Deletable: !Request.Permanent,
+            new LedgerStorage(created.Storage, created.Start, created.End, created.StorageSize), Attributes: []);
+        return new StoreOutcome.NewlyCreated(blob, operations.Single(operation => operation.Name == created.Operation), created.Cost, created.SharedBlob);
+    }
+
+    [LoggerMessage(3, LogLevel.Information, "The grain of blob {Blob} did not answer, so waiting stores will read this one's progress from the ledger: {Cause}")]
+    private static partial void LogUnreachable(ILogger logger, BlobId blob, string cause);
+}

@@ -1,0 +1,180 @@
+using System.Diagnostics;
+using System.Net;
+using System.Text.Json;
+using Npgsql;
+using Walrus.Client.Ledger;
+using Walrus.Servers;
+
+namespace Walrus.Cluster.Tests;
+
+/// <summary>
+/// Two gateway processes pay from one account. The test stops a store at a step from outside: a table lock holds its transaction in the
+/// orderer, and silent links hold its slivers.
+/// </summary>
+[Trait("Category", "Cluster")]
+public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
+{
+    private const int Stores = 100;
+
+    private ServerCluster _cluster = null!;
+    private int _blobs;
+
+    private enum Step
+    {
+        /// <summary>The registration has left the gateway, and reaches the ledger after its death.</summary>
+        Registering,
+
+        /// <summary>The blob is registered, and no node has it.</summary>
+        Uploading,
+
+        /// <summary>The certificate has left the gateway, and reaches the ledger after its death.</summary>
+        Certifying,
+    }
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Equal_stores_are_paid_for_once_at_whichever_step_their_leader_is_killed()
+    {
+        ClusterPlan plan = new(Membership.Postgres, Nodes: 2, Shards: 10) { SharesAccount = true, HasLinks = true, Epoch = TimeSpan.FromDays(1) };
+        await using ServerCluster cluster = _cluster = await ServerCluster.StartAsync(plan, postgres, redis);
+        ulong price = await StoreDifferentBlobsAsync();
+        await AssertOnePaymentAsync("no kill", price, gateway: 0, async blob =>
+        {
+            cluster.SetLinks(LinkState.Silent);
+            Put[] puts = await SendAsync(blob, Stores, static index => index % 2);
+            cluster.SetLinks(LinkState.Open);
+            return puts;
+        });
+        foreach (Step step in Enum.GetValues<Step>())
+        {
+            int leader = (int)step % 2;
+            await AssertOnePaymentAsync($"killed while {step}", price, 1 - leader, blob => KillLeaderAsync(blob, leader, step));
+            if (step != Step.Certifying)
+                await cluster.StartGatewayAsync(leader);
+        }
+    }
+
+    /// <summary>Both gateways sign at once, and every nonce is used once. Returns the price of a store.</summary>
+    private async Task<ulong> StoreDifferentBlobsAsync()
+    {
+        LedgerAccount before = await AccountAsync(0);
+        string[] answers = await Task.WhenAll(Enumerable.Range(0, 24).Select(index => new Put(_cluster.Gateway(index % 2), NewBlob()).Answer));
+        ulong price = Assert.Single(answers.Select(static answer => Created(answer).GetProperty("cost").GetUInt64()).Distinct());
+        Assert.NotEqual(0ul, price);
+        await UntilAsync(async () => before.Balance - (await AccountAsync(0)).Balance == price * (ulong)answers.Length);
+        return price;
+    }
+
+    private async Task AssertOnePaymentAsync(string name, ulong price, int gateway, Func<byte[], Task<Put[]>> store)
+    {
+        long started = Stopwatch.GetTimestamp();
+        byte[] blob = NewBlob();
+        LedgerAccount before = await AccountAsync(gateway);
+        string[] answers = await Task.WhenAll((await store(blob)).Select(static put => put.Answer));
+        Assert.Equal(Stores, answers.Length);
+        JsonElement created = Created(Assert.Single(answers.Distinct())).GetProperty("blobObject");
+        LedgerAccount after = await AccountAsync(gateway);
+        Assert.Equal(created.GetProperty("id").GetString(), Assert.Single(after.Objects.Except(before.Objects)).Id.ToString());
+        Assert.Equal(price, before.Balance - after.Balance);
+        Assert.Equal(blob, await _cluster.Gateway(gateway).GetByteArrayAsync(new Uri($"/v1/blobs/{created.GetProperty("blobId")}", UriKind.Relative), Test));
+        output.WriteLine($"{name}: {Stores} equal answers, one object, one payment, {Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s");
+    }
+
+    /// <summary>Spreads the stores over both gateways and kills the leading one, whose clients try again at the other.</summary>
+    private async Task<Put[]> KillLeaderAsync(byte[] blob, int leader, Step step)
+    {
+        ulong balance = (await AccountAsync(leader)).Balance;
+        await using NpgsqlConnection journal = new(_cluster.Database + ";Pooling=false");
+        await journal.OpenAsync(Test);
+        _cluster.SetLinks(LinkState.Silent);
+        if (step == Step.Registering)
+            await LockAsync(journal);
+        Put[] lost = await SendAsync(blob, Stores / 2, _ => leader);
+        await UntilAsync(async () => step == Step.Registering ? await HoldsBlockAsync(journal) : (await AccountAsync(leader)).Balance < balance);
+        Put[] waiting = await SendAsync(blob, Stores / 2, _ => 1 - leader);
+        if (step == Step.Certifying)
+        {
+            await LockAsync(journal);
+            _cluster.SetLinks(LinkState.Open);
+            await UntilAsync(() => HoldsBlockAsync(journal));
+        }
+
+        await _cluster.KillGatewayAsync(leader);
+        foreach (Put put in lost)
+            await Assert.ThrowsAsync<HttpRequestException>(() => put.Answer);
+        Put[] retries = await SendAsync(blob, lost.Length, _ => 1 - leader);
+        _cluster.SetLinks(LinkState.Resetting);
+        _cluster.SetLinks(LinkState.Open);
+        // The journal stays locked until a successor can start, so that it races with the dead leader's transaction.
+        await _cluster.GivenUpAfterAsync();
+        return [.. waiting, .. retries];
+    }
+
+    private static async Task LockAsync(NpgsqlConnection journal)
+    {
+        await using NpgsqlCommand command = new("BEGIN; LOCK TABLE walrus_ledger.record IN SHARE MODE", journal);
+        await command.ExecuteNonQueryAsync(Test);
+    }
+
+    private static async Task<bool> HoldsBlockAsync(NpgsqlConnection journal)
+    {
+        await using NpgsqlCommand command = new("SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))", journal);
+        return await command.ExecuteScalarAsync(Test) is true;
+    }
+
+    /// <summary>Returns once the gateways have asked for every body.</summary>
+    private async Task<Put[]> SendAsync(byte[] blob, int count, Func<int, int> gateway)
+    {
+        Put[] puts = [.. Enumerable.Range(0, count).Select(index => new Put(_cluster.Gateway(gateway(index)), blob))];
+        foreach (Put put in puts)
+            await await Task.WhenAny(put.Arrived, put.Answer);
+        return puts;
+    }
+
+    private static async Task UntilAsync(Func<Task<bool>> condition)
+    {
+        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(1));
+        using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(20));
+        while (!await condition())
+            await poll.WaitForNextTickAsync(timeout.Token);
+    }
+
+    private Task<LedgerAccount> AccountAsync(int gateway) => new LedgerClient(_cluster.Gateway(gateway)).GetAccountAsync(_cluster.FirstAccount, null, 100, Test);
+
+    private static JsonElement Created(string answer) => JsonElement.Parse(answer).GetProperty("newlyCreated");
+
+    private byte[] NewBlob()
+    {
+        byte[] blob = new byte[4000];
+        new Random(++_blobs).NextBytes(blob);
+        return blob;
+    }
+
+    /// <summary>A store that sends its body on <c>100 Continue</c>, which shows that the gateway is handling it.</summary>
+    private sealed class Put : ByteArrayContent
+    {
+        private readonly TaskCompletionSource _arrived = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Put(HttpClient gateway, byte[] blob) : base(blob) => Answer = RunAsync(gateway);
+
+        public Task Arrived => _arrived.Task;
+
+        public Task<string> Answer { get; }
+
+        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
+        {
+            _arrived.TrySetResult();
+            return base.SerializeToStreamAsync(stream, context, cancellationToken);
+        }
+
+        private async Task<string> RunAsync(HttpClient gateway)
+        {
+            using HttpRequestMessage request = new(HttpMethod.Put, "/v1/blobs?epochs=5") { Content = this, Headers = { ExpectContinue = true } };
+            using HttpResponseMessage response = await gateway.SendAsync(request, Test);
+            string answer = await response.Content.ReadAsStringAsync(Test);
+            Assert.True(response.IsSuccessStatusCode, answer);
+            return answer;
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Grains.Blobs;
+using Walrus.Grains.Contracts.Blobs;
+using Walrus.Grains.Time;
+
+namespace Walrus.Grains.Tests.Blobs;
+
+public sealed class BlobGrainTests
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly SharedResult Failure = new(null, "INSUFFICIENT_CONFIRMATIONS", "no quorum");
+    private static readonly SharedResult Success = new(new CreatedBlob(default, default, default, default, default, default, 1, "registerFromScratch", 0, 1, null));
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly StoreClaim _leader = Claim();
+    private readonly BlobGrain _grain;
+
+    // Coordination uses neither the replica nor the orderer.
+    public BlobGrainTests() => _grain = new BlobGrain(null!, null!, new NetworkClock(_time));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_equal_store_that_waits_gets_the_result_and_another_gets_the_lead(bool succeeds)
+    {
+        Assert.True(await LeadsAsync(_leader) && await LeadsAsync(_leader));
+        Task<StoreTurn> equal = _grain.JoinAsync(Claim(), wait: true), other = _grain.JoinAsync(Claim() with { Fingerprint = "other" }, wait: true);
+        Assert.False(equal.IsCompleted || other.IsCompleted);
+        await _grain.FinishAsync(_leader, succeeds ? Success : Failure);
+        Assert.Same(succeeds ? Success : Failure, (await equal).Result);
+        Assert.True((await other).Leads);
+    }
+
+    [Fact]
+    public async Task A_leader_is_replaced_only_when_it_falls_silent_and_cannot_fail_its_successor()
+    {
+        await LeadsAsync(_leader);
+        _time.Advance(9 * Second);
+        await _grain.RenewAsync(_leader.Operation);
+        _time.Advance(9 * Second);
+        Task<StoreTurn> successor = _grain.JoinAsync(Claim(), wait: true);
+        Assert.False(successor.IsCompleted);
+        _time.Advance(2 * Second);
+        Assert.True((await successor).Leads);
+        await _grain.RenewAsync(_leader.Operation);
+        await _grain.FinishAsync(_leader, Failure);
+        Assert.True(await _grain.JoinAsync(Claim(), wait: false) is { Leads: false, Result: null });
+    }
+
+    [Theory]
+    [InlineData(true, 61, false, true)]
+    [InlineData(true, 59, false, false)]
+    [InlineData(true, 0, true, true)]
+    [InlineData(false, 61, true, false)]
+    public async Task A_minute_later_only_slow_clients_and_retries_share_an_object(bool succeeded, int age, bool hasKey, bool isShared)
+    {
+        await LeadsAsync(_leader);
+        await _grain.FinishAsync(_leader, succeeded ? Success : Failure);
+        _time.Advance(60 * Second);
+        StoreTurn turn = await _grain.JoinAsync(Claim() with { Age = age * Second, HasKey = hasKey }, wait: false);
+        Assert.Equal((isShared, !isShared), (turn.Result is not null, turn.Leads));
+    }
+
+    private async Task<bool> LeadsAsync(StoreClaim claim) => (await _grain.JoinAsync(claim, wait: false)).Leads;
+
+    private static StoreClaim Claim() => new(Guid.NewGuid(), "equal", Second, HasKey: false);
+}
