@@ -22,7 +22,7 @@ using Walrus.Storage.Snapshots;
 
 namespace Walrus.Grains;
 
-/// <summary>What the actors of one process work with.</summary>
+/// <summary>The dependencies of one process's actors.</summary>
 public sealed record ActorParts
 {
     /// <summary>The network.</summary>
@@ -34,13 +34,13 @@ public sealed record ActorParts
     /// <summary>Where states of the ledger are kept, so that a start need not execute all history; null to keep none.</summary>
     public ILedgerSnapshots? Snapshots { get; init; }
 
-    /// <summary>Where events of any age are kept; the newest in memory unless something else is said. Closed by whoever opened it.</summary>
+    /// <summary>Where events of any age are kept; the newest in memory unless something else is said. The caller closes it.</summary>
     public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
 
     /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
     public LedgerClient? RemoteLedger { get; init; }
 
-    /// <summary>Where this process keeps the committee's signatures. Closed by whoever opened it.</summary>
+    /// <summary>Where this process keeps the committee's signatures. The caller closes it.</summary>
     public required ICheckpointStore Checkpoints { get; init; }
 
     /// <summary>The network's time.</summary>
@@ -134,7 +134,7 @@ public static class ActorExtensions
         return services;
     }
 
-    /// <summary>Orleans takes its time from here. The clocks of other machines are no reason to give up those that join.</summary>
+    /// <summary>Orleans takes its time from here. The clocks of other machines are not a reason to give up those that join.</summary>
     private static void AddSteadyTime(this IServiceCollection services, TimeProvider machine)
     {
         services.AddSingleton<TimeProvider>(new SteadyClock(machine));

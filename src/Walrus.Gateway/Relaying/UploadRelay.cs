@@ -16,8 +16,8 @@ internal sealed partial class UploadRelay(
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
     /// <summary>Refuses what no node would confirm. It needs no body, so that none is sent for nothing.</summary>
-    /// <exception cref="RefusalException">Nobody has registered the blob so.</exception>
-    /// <exception cref="LedgerBehindException">Whether somebody has cannot be said yet.</exception>
+    /// <exception cref="RefusalException">The blob is not registered in this way.</exception>
+    /// <exception cref="LedgerBehindException">The replica is too far behind to tell.</exception>
     public async ValueTask RequireRegisteredAsync(RelayRequest request, CancellationToken cancellation)
     {
         if (IsRegistered(request))

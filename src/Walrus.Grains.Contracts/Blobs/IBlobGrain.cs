@@ -13,7 +13,7 @@ public interface IBlobGrain : IGrainWithStringKey
     const string LostAfter = "00:00:08";
 
     /// <summary>
-    /// What a store has to do: nothing, when a sufficient permanent copy is certified; or register, and send to the
+    /// The work of a store: nothing, when a sufficient permanent copy is certified; or register, and send to the
     /// nodes what they lack.
     /// </summary>
     [Alias("plan"), ResponseTimeout(LostAfter)]
@@ -28,7 +28,7 @@ public interface IBlobGrain : IGrainWithStringKey
     Task<SubmissionReply> CertifyAsync(Guid operation, LedgerSubmission certification, string[] lagging);
 }
 
-/// <summary>What a publisher was asked to store.</summary>
+/// <summary>The parameters of a store.</summary>
 /// <param name="Operation">Names the operation, so that a repeated call is recognised.</param>
 /// <param name="Epochs">How many epochs from the current one.</param>
 /// <param name="Permanent">Whether the blob must not be deletable.</param>

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Contracts.Checkpoints;
 
 /// <summary>
-/// Gathers the committee's signatures under blocks, key 0, so that all processes share one gathering. It decides nothing: whoever asks
+/// Gathers the committee's signatures under blocks, key 0, so that all processes share one gathering. It decides nothing: the caller
 /// verifies what comes back, and a second activation would gather as good a certificate.
 /// </summary>
 [Alias("walrus.checkpoints")]
@@ -20,7 +20,7 @@ public interface ICheckpointGrain : IGrainWithIntegerKey
     [Alias("certify"), AlwaysInterleave, ResponseTimeout(LostAfter)]
     Task<byte[]?> CertifyAsync(ulong height);
 
-    /// <summary>BCS of the newest checkpoint, gathered anew when it is older than a second and there are blocks since; null when there is none.</summary>
+    /// <summary>BCS of the newest checkpoint, gathered again when it is older than a second and there are blocks since; null when there is none.</summary>
     [Alias("latest"), AlwaysInterleave, ResponseTimeout(LostAfter)]
     Task<byte[]?> LatestAsync();
 

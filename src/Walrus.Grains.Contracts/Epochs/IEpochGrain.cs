@@ -12,7 +12,7 @@ public interface IEpochGrain : IGrainWithIntegerKey
     Task<EpochReport> WakeAsync();
 }
 
-/// <summary>What an epoch grain found or did.</summary>
+/// <summary>The state of an epoch after its grain's last step.</summary>
 /// <param name="Stage">Where its epoch stands.</param>
 /// <param name="Due">When its next step is due on the network's clock, or null if it has none.</param>
 [GenerateSerializer, Immutable, Alias("walrus.epoch-report")]

@@ -13,7 +13,7 @@ public interface ILedgerGrain : IGrainWithIntegerKey
     /// <summary>
     /// Orders, applies and journals one signed transaction; the reply comes once it is durable. The same bytes sent
     /// again are answered the same and applied once, so that an unknown outcome is resolved by sending again. A call may be lost with the
-    /// process that it was on its way to; whoever waits hears so soon enough to send again before those with later nonces are refused.
+    /// process that it was on its way to; the timeout lets the caller send again before transactions with later nonces are refused.
     /// </summary>
     [Alias("submit"), AlwaysInterleave, ResponseTimeout("00:00:04")]
     Task<SubmissionReply> SubmitAsync(LedgerSubmission submission);
@@ -43,7 +43,7 @@ public sealed record LedgerSubmission([property: Id(0)] byte[] SignedTransaction
 [GenerateSerializer, Immutable, Alias("walrus.payment-fence")]
 public sealed record PaymentFence([property: Id(0)] BlobId Blob, [property: Id(1)] long PlannedAt);
 
-/// <summary>What became of a submitted transaction.</summary>
+/// <summary>The outcome of a submitted transaction.</summary>
 /// <param name="Refusal">Reason name when the transaction was refused and is in no block; otherwise null.</param>
 /// <param name="Effects">BCS of the effects when it is in a block, whether it succeeded or aborted.</param>
 /// <param name="Head">Journal entries that include it.</param>

@@ -13,7 +13,7 @@ public interface INodeControlGrain : IGrainWithStringKey
     [Alias("is-running")]
     Task<bool> IsRunningAsync();
 
-    /// <summary>The node answers nothing from now on; its process goes on.</summary>
+    /// <summary>The node answers nothing from now on; its process keeps running.</summary>
     [Alias("stop")]
     Task StopAsync();
 
@@ -40,7 +40,7 @@ public interface INodeControlGrain : IGrainWithStringKey
     [Alias("scrub")]
     Task ScrubAsync();
 
-    /// <summary>What a storage challenge would find of the node if it were held now.</summary>
+    /// <summary>Rehearses a storage challenge on the node's current data.</summary>
     [Alias("rehearse"), AlwaysInterleave, ResponseTimeout("00:10:00")]
     Task<RehearsalReport> RehearseAsync();
 

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Grains.Contracts.Nodes;
 
-/// <summary>What a storage challenge would find of a node if it were held now.</summary>
+/// <summary>The result that a node would get in a storage challenge held now.</summary>
 /// <param name="Blobs">How many blobs it would ask for.</param>
 /// <param name="Shards">How many shards the node has to prove.</param>
 /// <param name="Failing">Shards that it could not prove, ascending.</param>

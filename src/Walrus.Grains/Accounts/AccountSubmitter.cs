@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Accounts;
@@ -159,7 +160,7 @@ public sealed class AccountSubmitter
             try
             {
                 SubmissionReply reply = await by(submission).WaitAsync(cancellation);
-                _replica.Answering.GoOn();
+                _replica.Answering.Clear();
                 return reply;
             }
             catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellation.IsCancellationRequested)
@@ -175,3 +176,34 @@ public sealed class AccountSubmitter
         }
     }
 }
+
+/// <summary>One submitter per account of this process.</summary>
+public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock)
+{
+    private readonly ConcurrentDictionary<Address, AccountSubmitter> _submitters = new();
+    private readonly IGrainFactory? _grains;
+
+    /// <summary>Submitters that get their nonces from the accounts' grains, so that other processes of the cluster may use the same accounts.</summary>
+    public AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock, IGrainFactory grains)
+        : this(operatorAccount, ledger, replica, clock) => _grains = grains;
+
+    /// <summary>Submits the permissionless steps that this process takes.</summary>
+    public AccountSubmitter Operator => For(operatorAccount.Account);
+
+    /// <summary>The submitter of an account.</summary>
+    public AccountSubmitter For(Ed25519Account account) =>
+        _submitters.GetOrAdd(account.Address, address => new AccountSubmitter(account, ledger, replica, clock) { Grain = _grains?.GetGrain<IAccountGrain>(address.ToString()) });
+}
+
+/// <summary>The account in whose name this process takes permissionless steps.</summary>
+public sealed record ProcessAccount(Ed25519Account Account);
+
+/// <summary>The ledger did not apply a transaction.</summary>
+public sealed class LedgerRefusedException(string reason) : Exception($"The ledger refused the transaction: {reason}.")
+{
+    /// <summary>Reason name as in the specification.</summary>
+    public string Reason { get; } = reason;
+}
+
+/// <summary>The ledger did not say in time what became of a transaction: it may still be applied until it expires, or never.</summary>
+public sealed class LedgerSilentException(Exception lastFailure) : Exception("The ledger does not answer.", lastFailure);

@@ -23,7 +23,7 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
     private const int Waiting = 1024;
     private const int Together = 256;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(8);
 
     private readonly Channel<Request> _requests = Channel.CreateBounded<Request>(new BoundedChannelOptions(Waiting) { SingleReader = true });
 
@@ -34,7 +34,7 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
     public async Task<AvailabilityProof> ProveAsync(BlobId blob, Epoch from, CancellationToken cancellation = default)
     {
         // The first block that a committee answers for comes after block 0.
-        if (!await replica.WaitForHeightAsync(1, Patience, clock.Underlying, cancellation))
+        if (!await replica.WaitForHeightAsync(1, ProofTimeout, clock.Underlying, cancellation))
             throw new ProofUnavailableException("the ledger has no block yet that a committee signs");
         if (remote is not null)
             return await ProveRemotelyAsync(remote, blob, from, cancellation);
@@ -43,7 +43,7 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
             throw new ProofUnavailableException("too many proofs are being asked for");
         try
         {
-            (Checkpoint checkpoint, AvailabilityEvidence evidence) = await request.Done.Task.WaitAsync(Patience, clock.Underlying, cancellation);
+            (Checkpoint checkpoint, AvailabilityEvidence evidence) = await request.Done.Task.WaitAsync(ProofTimeout, clock.Underlying, cancellation);
             return new AvailabilityProof(checkpoint, evidence, await HandoversAsync(from, checkpoint.Header.Epoch, cancellation));
         }
         catch (TimeoutException)
@@ -97,7 +97,7 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
         ImmutableArray<CommitteeHandover>.Builder handovers = ImmutableArray.CreateBuilder<CommitteeHandover>();
         for (Epoch epoch = from.Value == 0 ? new Epoch(1) : from; epoch < to; epoch = epoch.Plus(1))
         {
-            TimeSpan left = Patience - clock.GetElapsedTime(asked);
+            TimeSpan left = ProofTimeout - clock.GetElapsedTime(asked);
             handovers.Add(await keeper.WaitForHandoverAsync(epoch, left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellation)
                 ?? throw new ProofUnavailableException($"the hand-over of the committee of epoch {epoch} is not signed yet"));
         }

@@ -18,7 +18,7 @@ namespace Walrus.Grains.Checkpoints;
 /// </summary>
 public sealed partial class CheckpointGatherer(LedgerReplica replica, StorageNodeClients nodes, NetworkClock clock, ILogger<CheckpointGatherer> logger)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstWave = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
@@ -27,7 +27,7 @@ public sealed partial class CheckpointGatherer(LedgerReplica replica, StorageNod
     /// <summary>The checkpoint of the block at <paramref name="height"/>; null when too few signed in time.</summary>
     public async Task<Checkpoint?> GatherAsync(ulong height)
     {
-        if (await replica.WaitForHeaderAsync(height, Patience, clock.Underlying) is not { } header || FindSigners(header) is not { } signers)
+        if (await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying) is not { } header || FindSigners(header) is not { } signers)
             return null;
         ConfirmationAggregator signatures = new(signers.Roster.Certifying, Checkpoint.MessageOf(header));
         ConfirmationCertificate? certificate = await GatherAsync(signatures, signers, header);

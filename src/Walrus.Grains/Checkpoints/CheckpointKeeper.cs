@@ -18,7 +18,7 @@ public sealed partial class CheckpointKeeper(
     LedgerReplica replica, LedgerFounding founding, ICheckpointStore store, CheckpointGuard guard, ICheckpointSource source, NetworkClock clock, ILogger<CheckpointKeeper> logger)
     : BackgroundService
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
 
     // How often a hand-over could not be had: one that cannot be at all keeps no other from its turn.
     private readonly Dictionary<Epoch, int> _refusals = [];
@@ -165,7 +165,7 @@ public sealed partial class CheckpointKeeper(
     /// <summary>Verifies a checkpoint against what this process executed, and keeps it if it is newer.</summary>
     internal async Task<Checkpoint?> AcceptAsync(Checkpoint checkpoint)
     {
-        BlockHeader? own = await replica.WaitForHeaderAsync(checkpoint.Header.Height, Patience, clock.Underlying);
+        BlockHeader? own = await replica.WaitForHeaderAsync(checkpoint.Header.Height, HeaderTimeout, clock.Underlying);
         if (own != checkpoint.Header || replica.Read(machine => CheckpointGatherer.RosterOf(machine, own)) is not { } roster)
             return null;
         await Task.Run(() => checkpoint.Verify(roster, founding.Certificates));

@@ -16,16 +16,16 @@ namespace Walrus.Grains.Checkpoints;
 public sealed class CheckpointSigner(
     LedgerReplica replica, LedgerArchive archive, ICheckpointStore store, CheckpointGuard guard, NetworkClock clock, LedgerReplay? replay = null)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>BCS of the signed message; null when the block does not arrive in time.</summary>
     public async Task<byte[]?> SignAsync(LocalNode node, ulong height)
     {
         ArgumentNullException.ThrowIfNull(node);
         await guard.RequireAsync();
-        if ((await replica.WaitForHeaderAsync(height, Patience, clock.Underlying) ?? await FindHandedOverAsync(height)) is not { } header)
+        if ((await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying) ?? await FindHandedOverAsync(height)) is not { } header)
             return null;
-        if (replay is not null && replica.Headers.IsMadeHere(height) && await replay.FindAsync(height, Patience) != header)
+        if (replay is not null && replica.Headers.IsMadeHere(height) && await replay.FindAsync(height, HeaderTimeout) != header)
             return null;
         ProtocolMessage message = Checkpoint.MessageOf(header);
         return BcsFormat.ToBytes(SignedMessage.Sign(node.ProtocolKey, message.Epoch, message.Body));

@@ -30,7 +30,7 @@ public sealed class ExecutedHeaders
             return _recent.GetValueOrDefault(height) ?? _turns.GetValueOrDefault(height);
     }
 
-    /// <summary>Whether the block at a height was made by this process, and its bytes executed by nobody here.</summary>
+    /// <summary>Whether the block at a height was made by this process, and not yet replayed here.</summary>
     internal bool IsMadeHere(ulong height)
     {
         lock (_lock)

@@ -10,7 +10,7 @@ namespace Walrus.Grains.Epochs;
 /// <summary>Wakes the grain of the current epoch at start, on every block, and when its next step is due (control plane 4.4).</summary>
 internal sealed partial class EpochDriver(LedgerReplica replica, IGrainFactory grains, NetworkClock clock, ILogger<EpochDriver> logger) : BackgroundService
 {
-    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
     private bool _isFailing;
@@ -35,9 +35,9 @@ internal sealed partial class EpochDriver(LedgerReplica replica, IGrainFactory g
         {
             EpochReport report = await grains.GetGrain<IEpochGrain>(current.Value).WakeAsync();
             _isFailing = false;
-            TimeSpan wait = report.Due is { } due ? due - clock.GetUtcNow() : LongestWait;
+            TimeSpan wait = report.Due is { } due ? due - clock.GetUtcNow() : MaxWait;
             // A step that is due and was not taken has been refused, as by a full disk.
-            return wait <= TimeSpan.Zero ? PauseAfterFailure : TimeSpan.FromTicks(Math.Clamp(wait.Ticks, TimeSpan.TicksPerMillisecond, LongestWait.Ticks));
+            return wait <= TimeSpan.Zero ? PauseAfterFailure : TimeSpan.FromTicks(Math.Clamp(wait.Ticks, TimeSpan.TicksPerMillisecond, MaxWait.Ticks));
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {

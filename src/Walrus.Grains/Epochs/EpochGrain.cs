@@ -11,7 +11,7 @@ namespace Walrus.Grains.Epochs;
 
 /// <summary>
 /// Drives one epoch: an alarm when its shards take too long to move, voting end when half of it is over, subsidies and the change to the
-/// next when all of it is (control plane 4.4). It reads the local replica each time, so a crash, a second activation or somebody else's
+/// next when all of it is (control plane 4.4). It reads the local replica each time, so a crash, a second activation or another process's
 /// step costs nothing but a refused transaction.
 /// </summary>
 internal sealed partial class EpochGrain(LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ILogger<EpochGrain> logger) : Grain, IEpochGrain
@@ -20,7 +20,7 @@ internal sealed partial class EpochGrain(LedgerReplica replica, AccountSubmitter
 
     public async Task<EpochReport> WakeAsync()
     {
-        EpochReport report = Look();
+        EpochReport report = Inspect();
         if (report.Due is not { } due || due > clock.GetUtcNow())
             return report;
         try
@@ -29,11 +29,11 @@ internal sealed partial class EpochGrain(LedgerReplica replica, AccountSubmitter
         }
         catch (LedgerRefusedException)
         {
-            // The step is permissionless: somebody else took it first, which the next look shows.
+            // The step is permissionless: another process took it first, which the next read shows.
             await replica.CatchUpAsync();
         }
 
-        return Look();
+        return Inspect();
     }
 
     private Task TakeStepAsync(EpochStage stage) => stage switch
@@ -73,7 +73,7 @@ internal sealed partial class EpochGrain(LedgerReplica replica, AccountSubmitter
 
     private Epoch Mine => new((uint)this.GetPrimaryKeyLong());
 
-    private EpochReport Look()
+    private EpochReport Inspect()
     {
         EpochStatus status = replica.Read(static machine => machine.EpochStatus);
         if (status.Epoch != Mine)

@@ -13,10 +13,10 @@ namespace Walrus.Grains.Epochs;
 internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ILogger logger)
 {
     // Nodes that come back together with this process attest in a moment, however long they were away.
-    private static readonly TimeSpan LeastPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinGracePeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PauseBetweenAlarms = TimeSpan.FromHours(1);
 
-    private readonly DateTimeOffset _begun = clock.GetUtcNow();
+    private readonly DateTimeOffset _started = clock.GetUtcNow();
     private DateTimeOffset _raisedAt;
     private EpochSyncOverdue? _raised;
 
@@ -29,14 +29,14 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
         if (_raised is { } alarm)
             return synced > alarm.SyncedWeight ? _raisedAt : _raisedAt + PauseBetweenAlarms;
         // The genesis knows no time, so the ledger counts the first sync from 1970.
-        ulong startMs = epoch.Value == 1 ? (ulong)_begun.ToUnixTimeMilliseconds() : 0;
+        ulong startMs = epoch.Value == 1 ? (ulong)_started.ToUnixTimeMilliseconds() : 0;
         DateTimeOffset due = EpochDeadlines.At((UInt128)startMs + timeoutMs);
-        DateTimeOffset earliest = _begun + LeastPatience;
+        DateTimeOffset earliest = _started + MinGracePeriod;
         return due > earliest ? due : earliest;
     }
 
     /// <summary>Raises the alarm on the ledger.</summary>
-    /// <exception cref="LedgerRefusedException">The sync has ended meanwhile.</exception>
+    /// <exception cref="LedgerRefusedException">The sync has already ended.</exception>
     public async Task RaiseAsync()
     {
         TransactionEffects effects = await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new ForceSyncDone()));
@@ -54,7 +54,7 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
     private static partial class Log
     {
         [LoggerMessage(1, LogLevel.Warning,
-            "Epoch {Epoch} goes on although only {Synced} of {Shards} shards reached their nodes in time. Look at the nodes that have not confirmed theirs: {Nodes}.")]
+            "Epoch {Epoch} continues although only {Synced} of {Shards} shards reached their nodes in time. Look at the nodes that have not confirmed theirs: {Nodes}.")]
         public static partial void GoesOn(ILogger logger, Epoch epoch, int synced, int shards, string nodes);
 
         [LoggerMessage(2, LogLevel.Warning,

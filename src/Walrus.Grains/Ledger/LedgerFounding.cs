@@ -8,7 +8,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Genesis is a compare-and-swap at journal position 0: the first writer wins, everybody else verifies that it is the same
+/// Genesis is a compare-and-swap at journal position 0: the first writer wins, every other process verifies that it is the same
 /// network (ledger format 6).
 /// </summary>
 /// <param name="Genesis">The network this process belongs to.</param>

@@ -3,7 +3,7 @@ using Orleans.Runtime.MembershipService.SiloMetadata;
 namespace Walrus.Grains.Placement;
 
 /// <summary>
-/// The storage nodes that silos of this cluster host now. Others of the same network, which another cluster hosts or nobody, have no grains
+/// The storage nodes that silos of this cluster host now. Others of the same network, which are down or in another cluster, have no grains
 /// here: they are reached by HTTP only (interfaces 7.5).
 /// </summary>
 public sealed class ClusterNodes(ISiloStatusOracle silos, ISiloMetadataCache metadata)

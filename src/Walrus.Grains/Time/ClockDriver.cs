@@ -6,7 +6,7 @@ using Walrus.Ledger.Epochs;
 
 namespace Walrus.Grains.Time;
 
-/// <summary>What the network's clock shows.</summary>
+/// <summary>A reading of the network's clock.</summary>
 public readonly record struct ClockReading(DateTimeOffset Now, Epoch Epoch);
 
 /// <summary>
@@ -15,7 +15,7 @@ public readonly record struct ClockReading(DateTimeOffset Now, Epoch Epoch);
 /// </summary>
 public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedgerOrderer ledger, ChallengePace? challenge = null) : IDisposable
 {
-    private static readonly TimeSpan PatiencePerDeadline = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StageTimeout = TimeSpan.FromSeconds(30);
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     /// <summary>The present time and epoch.</summary>
@@ -37,14 +37,14 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
         }
     }
 
-    /// <summary>Moves the clock until <paramref name="count"/> more epochs have begun and settled.</summary>
+    /// <summary>Moves the clock until <paramref name="count"/> more epochs have started and settled.</summary>
     public async Task AdvanceEpochsAsync(uint count, CancellationToken cancellation = default)
     {
         await _turn.WaitAsync(cancellation);
         try
         {
             Epoch target = Read().Epoch.Plus(count);
-            while (Look() is { } now && (now.Epoch < target || now.Kind == EpochPhaseKind.ChangeSync))
+            while (Inspect() is { } now && (now.Epoch < target || now.Kind == EpochPhaseKind.ChangeSync))
                 await StepAsync(DateTimeOffset.MaxValue, cancellation);
         }
         finally
@@ -80,7 +80,7 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
     /// <summary>To the next deadline of the epoch or of its storage challenge, or to <paramref name="target"/>, whichever is first.</summary>
     private async Task StepAsync(DateTimeOffset target, CancellationToken cancellation)
     {
-        Stage stage = Look();
+        Stage stage = Inspect();
         DateTimeOffset next = stage.Deadline is { } due && due < target ? due : target;
         if (stage.Deadline is not null && challenge?.FindNext(clock.GetUtcNow()) is { } step && step < next)
         {
@@ -114,20 +114,20 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
 
     private async Task WaitUntilPastAsync(Stage stage, CancellationToken cancellation)
     {
-        using CancellationTokenSource limit = new(PatiencePerDeadline, clock.Underlying);
+        using CancellationTokenSource limit = new(StageTimeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         try
         {
-            for (Task moved = replica.NextMove(); Look() == stage; moved = replica.NextMove())
+            for (Task moved = replica.NextMove(); Inspect() == stage; moved = replica.NextMove())
                 await moved.WaitAsync(either.Token);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            throw new TimeoutException($"Epoch {stage.Epoch} stayed in {stage.Kind} for {PatiencePerDeadline.TotalSeconds} s: too few storage nodes answer.");
+            throw new TimeoutException($"Epoch {stage.Epoch} stayed in {stage.Kind} for {StageTimeout.TotalSeconds} s: too few storage nodes answer.");
         }
     }
 
-    private Stage Look()
+    private Stage Inspect()
     {
         EpochStatus status = replica.Read(static machine => machine.EpochStatus);
         return new Stage(status.Epoch, status.Phase.Kind, status.NextDeadline());

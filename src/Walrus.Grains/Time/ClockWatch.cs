@@ -29,7 +29,7 @@ public sealed partial class ClockWatch(
         LedgerAhead,
     }
 
-    /// <summary>What is wrong with the time, in one sentence; null if nothing is.</summary>
+    /// <summary>One sentence that describes a problem with the clock; null if there is none.</summary>
     public string? Trouble { get; private set; }
 
     /// <summary>Looks at the clocks once.</summary>

@@ -2,7 +2,7 @@ namespace Walrus.Grains.Time;
 
 /// <summary>
 /// Wall time that no leap of the machine's clock moves. It follows that clock while the steady clock agrees with it within a minute. If they disagree,
-/// it goes on by the steady clock, until the machine's clock has held for a minute: <see cref="ClockWatch"/> looks at it.
+/// it follows the steady clock, until the machine's clock has held for a minute: <see cref="ClockWatch"/> looks at it.
 /// </summary>
 /// <param name="machine">The machine's clocks.</param>
 public sealed class GuardedClock(TimeProvider machine) : TimeProvider
@@ -26,7 +26,7 @@ public sealed class GuardedClock(TimeProvider machine) : TimeProvider
     /// <inheritdoc/>
     public override long TimestampFrequency => machine.TimestampFrequency;
 
-    /// <summary>What the machine's clock says, right or wrong.</summary>
+    /// <summary>The machine's wall clock, unchecked.</summary>
     internal DateTimeOffset Raw => machine.GetUtcNow();
 
     private DateTimeOffset Expected => new DateTimeOffset(Interlocked.Read(ref _startTicks), TimeSpan.Zero) + machine.GetElapsedTime(_started);

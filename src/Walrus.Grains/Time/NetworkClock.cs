@@ -5,7 +5,7 @@ namespace Walrus.Grains.Time;
 /// <summary>
 /// The network's time: the machine's clock plus an offset that only grows. It is a provider of its own, apart from the one
 /// Orleans runs on, so that moving it moves epochs and nothing else (control plane 4.8). Every process of a network holds one; the
-/// offset stands in the ledger's journal. At a start the time goes on from the ledger's last block, until a clock that is ahead of it has held for a minute.
+/// offset stands in the ledger's journal. At a start the time resumes from the ledger's last block, until a clock that is ahead of it has held for a minute.
 /// </summary>
 public sealed class NetworkClock : TimeProvider
 {
@@ -19,7 +19,7 @@ public sealed class NetworkClock : TimeProvider
     private readonly long _started;
     private readonly DateTimeOffset? _frozenAt;
     private long _offsetTicks;
-    private bool _hasBegun;
+    private bool _hasStarted;
 
     /// <summary>A clock that starts level with <paramref name="inner"/>.</summary>
     public NetworkClock(TimeProvider inner) =>
@@ -50,7 +50,7 @@ public sealed class NetworkClock : TimeProvider
     /// <inheritdoc/>
     public override long TimestampFrequency => _machine.TimestampFrequency;
 
-    /// <summary>What has passed of the network's time since this clock was made, by the steady clock and the offset: timers go by it.</summary>
+    /// <summary>Network time elapsed since this clock was made, by the steady clock and the offset: timers go by it.</summary>
     internal TimeSpan Elapsed => (IsFrozen ? TimeSpan.Zero : _machine.GetElapsedTime(_started)) + Offset;
 
     /// <summary>The same as <see cref="Underlying"/>, for those who watch it.</summary>
@@ -59,12 +59,12 @@ public sealed class NetworkClock : TimeProvider
     /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow() => (_frozenAt ?? _confirmed.GetUtcNow()) + Offset;
 
-    /// <summary>Goes on from the ledger's last block if the machine's clock is ahead of it, once in a process.</summary>
+    /// <summary>Resumes from the ledger's last block if the machine's clock is ahead of it, once in a process.</summary>
     internal void BeginAt(ulong lastBlockMs)
     {
-        if (_hasBegun)
+        if (_hasStarted)
             return;
-        _hasBegun = true;
+        _hasStarted = true;
         // The genesis knows no time.
         if (lastBlockMs > 0 && !IsFrozen && lastBlockMs < GetUnixMilliseconds())
             _confirmed.Set(DateTimeOffset.FromUnixTimeMilliseconds((long)lastBlockMs) - Offset);

@@ -4,7 +4,7 @@ namespace Walrus.Grains.Time;
 internal sealed class NetworkTimer : ITimer
 {
     // System timers refuse spans beyond 49 days; an early wake-up only sets the timer again.
-    private static readonly TimeSpan LongestSleep = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxSleep = TimeSpan.FromDays(1);
 
     private readonly NetworkClock _clock;
     private readonly TimerCallback _callback;
@@ -88,6 +88,6 @@ internal sealed class NetworkTimer : ITimer
             return TimeSpan.Zero;
         if (_clock.IsFrozen)
             return Timeout.InfiniteTimeSpan;
-        return left < LongestSleep ? left : LongestSleep;
+        return left < MaxSleep ? left : MaxSleep;
     }
 }

@@ -129,12 +129,12 @@ public sealed class AccountSubmitterTests
     {
         FakeTimeProvider time = new();
         NonceLeases leases = new(time);
-        Assert.Equal([7ul, 8, 9], [leases.Lease(7), leases.Lease(7), leases.Lease(3)]);
+        Assert.Equal([7ul, 8ul, 9ul], [leases.Lease(7), leases.Lease(7), leases.Lease(3)]);
         leases.Release(8);
         time.Advance(NonceLeases.Duration / 2);
         Assert.Equal(8ul, leases.Lease(7));
         time.Advance(NonceLeases.Duration / 2);
-        Assert.Equal([7ul, 9], [leases.Lease(7), leases.Lease(7)]);
+        Assert.Equal([7ul, 9ul], [leases.Lease(7), leases.Lease(7)]);
     }
 
     [Fact]

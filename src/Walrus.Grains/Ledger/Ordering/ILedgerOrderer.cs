@@ -1,11 +1,16 @@
+using Walrus.Client.Http;
+using Walrus.Client.Ledger;
+using Walrus.Core.Bcs;
 using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Whoever orders the ledger: the actor of this cluster, or another cluster (interfaces 7.5).</summary>
+/// <summary>The ledger's orderer: the actor of this cluster, or another cluster (interfaces 7.5).</summary>
 public interface ILedgerOrderer
 {
-    /// <summary>Sees to it that there is a ledger, before anybody asks for it.</summary>
+    /// <summary>Ensures that the ledger exists before the first request.</summary>
     Task StartAsync(CancellationToken cancellation);
 
     /// <summary>
@@ -17,4 +22,64 @@ public interface ILedgerOrderer
     /// <summary>Moves the network's clock forward, durably (development only). Returns the journal head afterwards.</summary>
     /// <exception cref="NotSupportedException">Another cluster orders the ledger.</exception>
     Task<long> AdvanceClockAsync(TimeSpan by);
+}
+
+/// <summary>The orderer's actor in this cluster.</summary>
+public sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : ILedgerOrderer
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    private ILedgerGrain Grain => grains.GetGrain<ILedgerGrain>(0);
+
+    /// <inheritdoc/>
+    public async Task StartAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                await Grain.GetHeadAsync().WaitAsync(cancellation);
+                return;
+            }
+            catch (Exception) when (!cancellation.IsCancellationRequested)
+            {
+                // A failing orderer logs its failure where it runs; this process keeps trying.
+                await Task.Delay(Pause, clock.Underlying, cancellation);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task<SubmissionReply> SubmitAsync(LedgerSubmission submission) => Grain.SubmitAsync(submission);
+
+    /// <inheritdoc/>
+    public Task<long> AdvanceClockAsync(TimeSpan by) => Grain.AdvanceClockAsync(by);
+}
+
+/// <summary>Another cluster orders the ledger: transactions go to its gateway.</summary>
+public sealed class RemoteOrderer(LedgerClient ledger) : ILedgerOrderer
+{
+    /// <inheritdoc/>
+    public Task StartAsync(CancellationToken cancellation) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
+    {
+        ArgumentNullException.ThrowIfNull(submission);
+        try
+        {
+            TransactionEffects effects = await ledger.SubmitAsync(SignedTransaction.FromBytes(submission.SignedTransaction));
+            // The gateway had the block before it answered: up to where it stands now the block is there.
+            ulong head = (await ledger.GetInfoAsync()).HeadHeight;
+            return new SubmissionReply(null, BcsFormat.ToBytes(effects), RemoteLedgerJournal.PositionAfter(head));
+        }
+        catch (LedgerApiException refused) when (refused is { Status: ErrorStatus.FailedPrecondition or ErrorStatus.InvalidArgument, Reason: { } reason })
+        {
+            return new SubmissionReply(reason, null, 0);
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task<long> AdvanceClockAsync(TimeSpan by) =>
+        throw new NotSupportedException("The clock of this network is that of the cluster that orders its ledger.");
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>What keeps one part of the ledger from its work at the moment.</summary>
+/// <summary>The failure, if any, that currently stalls one part of the ledger.</summary>
 /// <param name="part">Which part, as the subject of a sentence.</param>
 /// <param name="log">Hears of it; one for all parts, which often wait for the same.</param>
 internal sealed class LedgerCondition(string part, TroubleLog log)
@@ -12,7 +12,7 @@ internal sealed class LedgerCondition(string part, TroubleLog log)
     /// <summary>The trouble in one sentence; null while there is none.</summary>
     public string? Trouble => _trouble;
 
-    /// <summary>It cannot go on, because of this.</summary>
+    /// <summary>Records the failure that stalls this part.</summary>
     public void Fail(Exception cause)
     {
         string trouble = $"{part} waits: {cause.Message}";
@@ -21,7 +21,7 @@ internal sealed class LedgerCondition(string part, TroubleLog log)
     }
 
     /// <summary>It works.</summary>
-    public void GoOn()
+    public void Clear()
     {
         if (_trouble is null)
             return;
@@ -76,7 +76,7 @@ internal sealed partial class TroubleLog(ILogger logger)
         [LoggerMessage(1, LogLevel.Warning, "{Trouble}")]
         public static partial void Begins(ILogger logger, string trouble);
 
-        [LoggerMessage(2, LogLevel.Warning, "{Part} goes on.")]
+        [LoggerMessage(2, LogLevel.Warning, "{Part} has recovered.")]
         public static partial void IsOver(ILogger logger, string part);
     }
 }

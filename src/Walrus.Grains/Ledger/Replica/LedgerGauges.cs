@@ -8,7 +8,7 @@ using Walrus.Ledger.Epochs;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Where the ledger stands as this process knows it. The gauges read the replica only when somebody looks at them.</summary>
+/// <summary>Where the ledger stands as this process knows it. The gauges read the replica only when they are collected.</summary>
 internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, NetworkClock clock) : IHostedService
 {
     private readonly CapacityForecast _forecast = new(clock);
@@ -25,7 +25,7 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
             machine => machine.EpochStatus.NextDeadline() is { } due ? Math.Max(0, (clock.GetUtcNow() - due).TotalSeconds) : 0);
         Observe(meter, "walrus.capacity.sold", "By", "Encoded bytes that are sold for the current epoch.", static machine => machine.UsedCapacity);
         Observe(meter, "walrus.capacity.offered", "By", "Encoded bytes that may be sold for each epoch.", static machine => machine.TotalCapacity);
-        Observe(meter, "walrus.capacity.left", "d", "Time until all capacity is sold, if sales go on as in the last week.",
+        Observe(meter, "walrus.capacity.left", "d", "Time until all capacity is sold, if sales continue as in the last week.",
             machine => _forecast.DaysLeft(machine.UsedCapacity, machine.TotalCapacity));
         meter.CreateObservableGauge("walrus.epoch.phase", Phases, unit: null, "1 for the phase that the epoch is in, 0 for the others.");
         return Task.CompletedTask;
@@ -34,11 +34,11 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private void Observe(Meter meter, string name, string unit, string description, Func<LedgerMachine, double> value) =>
-        meter.CreateObservableGauge(name, () => HasBegun ? [new Measurement<double>(replica.Read(value))] : Array.Empty<Measurement<double>>(), unit, description);
+        meter.CreateObservableGauge(name, () => HasStarted ? [new Measurement<double>(replica.Read(value))] : Array.Empty<Measurement<double>>(), unit, description);
 
     private IEnumerable<Measurement<int>> Phases()
     {
-        if (!HasBegun)
+        if (!HasStarted)
             return [];
         EpochPhaseKind current = replica.Read(static machine => machine.EpochStatus.Phase.Kind);
         return Enum.GetValues<EpochPhaseKind>().Select(phase =>
@@ -46,5 +46,41 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
     }
 
     /// <summary>Before the genesis there is nothing to look at.</summary>
-    private bool HasBegun => replica.Position > 0;
+    private bool HasStarted => replica.Position > 0;
+}
+
+/// <summary>In how many days all capacity is sold, if sales continue as in the last week. It remembers one total an hour.</summary>
+/// <param name="time">The network's time.</param>
+internal sealed class CapacityForecast(TimeProvider time)
+{
+    private static readonly TimeSpan Step = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Memory = TimeSpan.FromDays(7);
+
+    private readonly Lock _lock = new();
+    private readonly Queue<(DateTimeOffset At, ulong Sold)> _past = new();
+    private DateTimeOffset _last = DateTimeOffset.MinValue;
+
+    /// <summary>Takes note of what is sold now. Infinite while sales do not grow, and within the first hour.</summary>
+    /// <param name="sold">Bytes that are sold.</param>
+    /// <param name="offered">Bytes that may be sold in all.</param>
+    public double DaysLeft(ulong sold, ulong offered)
+    {
+        lock (_lock)
+        {
+            DateTimeOffset now = time.GetUtcNow();
+            if (now - _last >= Step)
+            {
+                _past.Enqueue((now, sold));
+                _last = now;
+            }
+
+            while (now - _past.Peek().At > Memory)
+                _past.Dequeue();
+            (DateTimeOffset since, ulong before) = _past.Peek();
+            if (now - since < Step || sold <= before)
+                return double.PositiveInfinity;
+            double soldPerDay = (sold - before) / (now - since).TotalDays;
+            return sold >= offered ? 0 : (offered - sold) / soldPerDay;
+        }
+    }
 }

@@ -18,7 +18,7 @@ public sealed class LedgerReplay : BackgroundService
     private readonly LedgerReplica _second;
     private readonly TimeProvider _time;
     private readonly CheckedSignatures _signatures = new();
-    private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>A replay of this process's journal.</summary>
     public LedgerReplay(ILedgerJournal journal, LedgerFounding founding, NetworkClock clock, ILedgerSnapshots? snapshots = null, ILogger<LedgerReplica>? logger = null)
@@ -44,7 +44,7 @@ public sealed class LedgerReplay : BackgroundService
     }
 
     /// <summary>The orderer of this process has taken the lead.</summary>
-    internal void Begin() => _begun.TrySetResult();
+    internal void Begin() => _started.TrySetResult();
 
     /// <summary>The orderer has made this block, whose signatures it checked.</summary>
     internal void Expect(Block block) => _signatures.Add(block);
@@ -66,7 +66,7 @@ public sealed class LedgerReplay : BackgroundService
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await _begun.Task.WaitAsync(stoppingToken);
+        await _started.Task.WaitAsync(stoppingToken);
         await _second.StartAsync(stoppingToken);
         // A block whose bytes give something else than what was made of them ends this process, as it does any other that reads them.
         await (_second.ExecuteTask ?? Task.CompletedTask).WaitAsync(stoppingToken);

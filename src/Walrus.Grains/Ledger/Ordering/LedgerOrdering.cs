@@ -74,13 +74,13 @@ internal sealed class LedgerOrdering : IAsyncDisposable
     {
         while (!_stopping.IsCancellationRequested && await TryAsync(start))
             await Task.Delay(Pause, _time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // Nobody else orders either while the process that could is frozen.
+        // No process can order while the lock's holder is frozen.
         if (_frozen is null)
             _replica.Ordering.Leave();
         else
             _replica.Ordering.Fail(_frozen);
         _sequencer.TrySetException(_frozen ?? (Exception)LedgerSequencer.Stopped());
-        // Nobody may be waiting for it.
+        // Observes the exception, in case no caller is waiting.
         _ = _sequencer.Task.Exception;
     }
 
@@ -102,7 +102,7 @@ internal sealed class LedgerOrdering : IAsyncDisposable
         }
         catch (Exception taken) when (taken is JournalConflictException or JournalLockedException)
         {
-            // Another process orders, or did a moment ago: whoever calls next finds out which.
+            // Another process orders, or did a moment ago: the next call finds out which.
             _frozen = taken is JournalLockedException { IsHolderFrozen: true } locked ? locked : null;
             return false;
         }

@@ -10,14 +10,14 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Orders transactions: one writer loop makes blocks of what the intake has, one fsync serves all that waited meanwhile. A block is
+/// Orders transactions: one writer loop makes blocks of what the intake has, one fsync serves all waiting transactions. A block is
 /// executed on the process's replica, and becomes part of it, and is answered, only when it is durable. A journal that refuses an
-/// append ends the sequencer, because somebody else writes or the outcome is unknown; whoever sent a transaction sends it again to
-/// its successor. A journal without room refuses for certain: so does the sequencer, and goes on.
+/// append ends the sequencer, because another process writes or the outcome is unknown; senders resend their transactions to
+/// its successor. A full journal is a definite refusal: the sequencer refuses the block and continues.
 /// </summary>
 internal sealed partial class LedgerSequencer : IAsyncDisposable
 {
-    private const double LeastPauseMs = 20;
+    private const double MinPauseMs = 20;
 
     private readonly ILedgerJournal _journal;
     private readonly LedgerLead _lead;
@@ -84,7 +84,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    /// <summary>What whoever waits is told when the sequencer has ended.</summary>
+    /// <summary>The failure that waiting callers get when the sequencer has ended.</summary>
     public static OperationCanceledException Stopped() => new("The ledger's orderer stopped; send again.");
 
     private async Task RunAsync()
@@ -118,13 +118,13 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         if (Machine.ChallengeBlockDueMs is not { } due)
             return idle;
         // A moment at least: a journal without room takes none of the blocks that are due.
-        double wait = Math.Max((double)due - _clock.GetUnixMilliseconds(), LeastPauseMs);
+        double wait = Math.Max((double)due - _clock.GetUnixMilliseconds(), MinPauseMs);
         return TimeSpan.FromMilliseconds(Math.Min(idle.TotalMilliseconds, wait));
     }
 
     private async Task WriteBlockAsync()
     {
-        long begun = _clock.GetTimestamp();
+        long started = _clock.GetTimestamp();
         BlockBatch batch = new();
         _intake.Collect(Machine, batch);
         PreparedBlock block = Machine.Prepare(batch.Transactions, _clock.GetUnixMilliseconds());
@@ -137,7 +137,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
             _lead.Blocks?.Appended(_clock.GetElapsedTime(handedOver));
             await _lead.CommitAsync(block, head, entry.Length);
             Volatile.Write(ref _head, head);
-            _lead.Condition.GoOn();
+            _lead.Condition.Clear();
         }
         catch (JournalFullException full)
         {
@@ -153,7 +153,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         }
 
         batch.Answer(block.Produced, Machine, Head);
-        _lead.Blocks?.Made(_clock.GetElapsedTime(begun));
+        _lead.Blocks?.Made(_clock.GetElapsedTime(started));
     }
 
     private ReadOnlyMemory<byte> Encode(Block block)

@@ -7,6 +7,6 @@ namespace Walrus.Grains.Ledger;
 public sealed class LedgerBehindException(Exception? inner = null)
     : TimeoutException("This process has not caught up with the ledger; try again in a moment.", inner)
 {
-    /// <summary>What a caller is told, with the status 503 and the advice to try again.</summary>
+    /// <summary>The reason that a caller gets, with the status 503 and the advice to try again.</summary>
     public const string Reason = "REPLICA_BEHIND";
 }

@@ -10,7 +10,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// The journal of a ledger that another cluster orders, read from its gateway: the genesis at position 0, the block of height h at
-/// position h. Whoever reads executes the blocks, and holds them against the checkpoints of the committee as those come; the gateway can
+/// position h. The reader executes the blocks, and checks them against the checkpoints of the committee as those come; the gateway can
 /// give nothing that does not follow. Nothing is appended here.
 /// </summary>
 /// <param name="ledger">Reaches the gateway.</param>

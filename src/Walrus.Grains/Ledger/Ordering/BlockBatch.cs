@@ -8,7 +8,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>What goes into the journal together, and whoever waits for it: one block, and the moves of the clock before it.</summary>
+/// <summary>One append to the journal and its waiting callers: a block, and the clock moves before it.</summary>
 internal sealed class BlockBatch
 {
     private readonly List<PendingSubmission> _submissions = [];
@@ -38,7 +38,7 @@ internal sealed class BlockBatch
         _moves.Add(move);
     }
 
-    /// <summary>Answers everybody: the block is durable, and <paramref name="machine"/> has taken it up.</summary>
+    /// <summary>Answers all callers: the block is durable, and <paramref name="machine"/> has taken it up.</summary>
     public void Answer(ProducedBlock block, LedgerMachine machine, long head)
     {
         for (int i = 0; i < _submissions.Count; i++)
@@ -63,7 +63,7 @@ internal sealed class BlockBatch
             move.Done.TrySetException(cause);
     }
 
-    /// <summary>What was not durable when it failed may be answered as neither done nor refused.</summary>
+    /// <summary>Fails all callers: the outcome of the append is unknown.</summary>
     public void Fail(Exception failure)
     {
         foreach (PendingSubmission submission in _submissions)
@@ -79,3 +79,8 @@ internal sealed class BlockBatch
         return kept.IsEmpty ? BcsFormat.ToBytes(effects) : kept;
     }
 }
+
+/// <summary>A move of the network's clock on its way into the journal.</summary>
+/// <param name="By">How far, forward.</param>
+/// <param name="Done">Set to the journal's head once it is durable.</param>
+internal sealed record ClockMove(TimeSpan By, TaskCompletionSource<long> Done);

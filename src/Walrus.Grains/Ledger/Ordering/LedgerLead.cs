@@ -27,7 +27,7 @@ internal sealed class LedgerLead(LedgerReplica replica, CancellationToken ending
     /// <summary>How ordering goes.</summary>
     public LedgerCondition Condition => Replica.Ordering;
 
-    /// <summary>Measures the blocks; null when nobody wants to know.</summary>
+    /// <summary>Measures the blocks; null without metrics.</summary>
     public BlockMetrics? Blocks => Replica.Blocks;
 
     /// <summary>How many journal entries are applied.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -18,9 +19,10 @@ namespace Walrus.Grains.Ledger;
 /// (interfaces 7.3). Where the orderer runs in this process, its blocks are made on this copy, and taken up once they are durable
 /// (<see cref="LedgerLead"/>). Queries run under a lock, so they are short and copy what they return.
 /// </summary>
-public sealed partial class LedgerReplica : BackgroundService
+public sealed class LedgerReplica : BackgroundService
 {
     private static readonly TimeSpan PauseWhenUnreachable = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1);
 
     private readonly ILedgerJournal _journal;
     private readonly TimeProvider _time;
@@ -33,9 +35,11 @@ public sealed partial class LedgerReplica : BackgroundService
     private readonly LedgerSnapshotOptions _options = new();
     private readonly Lock _state = new();
 
-    // Whoever moves the machine on holds the turn: the loop that follows the journal, or the orderer.
+    // Held by the machine's only writer: the loop that follows the journal, or the orderer.
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly CancellationTokenSource _ending = new();
+    private readonly Lock _waiters = new();
+    private TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Exception? _failure;
     private volatile bool _isLed;
     private Task? _started;
@@ -104,7 +108,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Whether this process orders the ledger.</summary>
     public bool IsLed => _isLed;
 
-    /// <summary>What keeps the ledger from going on in this process, in one sentence that names the cause; null while nothing does.</summary>
+    /// <summary>One sentence that says why the ledger is stalled in this process; null if it is not.</summary>
     public string? Trouble => Ordering.Trouble ?? Following.Trouble ?? Answering.Trouble;
 
     /// <summary>How following the journal goes.</summary>
@@ -116,7 +120,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Whether transactions of this process are answered, wherever the orderer is.</summary>
     internal LedgerCondition Answering { get; }
 
-    /// <summary>Measures the blocks that are made in this process; null when nobody wants to know.</summary>
+    /// <summary>Measures the blocks that are made in this process; null without metrics.</summary>
     internal BlockMetrics? Blocks { get; }
 
     /// <summary>Runs a query on the present state. Throws before the genesis was read (<see cref="WaitForPositionAsync"/> with 1).</summary>
@@ -124,6 +128,83 @@ public sealed partial class LedgerReplica : BackgroundService
     {
         lock (_state)
             return query(_follower.Machine);
+    }
+
+    /// <summary>Completes when <paramref name="position"/> entries are applied.</summary>
+    /// <exception cref="Exception">What stopped the replica: a corrupted journal, a block that does not follow, another network.</exception>
+    public async Task WaitForPositionAsync(long position, CancellationToken cancellation = default)
+    {
+        while (true)
+        {
+            Task moved = NextMove();
+            if (_failure is { } failure)
+                ExceptionDispatchInfo.Throw(failure);
+            if (Position >= position)
+                return;
+            _journal.Expect(position);
+            await moved.WaitAsync(cancellation);
+        }
+    }
+
+    /// <summary>Completes at the next entry that is applied after this call.</summary>
+    public Task NextMove()
+    {
+        lock (_waiters)
+            return _moved.Task;
+    }
+
+    /// <summary>Applies what is durable now, however long that takes. Request handlers use <see cref="RequireCaughtUpAsync"/>.</summary>
+    /// <exception cref="IOException">The journal cannot be read now.</exception>
+    public async Task CatchUpAsync(CancellationToken cancellation = default) =>
+        await WaitForPositionAsync(await _journal.GetHeadAsync(cancellation), cancellation);
+
+    /// <summary>
+    /// Call this before answering "not found". If it fails, the answer is "not known yet", which callers answer with 503 and
+    /// <c>Retry-After</c> (interfaces 7.3).
+    /// </summary>
+    /// <exception cref="LedgerBehindException">It has not caught up within a second.</exception>
+    public async Task RequireCaughtUpAsync(CancellationToken cancellation = default)
+    {
+        using CancellationTokenSource limit = new(CatchUpLimit, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        try
+        {
+            await CatchUpAsync(either.Token);
+        }
+        catch (Exception behind) when (behind is OperationCanceledException or IOException && !cancellation.IsCancellationRequested)
+        {
+            throw new LedgerBehindException(behind);
+        }
+    }
+
+    /// <summary>Completes when the replica has applied what was durable at some moment since the call, however often the journal fails.</summary>
+    public async Task WaitUntilCaughtUpAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                await CatchUpAsync(cancellation);
+                return;
+            }
+            catch (IOException)
+            {
+                // The loop that follows the journal says so.
+                await Task.Delay(PauseWhenUnreachable, _time, cancellation);
+            }
+        }
+    }
+
+    private void Announce()
+    {
+        TaskCompletionSource moved;
+        lock (_waiters)
+        {
+            moved = _moved;
+            _moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+
+        moved.SetResult();
     }
 
     /// <summary>
@@ -148,7 +229,7 @@ public sealed partial class LedgerReplica : BackgroundService
         }
         catch
         {
-            // Whoever is the orderer instead needs the lock.
+            // The next orderer needs the lock.
             await _journal.ReleaseWriterAsync();
             _turn.Release();
             throw;
@@ -165,7 +246,7 @@ public sealed partial class LedgerReplica : BackgroundService
         _replay?.Expect(block.Produced.Block);
         lock (_state)
             _follower.Commit(block, position);
-        Answering.GoOn();
+        Answering.Clear();
         Announce();
         await KeepAsync(bytes);
     }
@@ -227,7 +308,7 @@ public sealed partial class LedgerReplica : BackgroundService
                 try
                 {
                     await TakeTurnAsync(stoppingToken);
-                    Following.GoOn();
+                    Following.Clear();
                     await _journal.WaitForAppendAsync(Position, stoppingToken);
                 }
                 catch (IOException unreachable)
@@ -259,7 +340,7 @@ public sealed partial class LedgerReplica : BackgroundService
         }
     }
 
-    /// <summary>Applies everything that is durable now. Whoever calls holds the turn.</summary>
+    /// <summary>Applies everything that is durable now. The caller holds the turn.</summary>
     private async Task FollowAsync(CancellationToken cancellation)
     {
         if (!_follower.HasStarted && _loader is not null && await Task.Run(() => _loader.FindAsync(cancellation), cancellation) is { } restored)
@@ -289,8 +370,8 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>A block that comes from another process says that one orders the ledger.</summary>
     private void NoteOrderer()
     {
-        Ordering.GoOn();
-        Answering.GoOn();
+        Ordering.Clear();
+        Answering.Clear();
     }
 
     /// <summary>Events go to the log, and a snapshot is made if one is due; in this order, because what a snapshot skips must be in the log.</summary>

@@ -14,13 +14,13 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Finds the newest snapshot that is whole and fits the journal. One that does not is passed over with a warning: the one before
-/// it, or the journal from its beginning, gives the same state. So is one that skips a change of epoch of which nobody here has the
+/// it, or the journal from its beginning, gives the same state. So is one that skips a change of epoch for which this process lacks the
 /// hand-over, nor what it takes to gather it.
 /// </summary>
 internal sealed partial class SnapshotLoader(
     ILedgerSnapshots store, ILedgerJournal journal, LedgerFounding founding, ICheckpointStore? checkpoints, ILogger logger)
 {
-    /// <summary>The ledger to go on from, or null when no snapshot helps.</summary>
+    /// <summary>The ledger to resume from, or null when no snapshot helps.</summary>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
     public async Task<RestoredLedger?> FindAsync(CancellationToken cancellation)
     {
@@ -75,3 +75,8 @@ internal sealed partial class SnapshotLoader(
         public static partial void PassedOver(ILogger logger, long position, string what);
     }
 }
+
+/// <summary>The ledger as a snapshot has it.</summary>
+/// <param name="Machine">The state.</param>
+/// <param name="Header">What the snapshot is of.</param>
+internal sealed record RestoredLedger(LedgerMachine Machine, SnapshotHeader Header);

@@ -11,7 +11,7 @@ namespace Walrus.Grains.Ledger;
 /// <param name="arrived">Timestamp of arrival.</param>
 internal sealed class PendingSubmission(byte[] bytes, long arrived)
 {
-    /// <summary>Reason of a refusal when the bytes are no transaction.</summary>
+    /// <summary>Reason of a refusal when the bytes are not a transaction.</summary>
     public const string Malformed = "EMalformedTransaction";
 
     private readonly TaskCompletionSource<SubmissionReply> _reply = new(TaskCreationOptions.RunContinuationsAsynchronously);

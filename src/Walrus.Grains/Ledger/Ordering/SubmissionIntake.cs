@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Errors;
@@ -7,7 +8,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Where submissions wait for a block: checked off the loop, on any thread, and then in the order of each account's nonces. What is
-/// too much is refused, and leaves nothing behind. Anybody may hand something in; one loop takes it out.
+/// too much is refused, and leaves nothing behind. Any thread may submit; one loop reads.
 /// </summary>
 internal sealed class SubmissionIntake
 {
@@ -180,4 +181,93 @@ internal sealed class SubmissionIntake
         foreach (PendingSubmission overdue in _early.TakeOlderThan(oldest))
             overdue.Refuse(Reason.EWrongNonce, _head());
     }
+}
+
+/// <summary>The nonce each account needs next, counting what is already in the block being collected.</summary>
+internal sealed class BatchNonces(LedgerMachine machine)
+{
+    private readonly Dictionary<Address, ulong> _next = [];
+
+    public ulong Of(Address account) => _next.TryGetValue(account, out ulong next) ? next : machine.FindAccount(account)?.Nonce ?? 0;
+
+    public void Advance(PendingSubmission submission)
+    {
+        if (submission.Nonce == Of(submission.Sender))
+            _next[submission.Sender] = submission.Nonce + 1;
+    }
+}
+
+/// <summary>
+/// Puts transactions that arrive out of order into the order of their nonces: one that is early waits, at most
+/// <paramref name="perAccount"/> of an account (ledger format 2). Not thread-safe.
+/// </summary>
+internal sealed class NonceQueue(int perAccount)
+{
+    private readonly Dictionary<Address, SortedDictionary<ulong, PendingSubmission>> _early = [];
+
+    /// <summary>How many wait for an earlier nonce.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The account's transaction with this nonce, if it waits.</summary>
+    public PendingSubmission? Find(Address sender, ulong nonce) =>
+        _early.TryGetValue(sender, out SortedDictionary<ulong, PendingSubmission>? waiting) ? waiting.GetValueOrDefault(nonce) : null;
+
+    /// <summary>Keeps an early transaction; false when the account has too many, or this nonce is already taken.</summary>
+    public bool TryHold(PendingSubmission submission)
+    {
+        if (!_early.TryGetValue(submission.Sender, out SortedDictionary<ulong, PendingSubmission>? waiting))
+            _early[submission.Sender] = waiting = [];
+        if (waiting.Count >= perAccount || !waiting.TryAdd(submission.Nonce, submission))
+            return false;
+        Count++;
+        return true;
+    }
+
+    /// <summary>Takes out the account's transaction with this nonce, whose turn it is.</summary>
+    public PendingSubmission? Take(Address sender, ulong nonce)
+    {
+        if (!_early.TryGetValue(sender, out SortedDictionary<ulong, PendingSubmission>? waiting) || !waiting.Remove(nonce, out PendingSubmission? submission))
+            return null;
+        if (waiting.Count == 0)
+            _early.Remove(sender);
+        Count--;
+        return submission;
+    }
+
+    /// <summary>Takes out everything that arrived before <paramref name="timestamp"/>: what it waits for will not come.</summary>
+    public List<PendingSubmission> TakeOlderThan(long timestamp)
+    {
+        List<PendingSubmission> old = [.. _early.Values.SelectMany(static waiting => waiting.Values).Where(submission => submission.Arrived < timestamp)];
+        foreach (PendingSubmission submission in old)
+            Take(submission.Sender, submission.Nonce);
+        return old;
+    }
+}
+
+/// <summary>
+/// Refuses a payment for a blob that was planned without knowledge of the same account's previous payment for it. A gateway that takes over
+/// a store cannot see a registration that is still on its way; the orderer sees both. Not thread-safe.
+/// </summary>
+/// <param name="capacity">Payments remembered. Plans older than a forgotten payment, or than this orderer, are refused.</param>
+internal sealed class PaymentFences(int capacity = 50_000)
+{
+    private readonly Dictionary<(Address, BlobId), long> _paidAt = [];
+    private readonly HashSet<(Address, BlobId)> _inBlock = [];
+    private long? _knownSince;
+
+    /// <summary>Starts the block that follows <paramref name="head"/> journal entries.</summary>
+    public void StartBlock(long head)
+    {
+        foreach ((Address, BlobId) payment in _inBlock)
+            _paidAt[payment] = head;
+        _inBlock.Clear();
+        if (_knownSince is not null && _paidAt.Count <= capacity)
+            return;
+        _paidAt.Clear();
+        _knownSince = head;
+    }
+
+    /// <summary>Records a payment for the current block, unless its plan is stale.</summary>
+    public bool TryPass(Address sender, BlobId blob, long plannedAt) =>
+        plannedAt >= _knownSince && plannedAt >= _paidAt.GetValueOrDefault((sender, blob)) && _inBlock.Add((sender, blob));
 }

@@ -17,6 +17,6 @@ internal sealed class BlockMetrics(IMeterFactory meters)
     public void Appended(TimeSpan append) => _append.Record(append.TotalSeconds);
 
     /// <summary>A block is on the ledger.</summary>
-    /// <param name="block">Since it was begun.</param>
+    /// <param name="block">Time since the block was started.</param>
     public void Made(TimeSpan block) => _block.Record(block.TotalSeconds);
 }

@@ -8,27 +8,27 @@ using Walrus.Storage.Events;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Keeps what the machine no longer remembers: after every block its events go to the log. When the log fails, the ledger goes on without
-/// it; the next start begins it anew where its snapshot ends. Used by whoever moves the machine on.
+/// Keeps what the machine no longer remembers: after every block its events go to the log. When the log fails, the ledger continues without
+/// it; the next start restarts the log where its snapshot ends. Used only while holding the replica's turn.
 /// </summary>
 internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
 {
     private const int RunBytes = 256 << 10;
 
     private readonly BcsWriter _bytes = new(1 << 16);
-    private bool _begun;
+    private bool _started;
     private bool _failed;
 
-    /// <summary>Appends the events that the log does not have yet. Called with a machine that has just begun, and then after every block.</summary>
+    /// <summary>Appends the events that the log does not have yet. Called with a machine that has just started, and then after every block.</summary>
     public async ValueTask FollowAsync(LedgerMachine machine)
     {
         if (_failed)
             return;
         try
         {
-            if (!_begun)
+            if (!_started)
                 await log.GoOnFromAsync(StartOf(machine));
-            _begun = true;
+            _started = true;
             if (machine.NextEventPosition > log.Next)
                 await log.AppendAsync(RunsOf(machine.Events(log.Next, int.MaxValue)));
         }

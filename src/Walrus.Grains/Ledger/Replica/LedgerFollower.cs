@@ -26,7 +26,7 @@ internal sealed class LedgerFollower(
     /// <summary>How many of them were executed here, and not taken from a snapshot.</summary>
     public long Executed { get; private set; }
 
-    /// <summary>Goes on where a snapshot was taken.</summary>
+    /// <summary>Resumes from a snapshot.</summary>
     public void Start(RestoredLedger restored)
     {
         _machine = restored.Machine;
