@@ -19,7 +19,6 @@ using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Transport;
 using Walrus.Node;
-using Walrus.Node.Pending;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Spooling;
 
@@ -52,7 +51,7 @@ public static class WalrusHostingExtensions
             SpoolFolder = parts.Gateway?.SpoolFolder ?? Path.GetTempPath(),
         });
         builder.Services.AddSingleton(services => new ProcessHealth(parts.Faults, services.GetRequiredService<ClockWatch>()));
-        builder.AddWalrusNodes(parts.Nodes, parts.Scrub, parts.Pending);
+        builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
         builder.Services.AddSingleton(new DevelopmentMode(parts.TakesDevelopmentControls));
         if (parts.TakesDevelopmentControls)
             builder.Services.AddHostedService<ChallengeAdoption>();
@@ -80,7 +79,7 @@ public static class WalrusHostingExtensions
     internal static ISiloBuilder UseWalrusRoles(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes, string? gateway)
     {
         ArgumentNullException.ThrowIfNull(silo);
-        // A trace goes on through the actors; each call of one would pay for that. Orleans adds this by itself when its configuration asks for it,
+        // Tracing through actors costs every call, so it needs a collector. Orleans adds this by itself when its configuration asks for it,
         // as Aspire does: a second time would show each call twice.
         if (silo.Configuration.HasCollector() && !silo.Configuration.GetValue<bool>("Orleans:EnableDistributedTracing"))
             silo.AddActivityPropagation();
@@ -94,10 +93,11 @@ public static class WalrusHostingExtensions
         return silo.UseSiloMetadata(metadata);
     }
 
-    private static void AddWalrusNodes(this IHostApplicationBuilder builder, IReadOnlyList<HostedNode> nodes, ScrubPlan? scrub, PendingUploadOptions pending)
+    private static void AddWalrusNodes(this IHostApplicationBuilder builder, IReadOnlyList<HostedNode> nodes, NodeSettings settings)
     {
         builder.Services.AddWalrusStorageNodes();
-        builder.Services.AddSingleton(pending);
+        builder.Services.AddSingleton(settings);
+        builder.Services.AddSingleton(settings.Pending);
         foreach (HostedNode node in nodes)
         {
             builder.Services.AddSingleton(services => new StorageNodeHost(node, services));
@@ -111,22 +111,16 @@ public static class WalrusHostingExtensions
         builder.Services.AddSingleton<NodeControls>();
         builder.Services.AddSingleton<INodeControls>(static services => services.GetRequiredService<NodeControls>());
         builder.Services.AddSingleton<INodeAdministration>(static services => services.GetRequiredService<NodeControls>());
-        builder.Services.AddSingleton(services => new NodeScrubs(scrub, services));
+        builder.Services.AddSingleton(services => new NodeScrubs(settings.Scrub, services));
         builder.Services.AddHostedService(static services => services.GetRequiredService<NodeScrubs>());
     }
 
     private static void AddWalrusGateway(this IHostApplicationBuilder builder, GatewayParts parts, Ledger.Accounts.Ed25519Account account)
     {
-        GatewayOptions options = new()
+        GatewayOptions options = new(parts)
         {
             Account = account,
             SpoolFolder = parts.SpoolFolder,
-            MaxBodySize = parts.MaxBodySize,
-            EncodeMemory = parts.EncodeMemory,
-            Limits = parts.Limits,
-            Reading = parts.Reading,
-            Tokens = parts.Tokens,
-            BurnsAfterStore = parts.BurnsAfterStore,
             Development = parts.Development,
             AdminToken = parts.AdminToken,
         };

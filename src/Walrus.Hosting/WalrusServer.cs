@@ -7,6 +7,7 @@ using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Transport;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
@@ -35,7 +36,7 @@ public static class WalrusServer
     {
         // Before anything else: until then a signal ends the process at once.
         using StopRequest stop = new();
-        return await new CommandLine().RunAsync(args, given => ServeAsync(given, configure, stop));
+        return await new ServerCommand().RunAsync(args, given => ServeAsync(given, configure, stop));
     }
 
     private static async Task<int> ServeAsync(IReadOnlyDictionary<string, string?> given, Action<IHostApplicationBuilder>? configure, StopRequest stop)
@@ -47,7 +48,7 @@ public static class WalrusServer
         }
         catch (Exception) when (stop.IsMade)
         {
-            // Whatever was begun, the start as well, ends where it is.
+            // A stop cuts all work short, including the start.
             return Stopped;
         }
         catch (Exception failure)
@@ -70,7 +71,7 @@ public static class WalrusServer
         log.Configure(builder.Logging, builder.Configuration);
         ServerOptions options = ServerOptions.From(builder.Configuration);
         int nodes = !options.Roles.HasFlag(ServerRoles.Node) ? 0 : options.HostsOneNode ? 1 : options.Nodes ?? ServerOptions.DefaultNodes;
-        OpenFiles.Require(OpenFiles.Limit, nodes, Console.Error.WriteLine);
+        FileDescriptors.Require(FileDescriptors.Limit, nodes, Console.Error.WriteLine);
         await using ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, stop.Token);
         foreach (string fault in process.Parts.Faults)
             await Console.Error.WriteLineAsync(fault);
@@ -156,4 +157,43 @@ public static class WalrusServer
             : options.DashboardPort ?? ServerOptions.DefaultDashboardPort;
         return $"{Environment.MachineName}:{port}";
     }
+}
+
+/// <summary>The first screen: addresses, a funded account, three lines to paste, and that it is ready.</summary>
+internal static class StartBanner
+{
+    private const int ShardsOfPublicNetworks = 1000;
+
+    public static void Print(TextWriter console, ServerOptions options, ServerProcess process, Uri? dashboard)
+    {
+        if (dashboard is not null)
+            console.WriteLine($"dashboard            {dashboard.ToString().TrimEnd('/')}");
+        if (process.Parts.Nodes is { Count: > 0 } nodes)
+            console.WriteLine($"storage nodes        {UrlOf(nodes[0])}{(nodes.Count > 1 ? $" … {UrlOf(nodes[^1])}" : "")}");
+        if (options.Dev && !ServerOwner.IsKnown)
+            console.WriteLine("development controls open to every local connection: behind a proxy, start with --dev false");
+        if (process.Parts.Gateway is not null)
+            PrintGateway(console, options, process);
+        console.WriteLine("ready");
+    }
+
+    private static void PrintGateway(TextWriter console, ServerOptions options, ServerProcess process)
+    {
+        string gateway = $"http://{options.Bind}:{options.GatewayPort}", token = options.Tokens is null ? "" : "-H \"Authorization: Bearer $TOKEN\" ";
+        console.WriteLine($"publisher, aggregator {gateway}");
+        console.WriteLine($"ledger               {gateway}/v1/ledger/info");
+        if (process.Parts.Founding.Genesis is { Shards: not ShardsOfPublicNetworks and var shards })
+            console.WriteLine($"blob ids             of networks with {shards} shards; public ones have {ShardsOfPublicNetworks} (--shards {ShardsOfPublicNetworks})");
+        console.WriteLine($"data                 {options.DataFolder ?? "in memory, gone with this process"}");
+        if (process.Development is { } account)
+            console.WriteLine($"development account  {account.Address}{(account.KeyFile is { } file ? $", key in {file}" : "")}");
+        console.WriteLine();
+        console.WriteLine("try:");
+        console.WriteLine($"  echo hello, walrus > hello.txt && curl -T hello.txt {token}'{gateway}/v1/blobs?epochs=5'");
+        console.WriteLine($"  curl {gateway}/v1/blobs/<the blobId printed above>");
+        console.WriteLine(options.Dev ? $"  curl -X POST {gateway}/dev/v1/nodes/0/stop" : $"  curl {gateway}/v1/ledger/info");
+        console.WriteLine();
+    }
+
+    private static string UrlOf(HostedNode node) => node.Node.Url.ToString().TrimEnd('/');
 }

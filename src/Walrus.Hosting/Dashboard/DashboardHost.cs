@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Dashboard;
@@ -18,7 +20,7 @@ namespace Walrus.Hosting.Dashboard;
 /// <summary>The dashboard as a web application of its own inside the process.</summary>
 public sealed class DashboardHost(IServiceProvider services, DashboardParts parts) : IHostedService, IAsyncDisposable
 {
-    private const long LargestBody = 1 << 20;
+    private const long MaxBodySize = 1 << 20;
 
     private WebApplication? _application;
 
@@ -38,7 +40,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         }
         catch (IOException taken) when (!parts.IsPortGiven && taken.InnerException is AddressInUseException)
         {
-            // Another network of this machine has the usual port, and nobody asked for it here.
+            // Another network on this machine has the default port.
             _application = await ListenAsync(new IPEndPoint(parts.Endpoint.Address, port: 0), cancellationToken);
         }
 
@@ -64,16 +66,15 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.AddListenerDefaults(services);
-        builder.Services.AddWalrusDashboard(services, new DashboardOptions(parts.GatewayPort)
+        builder.Services.AddWalrusDashboard(services, parts.Options with
         {
+            GatewayPort = parts.GatewayPort,
             IsDevelopment = services.GetRequiredService<DevelopmentMode>().IsOn,
-            Gateway = parts.GatewayUrl,
-            TakesToken = parts.TakesToken,
             BasePath = parts.PublicUrl is { } url ? $"{url.AbsolutePath.TrimEnd('/')}/" : "/",
         });
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            kestrel.Limits.MaxRequestBodySize = LargestBody;
+            kestrel.Limits.MaxRequestBodySize = MaxBodySize;
             kestrel.ListenOnSocket(endpoint);
         });
         WebApplication application = builder.Build();
@@ -90,4 +91,19 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
             throw;
         }
     }
+}
+
+/// <summary>Sends browsers that open the gateway's address to the dashboard. Programs find nothing there, as ever.</summary>
+internal static class DashboardLink
+{
+    public static void Map(IEndpointRouteBuilder gateway, DashboardHost dashboard) => gateway.MapMethods("/", [HttpMethods.Get, HttpMethods.Head], (HttpRequest request) =>
+    {
+        if (dashboard.Url is not { } url || !request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase))
+            return Results.NotFound();
+        if (dashboard.IsBehindProxy)
+            return Results.Redirect(url.ToString());
+        // The browser knows this machine by the name that it came with.
+        UriBuilder link = new(url) { Host = request.Host.Host.Length > 0 ? request.Host.Host : url.Host };
+        return Results.Redirect(link.Uri.ToString());
+    });
 }

@@ -5,13 +5,13 @@ using Walrus.Gateway.Resuming;
 
 namespace Walrus.Hosting.Gateway;
 
-/// <summary>What the processes of a cluster tell each other of their gateways: name and address, in the metadata of their silos.</summary>
+/// <summary>Finds the gateways of a cluster: each process puts its gateway's name and address into its silo's metadata.</summary>
 internal static class ClusterGateways
 {
     /// <summary>Key of the metadata.</summary>
     public const string MetadataKey = "gateway";
 
-    /// <summary>What a process says of its gateway.</summary>
+    /// <summary>The metadata value for a gateway.</summary>
     public static string Describe(string spoolFolder, IPEndPoint endpoint) => $"{GatewayName.Of(spoolFolder)} {endpoint}";
 
     /// <summary>Finds the gateways of the silos that are active.</summary>

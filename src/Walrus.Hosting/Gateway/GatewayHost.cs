@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Walrus.Gateway;
 using Walrus.Gateway.Administration;
@@ -103,4 +104,20 @@ public sealed class GatewayHost(IServiceProvider services, IGatewayListener list
         if (_application is { } application)
             await application.DisposeAsync();
     }
+}
+
+/// <summary>A process whose ledger waits, for a full disk or for a database that is away, still reads: degraded.</summary>
+internal sealed class LedgerHealth(LedgerReplica replica) : IHealthCheck
+{
+    /// <inheritdoc/>
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(replica.Trouble is { } trouble ? HealthCheckResult.Degraded(trouble) : HealthCheckResult.Healthy());
+}
+
+/// <summary>A gateway whose disk is full still serves reads: degraded.</summary>
+internal sealed class SpoolHealth(SpoolSpace space) : IHealthCheck
+{
+    /// <inheritdoc/>
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(space.IsDiskFull ? HealthCheckResult.Degraded("the disk of the spool folder is full") : HealthCheckResult.Healthy());
 }

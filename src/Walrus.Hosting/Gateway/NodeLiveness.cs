@@ -10,19 +10,19 @@ using Walrus.Grains.Time;
 namespace Walrus.Hosting.Gateway;
 
 /// <summary>
-/// Whether the storage nodes of the committee answer this gateway. They are asked when somebody looks, who sees their answers at the next look:
-/// while nobody does, nothing is sent.
+/// Whether the storage nodes of the committee answer this gateway. Each scrape starts a probe, and the next scrape reports it:
+/// without scrapes, nothing is sent.
 /// </summary>
 internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, IMeterFactory meters) : IHostedService, IDisposable
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
     private volatile Measurement<int>[] _answers = [];
     private Task _round = Task.CompletedTask;
-    private long? _begun;
+    private long? _started;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -45,10 +45,10 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
     {
         lock (_lock)
         {
-            bool isRested = _begun is not { } begun || clock.Underlying.GetElapsedTime(begun) >= Rest;
+            bool isRested = _started is not { } started || clock.Underlying.GetElapsedTime(started) >= Rest;
             if (_round.IsCompleted && isRested && !_stopping.IsCancellationRequested)
             {
-                _begun = clock.Underlying.GetTimestamp();
+                _started = clock.Underlying.GetTimestamp();
                 _round = Task.Run(AskAllAsync, CancellationToken.None);
             }
         }
@@ -60,7 +60,7 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
     {
         // A trace of it would say nothing.
         using IDisposable quiet = SuppressInstrumentationScope.Begin();
-        using CancellationTokenSource limit = new(Patience, clock.Underlying);
+        using CancellationTokenSource limit = new(ProbeTimeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stopping.Token);
         Measurement<int>[] answers = await Task.WhenAll(committees.Current.Members.Select(async member =>
             new Measurement<int>(await AnswersAsync(member, either.Token) ? 1 : 0, new KeyValuePair<string, object?>("node", member.Name))));

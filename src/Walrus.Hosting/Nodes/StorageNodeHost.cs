@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Grains.Challenges;
@@ -130,4 +131,12 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         services.GetRequiredService<ReadPause>(),
         services.GetRequiredService<PendingUploadOptions>(),
         services.GetRequiredService<ILogger<StorageNodeService>>());
+}
+
+/// <summary>Opens and closes the listeners of all storage nodes of the process.</summary>
+internal sealed class StorageNodeHosts(IEnumerable<StorageNodeHost> hosts) : IHostedService
+{
+    public Task StartAsync(CancellationToken cancellationToken) => Task.WhenAll(hosts.Select(host => host.StartAsync(cancellationToken)));
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.WhenAll(hosts.Select(host => host.StopAsync(cancellationToken)));
 }

@@ -8,7 +8,7 @@ namespace Walrus.Hosting.Options;
 /// <summary>Reads single options out of configuration and says in one line what is wrong with a value.</summary>
 internal sealed class OptionReader(IConfiguration configuration)
 {
-    // A blank value, as of a variable that is not set, means the default: for these, that everybody may.
+    // A blank value, such as an unset variable gives, means the default. For these options that would remove a guard.
     private static readonly string[] Guards = ["jwt-decode-secret", "jwt-expiring-sec", "jwt-verify-upload", "blocklist", "dev"];
 
     public string? Text(string name)
@@ -19,12 +19,12 @@ internal sealed class OptionReader(IConfiguration configuration)
         return value is null || !Guards.Contains(name) ? null : throw new OptionException($"--{name}: the value is empty. Give one, or leave the option out.");
     }
 
-    public int? Number(string name, int least, int most)
+    public int? Number(string name, int min, int max)
     {
         if (Text(name) is not { } text)
             return null;
-        if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int value) || value < least || value > most)
-            throw Wrong(name, text, $"a number from {least} to {most}");
+        if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int value) || value < min || value > max)
+            throw Wrong(name, text, $"a number from {min} to {max}");
         return value;
     }
 
@@ -36,20 +36,20 @@ internal sealed class OptionReader(IConfiguration configuration)
         string other => throw Wrong(name, other, "true or false"),
     };
 
-    public TimeSpan? Duration(string name, TimeSpan least)
+    public TimeSpan? Duration(string name, TimeSpan min)
     {
         if (Text(name) is not { } text)
             return null;
-        return Quantity.TryParseDuration(text, out TimeSpan value) && value >= least
+        return Quantity.TryParseDuration(text, out TimeSpan value) && value >= min
             ? value
-            : throw Wrong(name, text, $"a duration such as 60s or 1h, at least {least.TotalMilliseconds} ms");
+            : throw Wrong(name, text, $"a duration such as 60s or 1h, at least {min.TotalMilliseconds} ms");
     }
 
-    public long? Size(string name, long least = 1)
+    public long? Size(string name, long min = 1)
     {
         if (Text(name) is not { } text)
             return null;
-        return Quantity.TryParseSize(text, out long value) && value >= least ? value : throw Wrong(name, text, "a size such as 10MiB or 2GiB");
+        return Quantity.TryParseSize(text, out long value) && value >= min ? value : throw Wrong(name, text, "a size such as 10MiB or 2GiB");
     }
 
     public ulong? Seed(string name)

@@ -33,7 +33,7 @@ public sealed record ServerOption(string Name, string Default, string Meaning)
         new("ledger", "none", "URL of a gateway of the cluster that orders the ledger, if that is another one"),
         new("journal", "local", "where the ledger's journal rests: local; postgres (ConnectionStrings:walrusdb); azure (ConnectionStrings:blobs); memory"),
         new("ledger-folder", "<data>/ledger", "folder of a local journal; the processes of a cluster on one machine share it"),
-        new("ledger-was-restored", "false", "true for one start with a backup of the ledger: go on without the blocks that came after it"),
+        new("ledger-was-restored", "false", "true for one start with a backup of the ledger: continue without the blocks that came after it"),
         new("slivers", "local", "where slivers rest: local; azure (ConnectionStrings:blobs); memory"),
         new("scrub-rate", "8MiB, 0 unless slivers are local", "bytes a second that each node reads over what it holds to find damage; 0: never"),
         new("pending-retention", "0s", "how long storage nodes keep uploads whose blob is not registered yet, for clients that send pending=true; 0s: not at all"),

@@ -1,12 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
-using Walrus.Client.Founding;
-using Walrus.Core.Parameters;
+using Walrus.Dashboard;
 using Walrus.Gateway;
-using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Authentication;
-using Walrus.Gateway.Payments;
 using Walrus.Hosting.Nodes;
+using Walrus.Node;
 
 namespace Walrus.Hosting.Options;
 
@@ -64,7 +62,7 @@ public sealed record ServerOptions
     /// <summary>Name of the blob storage's connection string.</summary>
     public const string AzureName = "blobs";
 
-    private static readonly TimeSpan LongestRetention = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MaxRetention = TimeSpan.FromHours(24);
 
     /// <summary>Parts this process plays.</summary>
     public required ServerRoles Roles { get; init; }
@@ -86,9 +84,6 @@ public sealed record ServerOptions
 
     /// <summary>Port of the dashboard; null: the usual one, or a free one if that is taken.</summary>
     public int? DashboardPort { get; init; }
-
-    /// <summary>Where browsers reach the gateway; null: at the host of the dashboard, on the gateway's port.</summary>
-    public Uri? GatewayUrl { get; init; }
 
     /// <summary>Where browsers reach the dashboard; null: where it listens.</summary>
     public Uri? DashboardUrl { get; init; }
@@ -135,7 +130,7 @@ public sealed record ServerOptions
     /// <summary>Folder of a local journal; null when not asked for, then it is in the data folder.</summary>
     public string? LedgerFolder { get; init; }
 
-    /// <summary>Whether to go on with a ledger that lacks blocks which the slivers followed.</summary>
+    /// <summary>Whether to continue with a ledger that lacks blocks which the slivers followed.</summary>
     public bool LedgerWasRestored { get; init; }
 
     /// <summary>Where slivers rest.</summary>
@@ -147,32 +142,8 @@ public sealed record ServerOptions
     /// <summary>How to reach the blob storage, from <c>ConnectionStrings:blobs</c>: a connection string or a bare address; null when there is none.</summary>
     public string? AzureConnection { get; init; }
 
-    /// <summary>Bytes a second that each node reads over what it holds, to find damage; 0: never.</summary>
-    public required long ScrubRate { get; init; }
-
-    /// <summary>How long storage nodes keep uploads whose blob is not registered yet; zero: not at all.</summary>
-    public TimeSpan PendingRetention { get; init; }
-
-    /// <summary>Largest body of <c>PUT /v1/blobs</c>, in bytes; null: the blob limit of the shard count.</summary>
-    public required long? MaxBodySize { get; init; }
-
-    /// <summary>Bytes of expanded slivers that uploads may hold at once.</summary>
-    public required long EncodeMemory { get; init; }
-
-    /// <summary>How much the gateway takes on at a time.</summary>
-    public required GatewayLimits GatewayLimits { get; init; }
-
     /// <summary>Unencoded bytes that readers may owe the gateway before it settles.</summary>
     public required long ReadBatch { get; init; }
-
-    /// <summary>What the gateway reads for others.</summary>
-    public required ReadingOptions Reading { get; init; }
-
-    /// <summary>Who may store; null: everybody.</summary>
-    public TokenOptions? Tokens { get; init; }
-
-    /// <summary>Whether blob objects that would stay with the gateway's account are destroyed once the blob is certified.</summary>
-    public bool BurnsAfterStore { get; init; }
 
     /// <summary>File with the token of the admin API; null: there is none.</summary>
     public string? AdminTokenFile { get; init; }
@@ -183,128 +154,61 @@ public sealed record ServerOptions
     /// <summary>Whether the development controls exist.</summary>
     public required bool Dev { get; init; }
 
+    /// <summary>Settings of the gateway.</summary>
+    public GatewaySettings GatewaySettings { get; init; } = new();
+
+    /// <summary>Settings of the storage nodes.</summary>
+    public NodeSettings NodeSettings { get; init; } = new();
+
+    /// <summary>Settings of the dashboard's pages.</summary>
+    public DashboardOptions DashboardOptions { get; init; } = new(GatewayPort: null);
+
+    // Existing programs use the shorthands below. A new setting needs none.
+
+    /// <summary>Bytes a second that each node reads to find damage; 0: never.</summary>
+    public long ScrubRate
+    {
+        get => NodeSettings.Scrub?.BytesPerSecond ?? 0;
+        init => NodeSettings = NodeSettings with { Scrub = value > 0 ? new ScrubPlan(value) : null };
+    }
+
+    /// <summary>How long storage nodes keep uploads whose blob is not registered yet; zero: not at all.</summary>
+    public TimeSpan PendingRetention
+    {
+        get => NodeSettings.Pending.Retention;
+        init => NodeSettings = NodeSettings with { Pending = NodeSettings.Pending with { Retention = value } };
+    }
+
+    /// <inheritdoc cref="GatewaySettings.MaxBodySize"/>
+    public long? MaxBodySize { get => GatewaySettings.MaxBodySize; init => GatewaySettings = GatewaySettings with { MaxBodySize = value }; }
+
+    /// <inheritdoc cref="GatewaySettings.EncodeMemory"/>
+    public long EncodeMemory { get => GatewaySettings.EncodeMemory; init => GatewaySettings = GatewaySettings with { EncodeMemory = value }; }
+
+    /// <inheritdoc cref="GatewaySettings.Limits"/>
+    public GatewayLimits GatewayLimits { get => GatewaySettings.Limits; init => GatewaySettings = GatewaySettings with { Limits = value }; }
+
+    /// <inheritdoc cref="GatewaySettings.Reading"/>
+    public ReadingOptions Reading { get => GatewaySettings.Reading; init => GatewaySettings = GatewaySettings with { Reading = value }; }
+
+    /// <inheritdoc cref="GatewaySettings.Tokens"/>
+    public TokenOptions? Tokens { get => GatewaySettings.Tokens; init => GatewaySettings = GatewaySettings with { Tokens = value }; }
+
+    /// <inheritdoc cref="GatewaySettings.BurnsAfterStore"/>
+    public bool BurnsAfterStore { get => GatewaySettings.BurnsAfterStore; init => GatewaySettings = GatewaySettings with { BurnsAfterStore = value }; }
+
     /// <summary>Reads and checks the options.</summary>
-    /// <exception cref="OptionException">There is no such option, or a value is out of range or not of its form.</exception>
+    /// <exception cref="OptionException">An option is unknown, or its value is invalid.</exception>
     public static ServerOptions From(IConfiguration configuration)
     {
         UnknownOptions.Refuse(configuration);
-        OptionReader read = new(configuration);
-        ServerRoles roles = ReadRoles(read);
-        IPAddress bind = read.Address("bind", IPAddress.Loopback);
-        string data = read.Text("data") ?? "./data";
-        string? folder = data == "memory" ? null : Path.GetFullPath(data);
-        StorageKind kept = folder is null ? StorageKind.Memory : StorageKind.Local;
-        StorageKind slivers = read.OneOf("slivers", kept, ("local", StorageKind.Local), ("azure", StorageKind.Azure), ("memory", StorageKind.Memory));
-        ServerOptions options = new()
-        {
-            Roles = roles,
-            DataFolder = folder,
-            Nodes = read.Number("nodes", 1, 150),
-            Shards = read.Number("shards", RedStuffParameters.MinShards, RedStuffParameters.MaxShards),
-            Epoch = read.Duration("epoch", TimeSpan.FromMilliseconds(500)),
-            GatewayPort = read.Number("gateway-port", 1, 65535) ?? 31415,
-            DashboardPort = read.Number("dashboard-port", 1, 65535),
-            GatewayUrl = read.Url("gateway-url"),
-            DashboardUrl = read.Url("dashboard-url"),
-            NodeBasePort = read.Number("node-base-port", 1, 65535) ?? 9185,
-            NodePort = read.Number("node-port", 1, 65535),
-            Bind = bind,
-            NodeName = read.Text("node-name"),
-            NodeIndex = read.Number("node-index", 0, 149),
-            Account = read.Text("account") ?? NetworkFounder.GatewayAccount,
-            IsCluster = OrleansDefaults.IsCluster(configuration),
-            Ledger = read.Url("ledger"),
-            PublicUrl = read.Url("public-url"),
-            KeysFolder = read.Text("keys") ?? (folder is null ? null : Path.Combine(folder, "keys")),
-            GenesisFile = read.Text("genesis"),
-            Journal = read.OneOf(
-                "journal", kept, ("local", StorageKind.Local), ("postgres", StorageKind.Postgres), ("azure", StorageKind.Azure), ("memory", StorageKind.Memory)),
-            LedgerFolder = read.Text("ledger-folder") is { } ledger ? Path.GetFullPath(ledger) : null,
-            LedgerWasRestored = read.Flag("ledger-was-restored", fallback: false),
-            Slivers = slivers,
-            ScrubRate = read.Size("scrub-rate", least: 0) ?? (slivers == StorageKind.Local ? ScrubPlan.DefaultBytesPerSecond : 0),
-            PendingRetention = read.Duration("pending-retention", TimeSpan.Zero) ?? TimeSpan.Zero,
-            PostgresConnection = configuration.GetConnectionString(PostgresName),
-            AzureConnection = configuration.GetConnectionString(AzureName),
-            MaxBodySize = read.Size("max-body-size"),
-            EncodeMemory = read.Size("encode-memory") ?? 2L << 30,
-            GatewayLimits = ReadLimits(read),
-            ReadBatch = read.Size("read-batch") ?? (long)new SettlementOptions().BatchBytes,
-            Reading = ReadReading(read),
-            Tokens = PublisherTokens.Read(read),
-            BurnsAfterStore = read.Flag("burn-after-store", fallback: false),
-            AdminTokenFile = read.Text("admin-token-file"),
-            Seed = read.Seed("seed"),
-            Dev = read.Flag("dev", IPAddress.IsLoopback(bind) && HostsNetwork(roles)),
-        };
+        ServerOptions options = OptionParser.Parse(configuration);
         options.Check();
         return options;
     }
 
-    private static GatewayLimits ReadLimits(OptionReader read)
-    {
-        GatewayLimits usual = new();
-        return new GatewayLimits
-        {
-            Uploads = read.Number("max-uploads", 1, 100_000) ?? usual.Uploads,
-            Stores = read.Number("max-stores", 1, 10_000) ?? usual.Stores,
-            SpoolBytes = read.Size("spool-size", least: 64 << 20) ?? usual.SpoolBytes,
-            UploadSilence = read.Duration("upload-silence", TimeSpan.FromSeconds(1)) ?? usual.UploadSilence,
-            BatchWait = read.Duration("batch-wait", TimeSpan.Zero) ?? usual.BatchWait,
-            Connections = read.Number("max-connections", 1, 1_000_000) ?? usual.Connections,
-            RetryAfter = read.Duration("retry-after", TimeSpan.FromSeconds(1)) ?? usual.RetryAfter,
-        };
-    }
-
-    private static ReadingOptions ReadReading(OptionReader read)
-    {
-        ReadingOptions usual = new();
-        return new ReadingOptions
-        {
-            MaxBlobSize = read.Size("max-blob-size"),
-            Reads = read.Number("max-reads", 1, 1_000_000) ?? usual.Reads,
-            Blocklist = ReadBlocklist(read),
-            AllowedHeaders = read.Text("allowed-headers")?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? usual.AllowedHeaders,
-            SendsAllQuiltTags = read.Flag("allow-quilt-patch-tags-in-response", fallback: false),
-        };
-    }
-
-    private static string? ReadBlocklist(OptionReader read)
-    {
-        if (read.Text("blocklist") is not { } file)
-            return null;
-        try
-        {
-            Blocklist.Read(file);
-            return Path.GetFullPath(file);
-        }
-        catch (Exception unreadable) when (unreadable is FormatException or IOException or UnauthorizedAccessException)
-        {
-            throw new OptionException($"--blocklist {file}: {unreadable.Message}");
-        }
-    }
-
     /// <summary>Whether storage nodes and a gateway are in one process.</summary>
-    private static bool HostsNetwork(ServerRoles roles) => roles.HasFlag(ServerRoles.Node | ServerRoles.Gateway);
-
-    private static ServerRoles ReadRoles(OptionReader read)
-    {
-        string text = read.Text("roles") ?? "all";
-        ServerRoles roles = 0;
-        foreach (string word in text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
-        {
-            roles |= word switch
-            {
-                "all" => ServerRoles.All,
-                "node" => ServerRoles.Node,
-                "gateway" => ServerRoles.Gateway,
-                "dashboard" => ServerRoles.Dashboard,
-                _ => throw OptionReader.Wrong("roles", text, "a comma list of node, gateway, dashboard, or all"),
-            };
-        }
-
-        return roles == 0 ? throw OptionReader.Wrong("roles", text, "at least one role") : roles;
-    }
+    internal static bool HostsNetwork(ServerRoles roles) => roles.HasFlag(ServerRoles.Node | ServerRoles.Gateway);
 
     private void Check()
     {
@@ -324,8 +228,8 @@ public sealed record ServerOptions
             throw new OptionException("--node-port: this process hosts all storage nodes; --node-name or --node-index names one.");
         if (HostsNetwork(Roles) && GatewayPort >= NodeBasePort && GatewayPort < NodeBasePort + nodes)
             throw new OptionException($"--gateway-port {GatewayPort}: that port belongs to storage node {GatewayPort - NodeBasePort}.");
-        if (PendingRetention > LongestRetention)
-            throw new OptionException($"--pending-retention: {LongestRetention.TotalHours:0}h at most, because these uploads rest in memory.");
+        if (PendingRetention > MaxRetention)
+            throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads rest in memory.");
         if (Dev && !IPAddress.IsLoopback(Bind))
             throw new OptionException($"--dev: development controls need a loopback address, not --bind {Bind}.");
     }

@@ -5,7 +5,7 @@ namespace Walrus.Hosting;
 
 /// <summary>
 /// Grain state that can do without its file: an actor whose state cannot be read begins without one, and one whose state cannot be
-/// written goes on. A damaged file is replaced.
+/// written continues. A damaged file is replaced.
 /// </summary>
 internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainStateFile file, ILogger<DerivedGrainStorage> logger)
     : IGrainStorage, ILifecycleParticipant<ISiloLifecycle>
@@ -99,7 +99,7 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
         [LoggerMessage(1, LogLevel.Warning, "The file of actors' state was damaged ({Reason}): it is put aside and a new one made. Nothing is lost.")]
         public static partial void Replaced(ILogger logger, string reason);
 
-        [LoggerMessage(2, LogLevel.Warning, "The state of actors cannot be kept on disk ({Reason}): they go on without.")]
+        [LoggerMessage(2, LogLevel.Warning, "The state of actors cannot be kept on disk ({Reason}): they continue without it.")]
         public static partial void Unwritable(ILogger logger, string reason);
     }
 }

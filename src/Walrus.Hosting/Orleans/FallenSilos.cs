@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Gives up processes that are certainly gone (interfaces 7.4). The system of a machine that lives refuses connections to a port on which nobody
+/// Gives up processes that are certainly gone (interfaces 7.4). The system of a machine that lives refuses connections to a port on which no process
 /// listens any more; a process that is merely slow, however slow, does not. So death is declared soon, and never of the living; a machine
 /// that does not answer at all is left to the cluster's own probes, which can be patient. A firewall refuses connections too, to all that are behind it:
 /// it takes the word of two machines, where there are two.
@@ -17,7 +17,7 @@ internal sealed partial class FallenSilos(
     private const int Watched = 3;
     private const int RefusalsForDeath = 3;
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a suspicion counts, as long as one of Orleans' own.</summary>
     private static readonly TimeSpan SuspicionLife = TimeSpan.FromMinutes(2);
@@ -32,7 +32,7 @@ internal sealed partial class FallenSilos(
         {
             try
             {
-                await LookAsync(stoppingToken);
+                await ProbeAsync(stoppingToken);
             }
             catch (Exception) when (!stoppingToken.IsCancellationRequested)
             {
@@ -41,7 +41,7 @@ internal sealed partial class FallenSilos(
         }
     }
 
-    private async Task LookAsync(CancellationToken stop)
+    private async Task ProbeAsync(CancellationToken stop)
     {
         IReadOnlyList<SiloAddress> next = Successors(
             self.SiloAddress, membership.CurrentSnapshot.Members.Values.Where(static member => member.Status == SiloStatus.Active).Select(static member => member.SiloAddress), Watched);
@@ -102,8 +102,8 @@ internal sealed partial class FallenSilos(
 
     private async Task<bool> RefusesAsync(SiloAddress silo, CancellationToken stop)
     {
-        using CancellationTokenSource patience = new(Patience, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(stop, patience.Token);
+        using CancellationTokenSource timeout = new(ConnectTimeout, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         using Socket socket = new(silo.Endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
@@ -122,7 +122,7 @@ internal sealed partial class FallenSilos(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "Nobody listens at {Silo} any more: its process is given up.")]
+        [LoggerMessage(1, LogLevel.Warning, "Nothing listens at {Silo} any more: its process is given up.")]
         public static partial void Fallen(ILogger logger, SiloAddress silo);
     }
 }

@@ -62,7 +62,7 @@ internal sealed partial class MembersWatch(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The table of the cluster's members cannot be read: {Reason}. Processes that are there go on; none can join.")]
+        [LoggerMessage(1, LogLevel.Warning, "The table of the cluster's members cannot be read: {Reason}. Running processes continue; none can join.")]
         public static partial void Away(ILogger logger, string reason);
 
         [LoggerMessage(2, LogLevel.Warning, "The table of the cluster's members can be read again.")]

@@ -13,10 +13,10 @@ internal sealed class OrleansScripts(string database)
     private const string Extension = ".sql";
     private static readonly Assembly Home = typeof(OrleansScripts).Assembly;
 
-    /// <summary>What brings the tables from the version before to <paramref name="version"/>.</summary>
+    /// <summary>The script that upgrades the tables from the previous version to <paramref name="version"/>.</summary>
     public string Schema(int version) => Read(string.Create(CultureInfo.InvariantCulture, $"{database}/Schema/{version}{Extension}"));
 
-    /// <summary>What adds the tables of a cluster's members, where they are not there yet.</summary>
+    /// <summary>The script that adds the membership tables if they are missing.</summary>
     public string Membership => Read($"{database}/Membership{Extension}");
 
     /// <summary>The queries by the key under which a provider looks for them.</summary>

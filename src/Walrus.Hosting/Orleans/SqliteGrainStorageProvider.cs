@@ -20,7 +20,7 @@ internal sealed class SqliteGrainStorageProvider : IProviderBuilder<ISiloBuilder
     /// <summary>The name in the configuration.</summary>
     public const string ProviderType = "Sqlite";
 
-    /// <summary>What the ADO.NET providers of Orleans call any SQLite; they load Microsoft.Data.Sqlite.</summary>
+    /// <summary>The name of SQLite in Orleans' ADO.NET providers; they load Microsoft.Data.Sqlite.</summary>
     public const string Invariant = "System.Data.SQLite";
 
     /// <inheritdoc/>

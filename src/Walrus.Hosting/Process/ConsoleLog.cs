@@ -6,7 +6,7 @@ using OpenTelemetry.Logs;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// What the console shows of the log: our own warnings, and the errors of libraries while the server serves. What they say of a start that
+/// The console shows our own warnings, and the errors of libraries while the server serves. What they say of a start that
 /// fails or of connections that a stop cuts is said in one line, or expected. A collector gets the errors of libraries always, and their warnings
 /// while the server serves. Levels in the configuration (<c>Logging:LogLevel</c>) replace all this.
 /// </summary>
@@ -33,7 +33,7 @@ internal sealed class ConsoleLog
     private volatile bool _isServing;
     private volatile bool _isStopping;
 
-    /// <summary>Whether the start is over and no stop has begun.</summary>
+    /// <summary>Whether the server has started and is not stopping.</summary>
     public bool IsServing
     {
         get => _isServing;
@@ -43,7 +43,7 @@ internal sealed class ConsoleLog
     /// <summary>From now on requests are cut short on purpose: their warnings are not shown.</summary>
     public void Stop() => (_isStopping, _isServing) = (true, false);
 
-    /// <summary>Whether the configuration names levels: then somebody looks for a cause, and wants the trace of a failure as well.</summary>
+    /// <summary>Whether the configuration names levels: then the operator is debugging, and failures show their stack.</summary>
     public bool HasLevels { get; private set; }
 
     /// <summary>Adds the levels to a host's log.</summary>

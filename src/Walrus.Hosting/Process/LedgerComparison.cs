@@ -12,18 +12,18 @@ namespace Walrus.Hosting.Process;
 
 /// <summary>
 /// Compares the ledger that the options name with the one that this process's data followed, before anything is opened for writing. By a ledger
-/// that is not theirs the slivers of all blobs would be deleted, and a network founded in its place would have nobody's blobs.
+/// that is not theirs the slivers of all blobs would be deleted, and a network founded instead would know none of them.
 /// </summary>
 internal sealed class LedgerComparison(ServerOptions options)
 {
     private const string KeyPattern = "*.key";
 
-    /// <summary>Returns whether to go on with a ledger that lacks blocks which the data followed, because the options say that it was restored.</summary>
+    /// <summary>Returns whether to continue with a ledger that lacks blocks which the data followed, because the options say that it was restored.</summary>
     /// <exception cref="OptionException">The ledger is not that of the data. Nothing was changed.</exception>
     /// <exception cref="IOException">The ledger cannot be read.</exception>
     public async Task<bool> RunAsync(CancellationToken cancellation)
     {
-        // First the data: a ledger that goes on meanwhile has at least what they followed.
+        // Read the data first: a growing ledger then has at least the blocks that they followed.
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellation);
         await using ILedgerJournal? journal = OpenJournal();
         if (journal is null || await LedgerFounding.FindAsync(journal, cancellation) is not { } genesis)
@@ -47,7 +47,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         BlockHeader? end = (await JournalBlocks.FindLastAsync(journal, cancellation))?.Header;
         if (!options.LedgerWasRestored)
             throw Refuse(ahead[0], end?.Height ?? 0);
-        await GoOnFromAsync(end, ahead, cancellation);
+        await ContinueFromAsync(end, ahead, cancellation);
         return true;
     }
 
@@ -63,7 +63,7 @@ internal sealed class LedgerComparison(ServerOptions options)
     private ILedgerJournal? OpenJournal() => options.Journal switch
     {
         StorageKind.Memory => null,
-        // Opening a folder creates it, and whoever puts the right one back would put it inside.
+        // Opening a folder creates it, and `mv` would then put the restored one inside it.
         StorageKind.Local when !Directory.Exists(StorageFactory.JournalFolder(options)) => null,
         _ => new StorageFactory(options).CreateJournal(),
     };
@@ -94,7 +94,7 @@ internal sealed class LedgerComparison(ServerOptions options)
     }
 
     /// <summary>Takes back what was noted and signed of blocks that the ledger lost.</summary>
-    private async Task GoOnFromAsync(BlockHeader? end, List<LedgerTrace> ahead, CancellationToken cancellation)
+    private async Task ContinueFromAsync(BlockHeader? end, List<LedgerTrace> ahead, CancellationToken cancellation)
     {
         if (options.DataFolder is { } data)
         {

@@ -9,7 +9,7 @@ namespace Walrus.Hosting.Process;
 
 /// <summary>
 /// Reads over the whole journal soon after the start and then daily, in the process that orders the ledger: a writer looks at the journal's
-/// end only. Damage cannot be repaired here, so it says so as loudly as it can: the process goes on with the state it has, and the journal
+/// end only. Damage cannot be repaired here, so it says so as loudly as it can: the process continues with the state it has, and the journal
 /// has to be restored before the next start.
 /// </summary>
 internal sealed partial class LedgerScrub(ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, ILogger<LedgerScrub> logger)
@@ -49,7 +49,7 @@ internal sealed partial class LedgerScrub(ILedgerJournal journal, LedgerReplica 
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Critical, "The ledger's journal does not hold: {Damage}")]
+        [LoggerMessage(1, LogLevel.Critical, "The ledger's journal is damaged: {Damage}")]
         public static partial void Damaged(ILogger logger, string damage);
 
         [LoggerMessage(2, LogLevel.Warning, "The ledger's journal could not be read to its end, and is checked again tomorrow: {Cause}")]

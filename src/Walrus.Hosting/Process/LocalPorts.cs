@@ -27,7 +27,7 @@ internal static class LocalPorts
         }
     }
 
-    /// <summary>A port that nobody listens on, for the one silo of a process that no other silo joins.</summary>
+    /// <summary>A free port, for the one silo of a process that no other silo joins.</summary>
     public static int FindFree()
     {
         using TcpListener probe = new(IPAddress.Loopback, 0);

@@ -7,12 +7,10 @@ using Walrus.Gateway.Payments;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
-using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
-using Walrus.Node.Pending;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
@@ -29,7 +27,7 @@ namespace Walrus.Hosting.Process;
 public sealed class ServerProcess : IAsyncDisposable
 {
     private const long EndlessCapacity = 1L << 50;
-    private static readonly TimeSpan RemotePatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RemoteTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ServerOptions _options;
     private readonly KeyRing _keys;
@@ -51,7 +49,7 @@ public sealed class ServerProcess : IAsyncDisposable
             : new MemoryCheckpointStore();
     }
 
-    /// <summary>What the host is built from.</summary>
+    /// <summary>The parts that the host is built from.</summary>
     public ProcessParts Parts { get; private set; } = null!;
 
     /// <summary>The development account, where there is one.</summary>
@@ -62,12 +60,12 @@ public sealed class ServerProcess : IAsyncDisposable
     public static async Task<ServerProcess> OpenAsync(ServerOptions options, TimeProvider time, CancellationToken cancellation)
     {
         if (options.DataFolder is { } folder)
-            DataFolder.Prepare(folder);
+            OptionFiles.PrepareDataFolder(folder);
         // A ledger of another cluster may not answer now: its followers compare when it does.
         bool restored = options.Ledger is null && await new LedgerComparison(options).RunAsync(cancellation);
         KeyRing keys = new(options.KeysFolder, options.Seed);
-        Genesis? given = options.GenesisFile is { } file ? await GenesisFile.ReadAsync(file, cancellation) : null;
-        HttpClient? remote = options.Ledger is { } url ? new HttpClient { BaseAddress = url, Timeout = RemotePatience } : null;
+        Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
+        HttpClient? remote = options.Ledger is { } url ? new HttpClient { BaseAddress = url, Timeout = RemoteTimeout } : null;
         ILedgerJournal journal = remote is null
             ? new StorageFactory(options).CreateJournal()
             : new RemoteLedgerJournal(new LedgerClient(remote), given!, time);
@@ -134,25 +132,19 @@ public sealed class ServerProcess : IAsyncDisposable
             Nodes = nodes,
             Faults = _faults,
             TakesDevelopmentControls = _options.Dev,
-            Pending = new PendingUploadOptions { Retention = _options.PendingRetention },
-            Scrub = _options.ScrubRate > 0 ? new ScrubPlan(_options.ScrubRate) : null,
+            NodeSettings = _options.NodeSettings,
             Account = account,
             Gateway = _options.Roles.HasFlag(ServerRoles.Gateway) ? OpenGateway(members) : null,
             Dashboard = _options.Roles.HasFlag(ServerRoles.Dashboard) ? PlanDashboard() : null,
         };
     }
 
-    private DashboardParts PlanDashboard()
-    {
-        bool hasGateway = _options.Roles.HasFlag(ServerRoles.Gateway);
-        return new DashboardParts(DashboardEndpoint, _options.DashboardPort is not null, hasGateway ? _options.GatewayPort : null)
+    private DashboardParts PlanDashboard() =>
+        new(DashboardEndpoint, _options.DashboardPort is not null, _options.Roles.HasFlag(ServerRoles.Gateway) ? _options.GatewayPort : null)
         {
             PublicUrl = _options.DashboardUrl,
-            GatewayUrl = _options.GatewayUrl,
-            // Nobody knows what a gateway elsewhere wants.
-            TakesToken = _options.Tokens is not null || !hasGateway,
+            Options = _options.DashboardOptions,
         };
-    }
 
     /// <summary>The genesis in the journal if there is one, else the file, else a new one from the options.</summary>
     private async Task<Genesis> ResolveGenesisAsync(CancellationToken cancellation)
@@ -321,7 +313,7 @@ public sealed class ServerProcess : IAsyncDisposable
         ILedgerBookmark bookmark = new StorageFactory(_options).CreateBookmark(node);
         if (_options.Journal != StorageKind.Memory)
             return bookmark;
-        // The slivers outlive this ledger, which nobody will miss.
+        // The slivers outlive a ledger in memory: the next start must not look for it.
         await bookmark.WriteAsync(default, cancellation);
         return new MemoryLedgerBookmark();
     }
@@ -335,20 +327,14 @@ public sealed class ServerProcess : IAsyncDisposable
             Development = new DevelopmentAccountNote(development.Address, _keys.AccountFile(NetworkFounder.DevelopmentAccount));
         }
 
-        return new GatewayParts
+        return new GatewayParts(_options.GatewaySettings)
         {
             SpoolFolder = SpoolFolder,
             ChallengeFolder = Path.Combine(_options.DataFolder ?? SpoolFolder, "challenges"),
-            MaxBodySize = _options.MaxBodySize,
-            EncodeMemory = _options.EncodeMemory,
-            Limits = _options.GatewayLimits,
-            Reading = _options.Reading,
-            Tokens = _options.Tokens,
-            BurnsAfterStore = _options.BurnsAfterStore,
             Vouchers = VoucherFolder is { } folder ? new LocalVoucherStore(folder) : new MemoryVoucherStore(),
             Settlement = new SettlementOptions { BatchBytes = (ulong)_options.ReadBatch },
             Development = development,
-            AdminToken = _options.AdminTokenFile is { } file ? AdminTokenFile.Read(file) : null,
+            AdminToken = _options.AdminTokenFile is { } file ? OptionFiles.ReadAdminToken(file) : null,
         };
     }
 
@@ -356,7 +342,7 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private string SpoolFolder => _options.DataFolder is { } folder ? Path.Combine(folder, "spool") : Path.Combine(Path.GetTempPath(), $"walrus-spool-{Environment.ProcessId}");
 
-    /// <summary>What a killed process was receiving is nobody's any more.</summary>
+    /// <summary>Deletes the bodies that a killed process was receiving.</summary>
     private void SweepSpool()
     {
         if (!Directory.Exists(SpoolFolder))

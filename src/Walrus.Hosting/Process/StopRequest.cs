@@ -22,7 +22,7 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     /// <summary>Cancelled when the process has to stop.</summary>
     public CancellationToken Token => _source.Token;
 
-    /// <summary>Whether somebody asked for the stop.</summary>
+    /// <summary>Whether a stop was requested.</summary>
     public bool IsMade => _source.IsCancellationRequested;
 
     /// <inheritdoc/>

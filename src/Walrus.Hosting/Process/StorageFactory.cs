@@ -51,7 +51,7 @@ internal sealed class StorageFactory(ServerOptions options)
     public static string SliverFolder(ServerOptions options, string node) => Path.Combine(SliverFolder(options), node);
 
     /// <summary>
-    /// Whoever waits for the ledger waits for seconds, while the client's defaults are for large uploads: an answer that got lost is not waited
+    /// Callers of the ledger wait for seconds, while the client's defaults are for large uploads: an answer that got lost is not waited
     /// for longer than it takes to send a block on a slow link.
     /// </summary>
     private static BlobClientOptions ForShortCalls() => new()

@@ -29,7 +29,7 @@ internal sealed class ConnectionRoom(long limit, Func<int> countOpen, TimeProvid
     private long? _warned;
 
     /// <summary>The one of this process.</summary>
-    public static ConnectionRoom OfProcess { get; } = new(OpenFiles.Limit, OpenFiles.Count, TimeProvider.System, Console.Error.WriteLine);
+    public static ConnectionRoom OfProcess { get; } = new(FileDescriptors.Limit, FileDescriptors.Count, TimeProvider.System, Console.Error.WriteLine);
 
     /// <summary>Lets a connection in when there is room, or another one that can make way.</summary>
     public ConnectionDelegate Guard(ConnectionDelegate next) => async connection =>
@@ -105,7 +105,7 @@ internal sealed class ConnectionRoom(long limit, Func<int> countOpen, TimeProvid
         if (IsOver(_warned, WarningInterval))
         {
             _warned = time.GetTimestamp();
-            warn($"There is no room for more connections: {_open.Count} are open, and this process may open {limit} files in all. The oldest make way. {OpenFiles.Advice}");
+            warn($"There is no room for more connections: {_open.Count} are open, and this process may open {limit} files in all. The oldest make way. {FileDescriptors.Advice}");
         }
 
         close = _leaving < _spare / 4 ? _open.First?.Value : null;

@@ -12,7 +12,7 @@ public sealed class OpenApiCommandTests
     public async Task Each_document_is_valid_and_complete(string file)
     {
         using TemporaryFolder folder = new();
-        Assert.Equal(0, await new CommandLine().RunAsync(["openapi", folder.Path], static _ => Task.FromResult(1)));
+        Assert.Equal(0, await new ServerCommand().RunAsync(["openapi", folder.Path], static _ => Task.FromResult(1)));
 
         ReadResult read = OpenApiDocument.Parse(await File.ReadAllTextAsync(Path.Combine(folder.Path, file), TestContext.Current.CancellationToken), "json");
 
@@ -29,7 +29,7 @@ public sealed class OpenApiCommandTests
     public async Task Every_reference_has_a_target()
     {
         using TemporaryFolder folder = new();
-        await new CommandLine().RunAsync(["openapi", folder.Path], static _ => Task.FromResult(1));
+        await new ServerCommand().RunAsync(["openapi", folder.Path], static _ => Task.FromResult(1));
         foreach (string file in Directory.EnumerateFiles(folder.Path))
         {
             string text = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
@@ -44,6 +44,6 @@ public sealed class OpenApiCommandTests
         using TemporaryFolder folder = new();
         string file = folder.File("taken");
         await File.WriteAllTextAsync(file, "", TestContext.Current.CancellationToken);
-        Assert.Equal(1, await new CommandLine().RunAsync(["openapi", file], static _ => Task.FromResult(0)));
+        Assert.Equal(1, await new ServerCommand().RunAsync(["openapi", file], static _ => Task.FromResult(0)));
     }
 }

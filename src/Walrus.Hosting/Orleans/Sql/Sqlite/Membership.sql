@@ -26,7 +26,7 @@ BEGIN
     UPDATE cluster SET version = version + 1 WHERE cluster_id = new.cluster_id;
 END;
 
--- A sign of life sets no status, and is no change of membership.
+-- A heartbeat sets no status and does not change the membership.
 CREATE TRIGGER IF NOT EXISTS silo_changed AFTER UPDATE OF status ON silo
 BEGIN
     UPDATE cluster SET version = version + 1 WHERE cluster_id = new.cluster_id;

@@ -1,4 +1,4 @@
--- Whoever raises the version first has joined; the other finds another version and is refused.
+-- The silo that raises the version first has joined; the other finds another version and is refused.
 WITH raised AS (UPDATE cluster
                 SET version = version + 1
                 WHERE cluster_id = @DeploymentId

@@ -4,12 +4,12 @@ using Walrus.Hosting.Documents;
 namespace Walrus.Hosting.Options;
 
 /// <summary>The server's options on the command line: each becomes a configuration value, and nothing else is accepted.</summary>
-internal sealed class CommandLine
+internal sealed class ServerCommand
 {
     private readonly RootCommand _root = new("A Walrus storage network: storage nodes, publisher, aggregator and ledger. Every option is also configuration: Walrus:GatewayPort or Walrus__GatewayPort for --gateway-port.");
     private readonly Dictionary<Option<string?>, ServerOption> _options = [];
 
-    public CommandLine()
+    public ServerCommand()
     {
         _root.Subcommands.Add(OpenApiCommand.Create());
         foreach (ServerOption option in ServerOption.All)

@@ -4,7 +4,7 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Process;
 
 /// <summary>Files, sockets included, that the system lets this process open. The runtime has raised its limit as far as it may.</summary>
-internal static class OpenFiles
+internal static class FileDescriptors
 {
     /// <summary>How to get more.</summary>
     public const string Advice = "A higher limit (ulimit -n; LimitNOFILE= of a systemd unit) allows more.";

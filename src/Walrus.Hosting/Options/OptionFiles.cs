@@ -1,0 +1,67 @@
+using Walrus.Core;
+using Walrus.Core.Bcs;
+using Walrus.Core.Files;
+using Walrus.Gateway.Administration;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Hosting.Options;
+
+/// <summary>Opens the files and folders that options name. Each error names its option.</summary>
+internal static class OptionFiles
+{
+    /// <summary>Makes the folder when it does not exist. One that exists is not written to: its disk may be full.</summary>
+    /// <exception cref="OptionException">There can be no such folder, or this process may not use it.</exception>
+    public static void PrepareDataFolder(string folder)
+    {
+        if (File.Exists(folder))
+            throw new OptionException($"--data {folder}: this is a file. Expected a folder, or a name for a new one.");
+        try
+        {
+            DurableFile.CreateFolder(folder);
+            using IEnumerator<string> entries = Directory.EnumerateFileSystemEntries(folder).GetEnumerator();
+            entries.MoveNext();
+        }
+        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException)
+        {
+            throw new OptionException($"--data {folder}: cannot use this folder: {unusable.Message}");
+        }
+    }
+
+    /// <summary>Reads a genesis.</summary>
+    /// <exception cref="OptionException">There is no such file, it cannot be read, or it holds something else.</exception>
+    public static async Task<Genesis> ReadGenesisAsync(string file, CancellationToken cancellation)
+    {
+        try
+        {
+            return BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(file, cancellation));
+        }
+        catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            throw new OptionException($"--genesis {file}: there is no such file. `walrus genesis` writes one.");
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            throw new OptionException($"--genesis {file}: {unreadable.Message}");
+        }
+        catch (ProtocolException invalid)
+        {
+            throw new OptionException($"--genesis {file}: this is not a genesis file, or it is damaged: {invalid.Message}");
+        }
+    }
+
+    /// <summary>Reads the token. White space around it does not count.</summary>
+    /// <exception cref="OptionException">The file cannot be read, or does not hold a valid token. The message never has the token.</exception>
+    public static AdminToken ReadAdminToken(string file)
+    {
+        try
+        {
+            return AdminToken.TryCreate(File.ReadAllText(file).Trim(), out AdminToken? token)
+                ? token
+                : throw new OptionException($"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or signs. `head -c 32 /dev/urandom | base64` makes one.");
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            throw new OptionException($"--admin-token-file {file}: {unreadable.Message}");
+        }
+    }
+}
