@@ -12,6 +12,7 @@ internal sealed class ServerCommand
     public ServerCommand()
     {
         _root.Subcommands.Add(OpenApiCommand.Create());
+        _root.Subcommands.Add(OptionsPage.CreateCommand());
         foreach (ServerOption option in ServerOption.All)
         {
             // A flag may stand alone.
