@@ -10,6 +10,8 @@ if (args is ["ledger", ..])
     return await LedgerBenchmark.RunAsync(args[1..]);
 if (args is ["store", ..])
     return await StoreThroughput.RunAsync(args[1..]);
+if (args is ["space"])
+    return await StoreSpace.RunAsync();
 if (args is ["challenge", ..])
     return await ChallengeCosts.RunAsync(args[1..]);
 if (args is ["network", ..])

@@ -114,27 +114,20 @@ internal sealed class RecordingDevice : IStorageDevice
                 disk.Rename(change.Name, change.NewName);
                 break;
             case Kind.Write or Kind.Truncate or Kind.Punch when Exists(disk, change.Name):
-                disk.Replace(change.Name, Edit(disk.Read(change.Name), change, bytes));
+                Edit(disk, change, bytes);
                 break;
         }
     }
 
-    private static byte[] Edit(byte[] content, Change change, int bytes)
+    private static void Edit(MemoryDevice disk, Change change, int bytes)
     {
-        switch (change.Kind)
-        {
-            case Kind.Truncate:
-                Array.Resize(ref content, (int)change.Offset);
-                break;
-            case Kind.Punch:
-                content.AsSpan((int)change.Offset, (int)change.Length).Clear();
-                break;
-            default:
-                Array.Resize(ref content, Math.Max(content.Length, (int)change.Offset + bytes));
-                change.Bytes.AsSpan(0, bytes).CopyTo(content.AsSpan((int)change.Offset));
-                break;
-        }
-        return content;
+        using IStorageFile file = disk.Open(change.Name, FileAccess.ReadWrite);
+        if (change.Kind == Kind.Truncate)
+            file.Truncate(change.Offset);
+        else if (change.Kind == Kind.Punch)
+            Assert.True(file.TryPunch(change.Offset, change.Length));
+        else
+            Assert.True(file.WriteAsync(change.Offset, [change.Bytes.AsMemory(0, bytes)]).AsTask().IsCompletedSuccessfully);
     }
 
     private void Note(Change change)
