@@ -1,0 +1,81 @@
+using Walrus.Core.Encoding;
+
+namespace Walrus.Sdk;
+
+/// <summary>
+/// Makes the streams of one store readable by position, as encoding and retries need. A stream that cannot seek, and ciphertext, are
+/// copied: into memory while they are small, otherwise into a temporary file.
+/// </summary>
+internal sealed class UploadBuffers(long maxBytes, EncryptionKey? encryption, string idempotencyKey) : IDisposable
+{
+    private const int MaxMemoryBytes = 256 << 10;
+
+    private readonly List<FileStream> _files = [];
+    private long _usedBytes;
+
+    public async Task<IBlobSource> AddAsync(Stream content, CancellationToken cancellationToken)
+    {
+        StreamSource source = new(content.CanSeek ? content : await CopyAsync(content, cancellationToken).ConfigureAwait(false));
+        long length = encryption is null ? source.Length : EncryptionKey.EncryptedLength(source.Length);
+        RequireFit(length);
+        _usedBytes += length;
+        if (encryption is null)
+            return source;
+        Stream encrypted = length <= MaxMemoryBytes ? new MemoryStream((int)length) : AddFile();
+        await Task.Run(() => encryption.Encrypt(source, idempotencyKey, encrypted, cancellationToken), cancellationToken).ConfigureAwait(false);
+        encrypted.Position = 0;
+        return new StreamSource(encrypted);
+    }
+
+    /// <summary>A file that only this user can read, and that is deleted when it is closed.</summary>
+    public static FileStream CreateTemporaryFile() =>
+        new(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+
+    public void Dispose() => _files.ForEach(static file => file.Dispose());
+
+    private async Task<Stream> CopyAsync(Stream content, CancellationToken cancellationToken)
+    {
+        byte[] buffer = new byte[MaxMemoryBytes];
+        int count = await content.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
+        if (count < buffer.Length)
+            return new MemoryStream(buffer, 0, count);
+        FileStream file = AddFile();
+        for (; count > 0; count = await content.ReadAsync(buffer, cancellationToken).ConfigureAwait(false))
+        {
+            RequireFit(file.Position + count);
+            await file.WriteAsync(buffer.AsMemory(0, count), cancellationToken).ConfigureAwait(false);
+        }
+
+        file.Position = 0;
+        return file;
+    }
+
+    private FileStream AddFile()
+    {
+        _files.Add(CreateTemporaryFile());
+        return _files[^1];
+    }
+
+    private void RequireFit(long length)
+    {
+        if (length > maxBytes - _usedBytes)
+            throw new WalrusException(WalrusError.Refused, $"The content is too large: a blob of this network holds at most {maxBytes} bytes.");
+    }
+
+    private sealed class StreamSource(Stream stream) : IBlobSource
+    {
+        private readonly Lock _lock = new();
+        private readonly long _start = stream.Position;
+
+        public long Length { get; } = Math.Max(0, stream.Length - stream.Position);
+
+        public void Read(long offset, Span<byte> destination)
+        {
+            lock (_lock)
+            {
+                stream.Position = _start + offset;
+                stream.ReadExactly(destination);
+            }
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Walrus.Core.Encoding;
+using Walrus.Sdk;
+
+namespace Walrus;
+
+/// <summary>A secret that encrypts content with AES-256-GCM in chunks, so that a reader can seek. The format is in docs/encryption.md.</summary>
+public sealed class EncryptionKey
+{
+    private const int KeyBytes = 32, MagicBytes = 4, HeaderBytes = MagicBytes + SHA256.HashSizeInBytes, ChunkBytes = 64 << 10, TagBytes = 16;
+
+    private readonly byte[] _key;
+
+    /// <summary>A key of 32 random bytes. A password is not a key.</summary>
+    public EncryptionKey(ReadOnlySpan<byte> key) =>
+        _key = key.Length == KeyBytes ? key.ToArray() : throw new ArgumentException($"A key has {KeyBytes} bytes, not {key.Length}.", nameof(key));
+
+    private static ReadOnlySpan<byte> Magic => "WCE1"u8;
+
+    /// <summary>A new random key. Keep its bytes: without them the content is lost.</summary>
+    public static EncryptionKey Generate() => new(RandomNumberGenerator.GetBytes(KeyBytes));
+
+    /// <summary>A copy of the secret.</summary>
+    public byte[] Export() => [.. _key];
+
+    internal static long EncryptedLength(long length) => HeaderBytes + length + CountChunks(length) * TagBytes;
+
+    /// <summary>The salt follows from the store's key and the content: a repeated store is the same blob, and other content gets another cipher key.</summary>
+    internal void Encrypt(IBlobSource content, string idempotencyKey, Stream destination, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Derive(Encoding.UTF8.GetBytes(idempotencyKey), "salt"));
+        foreach (Memory<byte> chunk in Chunks(content, cancellationToken))
+            hash.AppendData(chunk.Span);
+        byte[] salt = hash.GetHashAndReset();
+        destination.Write([.. Magic, .. salt]);
+
+        using AesGcm cipher = CreateCipher(salt);
+        byte[] encrypted = new byte[ChunkBytes + TagBytes];
+        foreach ((int index, Memory<byte> chunk) in Chunks(content, cancellationToken).Index())
+        {
+            hash.AppendData(chunk.Span);
+            cipher.Encrypt(Nonce(index, content.Length), chunk.Span, encrypted.AsSpan(0, chunk.Length), encrypted.AsSpan(chunk.Length, TagBytes));
+            destination.Write(encrypted, 0, chunk.Length + TagBytes);
+        }
+
+        // Other bytes under the same salt would reuse nonces.
+        if (!hash.GetHashAndReset().AsSpan().SequenceEqual(salt))
+            throw new IOException("The content changed while it was being encrypted.");
+    }
+
+    /// <summary>The plaintext of a seekable stream, which is disposed with the result, or at once on failure.</summary>
+    internal async Task<Stream> DecryptAsync(Stream encrypted, CancellationToken cancellationToken)
+    {
+        DecryptingStream? plain = null;
+        try
+        {
+            long body = encrypted.Length - HeaderBytes;
+            long length = body - (body + ChunkBytes + TagBytes - 1) / (ChunkBytes + TagBytes) * TagBytes;
+            byte[] header = new byte[HeaderBytes];
+            await encrypted.ReadAtLeastAsync(header, HeaderBytes, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
+            if (length < 0 || EncryptedLength(length) != encrypted.Length || !header.AsSpan().StartsWith(Magic))
+                throw new WalrusException(WalrusError.DecryptionFailed, "The content is not encrypted, or is truncated.");
+            plain = new DecryptingStream(encrypted, CreateCipher(header[MagicBytes..]), length);
+            // Shows a wrong key at once, and authenticates empty content, which is never read.
+            await plain.LoadAsync(0, cancellationToken).ConfigureAwait(false);
+            return plain;
+        }
+        catch
+        {
+            await (plain ?? encrypted).DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static long CountChunks(long length) => Math.Max(1, (length + ChunkBytes - 1) / ChunkBytes);
+
+    private static int ChunkLength(long index, long length) => (int)Math.Min(ChunkBytes, length - index * ChunkBytes);
+
+    private static IEnumerable<Memory<byte>> Chunks(IBlobSource content, CancellationToken cancellationToken)
+    {
+        byte[] buffer = new byte[ChunkLength(0, content.Length)];
+        for (long index = 0; index < CountChunks(content.Length); index++)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Memory<byte> chunk = buffer.AsMemory(0, ChunkLength(index, content.Length));
+            content.Read(index * ChunkBytes, chunk.Span);
+            yield return chunk;
+        }
+    }
+
+    private static byte[] Nonce(long index, long length)
+    {
+        byte[] nonce = new byte[12];
+        BinaryPrimitives.WriteInt64BigEndian(nonce.AsSpan(3), index);
+        nonce[^1] = Convert.ToByte(index == CountChunks(length) - 1);
+        return nonce;
+    }
+
+    private AesGcm CreateCipher(byte[] salt) => new(Derive(salt, "content"), TagBytes);
+
+    private byte[] Derive(byte[] salt, string purpose) =>
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, _key, KeyBytes, salt, Encoding.UTF8.GetBytes($"walrus-cloud/encryption/1/{purpose}"));
+
+    private sealed class DecryptingStream(Stream encrypted, AesGcm cipher, long length) : SeekableReadStream(length)
+    {
+        private readonly byte[] _chunk = new byte[ChunkBytes + TagBytes];
+        private long? _loaded;
+
+        public async Task LoadAsync(long index, CancellationToken cancellationToken)
+        {
+            _loaded = null;
+            int size = ChunkLength(index, Length);
+            encrypted.Position = HeaderBytes + index * _chunk.Length;
+            await encrypted.ReadExactlyAsync(_chunk.AsMemory(0, size + TagBytes), cancellationToken).ConfigureAwait(false);
+            try
+            {
+                cipher.Decrypt(Nonce(index, Length), _chunk.AsSpan(0, size), _chunk.AsSpan(size, TagBytes), _chunk.AsSpan(0, size));
+                _loaded = index;
+            }
+            catch (CryptographicException mismatch)
+            {
+                throw new WalrusException(WalrusError.DecryptionFailed, $"Chunk {index} does not decrypt: the key is wrong, or the content was changed.", mismatch);
+            }
+        }
+
+        protected override async ValueTask<int> ReadAtPositionAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+        {
+            (long index, long offset) = Math.DivRem(Position, ChunkBytes);
+            if (_loaded != index)
+                await LoadAsync(index, cancellationToken).ConfigureAwait(false);
+            int count = Math.Min(buffer.Length, ChunkBytes - (int)offset);
+            _chunk.AsMemory((int)offset, count).CopyTo(buffer);
+            return count;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            cipher.Dispose();
+            encrypted.Dispose();
+            base.Dispose(disposing);
+        }
+    }
+}

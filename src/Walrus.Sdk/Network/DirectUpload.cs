@@ -1,0 +1,80 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using Walrus.Client.Committees;
+using Walrus.Client.Ledger;
+using Walrus.Client.Storing;
+using Walrus.Client.Writing;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Core.Metadata;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Proofs;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Sdk;
+
+/// <summary>A store without a publisher: the account registers the blob, the client sends the slivers and certifies with the nodes' confirmations.</summary>
+internal sealed class DirectUpload(GatewayConnection gateway, VerifiedNetwork network, WalrusAccountClient account, PreparedBlob blob, StoreOrder order, string key)
+{
+    // The same mark as a publisher's (HTTP API 5.1).
+    private readonly KeyValuePair<string, string> _mark = new("_walrusIdempotencyKey", Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(key))));
+
+    /// <summary>The object that an earlier call with the same key paid for.</summary>
+    public Task<LedgerBlob?> FindRegistrationAsync(Epoch now, CancellationToken cancellationToken) => gateway.RequestAsync(
+        limit => new OwnedObjects(gateway.Ledger, account.Address).GetBlobsAsync(blob.Metadata.BlobId, limit)
+            .FirstOrDefaultAsync(found => found.Storage.End > now && found.Deletable != order.Permanent && found.Attributes.Contains(_mark), limit).AsTask(),
+        cancellationToken);
+
+    public async Task<WalrusBlob> RunAsync(LedgerBlob? registered, CancellationToken cancellationToken)
+    {
+        ObjectId id = registered?.Id ?? await RegisterAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await gateway.RetryAsync(() => CertifyAsync(id, cancellationToken), cancellationToken).ConfigureAwait(false);
+        }
+        catch (WalrusException failure)
+        {
+            failure.MayHavePaid = true;
+            throw;
+        }
+    }
+
+    private async Task<ObjectId> RegisterAsync(CancellationToken cancellationToken)
+    {
+        VerifiedBlobMetadata metadata = blob.Metadata;
+        TransactionBuilder commands = new TransactionBuilder()
+            .Add(new ReserveSpace((ulong)metadata.Parameters.EncodedLength(metadata.UnencodedLength), order.Epochs), out ObjectArgument space)
+            .Add(new RegisterBlob(space, metadata.BlobId, metadata.Metadata.ComputeRoot(), (ulong)metadata.UnencodedLength, (byte)EncodingType.RS2, !order.Permanent), out ObjectArgument created)
+            .Add(new SetAttribute(created, _mark.Key, _mark.Value));
+        return created.Resolve(await account.SubmitAsync(commands, cancellationToken).ConfigureAwait(false));
+    }
+
+    private async Task<WalrusBlob> CertifyAsync(ObjectId id, CancellationToken cancellationToken)
+    {
+        LedgerBlob registered = await account.GetObjectAsync(id, cancellationToken).ConfigureAwait(false);
+        WalrusBlob stored = new(blob.Metadata.BlobId, id, blob.Metadata.UnencodedLength, registered.Storage.End);
+        if (registered.CertifiedEpoch is not null)
+            return stored;
+        await ProveAsync(cancellationToken).ConfigureAwait(false);
+        CommitteeSnapshot committee = await gateway.RequestAsync(network.GetCommitteeAsync, cancellationToken).ConfigureAwait(false);
+        BlobPersistence persistence = new(order.Permanent ? null : id);
+        UploadResult upload = await network.Uploader.UploadAsync(blob, committee, persistence, network.Uploader.Deadline, cancellationToken).ConfigureAwait(false);
+        gateway.Options.Progress?.Report(new TransferProgress(IsUpload: true, stored.Size, stored.Size));
+        try
+        {
+            CertifyBlob certify = new(id, upload.Certificate.ForLedger(committee.Members.Length));
+            await account.SubmitAsync(new TransactionBuilder().Add(certify), cancellationToken).ConfigureAwait(false);
+            return stored;
+        }
+        catch (WalrusException refused) when (refused.Error == WalrusError.Refused)
+        {
+            if ((await ProveAsync(cancellationToken).ConfigureAwait(false)).Statement.Epoch == committee.Epoch)
+                throw;
+            throw new WalrusException(WalrusError.Unavailable, $"Epoch {committee.Epoch} ended before the blob was certified.", refused);
+        }
+    }
+
+    private Task<AvailabilityProof> ProveAsync(CancellationToken cancellationToken) =>
+        gateway.RequestAsync(limit => network.ProveAsync(blob.Metadata.BlobId, limit), cancellationToken);
+}

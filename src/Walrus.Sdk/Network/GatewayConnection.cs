@@ -1,0 +1,123 @@
+using System.Net;
+using System.Text.Json;
+using Walrus.Client.Buffers;
+using Walrus.Client.Http;
+using Walrus.Client.Ledger;
+using Walrus.Client.Payments;
+using Walrus.Client.Reading;
+using Walrus.Client.Storing;
+using Walrus.Client.Writing;
+using Walrus.Core;
+using Walrus.Ledger.Proofs;
+
+namespace Walrus.Sdk;
+
+/// <summary>A gateway with the client's rules for requests: time limit, retries, and one type of exception.</summary>
+internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions options)
+{
+    private const int MaxErrorBytes = 64 << 10;
+    private const double MaxDelaySeconds = 30;
+
+    public HttpClient Http => http;
+
+    public WalrusClientOptions Options => options;
+
+    public LedgerClient Ledger { get; } = new(http);
+
+    /// <summary>Runs a request that is safe to repeat, each attempt within the time limit.</summary>
+    public Task<T> RequestAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken) => RetryAsync(
+        async () =>
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            limit.CancelAfter(options.Timeout);
+            return await request(limit.Token).ConfigureAwait(false);
+        },
+        cancellationToken);
+
+    /// <summary>Runs work that is safe to repeat and may take any time.</summary>
+    public async Task<T> RetryAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await work().ConfigureAwait(false);
+            }
+            catch (Exception failure) when (Translate(failure) is { } known)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (!known.IsTransient || attempt >= options.MaxAttempts)
+                    throw known;
+            }
+
+            double seconds = Math.Min(Math.ScaleB(options.RetryDelay.TotalSeconds, attempt - 1), MaxDelaySeconds);
+            await Task.Delay(TimeSpan.FromSeconds(seconds), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Sends a request and returns a successful answer, whose body has not been read.</summary>
+    public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+        if (answer.IsSuccessStatusCode)
+            return answer;
+        using (answer)
+        {
+            await answer.Content.LoadIntoBufferAsync(MaxErrorBytes, cancellationToken).ConfigureAwait(false);
+            byte[] body = await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+            string reason = ErrorEnvelope.TryParse(body, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? $": {envelope.Message} ({envelope.Reason})" : "";
+            throw new WalrusException(ErrorOf(answer.StatusCode), $"The gateway answered {(int)answer.StatusCode}{reason}.");
+        }
+    }
+
+    /// <summary>Enumerates what the ledger API lists, with its failures translated.</summary>
+    public static async IAsyncEnumerable<T> TranslateAsync<T>(IAsyncEnumerable<T> items)
+    {
+        await using var each = items.ConfigureAwait(false).GetAsyncEnumerator();
+        while (true)
+        {
+            try
+            {
+                if (!await each.MoveNextAsync())
+                    break;
+            }
+            catch (LedgerApiException failure)
+            {
+                throw Translate(failure)!;
+            }
+
+            yield return each.Current;
+        }
+    }
+
+    /// <summary>The public form of a failure of the network; null for others, such as a file that cannot be read.</summary>
+    public static WalrusException? Translate(Exception failure) => failure switch
+    {
+        WalrusException known => known,
+        OperationCanceledException => new(WalrusError.Unavailable, "The network did not answer in time.", failure),
+        _ => ErrorOf(failure) is { } error ? new(error, failure.Message, failure) : null,
+    };
+
+    private static WalrusError? ErrorOf(Exception failure) => failure switch
+    {
+        StoreRefusedException refused => ErrorOf(refused.Code),
+        LedgerApiException { Code: { } code } => ErrorOf(code),
+        LedgerApiException { InnerException: ProtocolException } => WalrusError.VerificationFailed,
+        TransactionAbortedException or BlobRefusedException or VoucherRefusedException => WalrusError.Refused,
+        ReadTooDearException => WalrusError.PaymentRequired,
+        Core.Quilts.InvalidQuiltException => WalrusError.NotFound,
+        StaleProofException => WalrusError.StaleState,
+        ProtocolException or JsonException => WalrusError.VerificationFailed,
+        LedgerApiException or ReadPaymentException or StoreInterruptedException or HttpRequestException => WalrusError.Unavailable,
+        BlobUnavailableException or InsufficientConfirmationsException or MemoryBudgetException => WalrusError.Unavailable,
+        _ => null,
+    };
+
+    private static WalrusError ErrorOf(HttpStatusCode code) => (int)code switch
+    {
+        402 => WalrusError.PaymentRequired,
+        404 => WalrusError.NotFound,
+        408 or 429 or >= 500 => WalrusError.Unavailable,
+        _ => WalrusError.Refused,
+    };
+}

@@ -1,0 +1,174 @@
+using System.Diagnostics.Metrics;
+using System.Text.Json;
+using Walrus.Client.Buffers;
+using Walrus.Client.Committees;
+using Walrus.Client.LightClient;
+using Walrus.Client.Quilts;
+using Walrus.Client.Reading;
+using Walrus.Client.Recovery;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
+using Walrus.Client.Writing;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
+using Walrus.Core.Quilts;
+using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Proofs;
+
+namespace Walrus.Sdk;
+
+/// <summary>
+/// The network as a client sees it that trusts only the genesis. The gateway relays proofs and the addresses of nodes; bytes come from
+/// the nodes and are checked against the blob id. A lie can fail a call, but cannot change its result.
+/// </summary>
+internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
+{
+    private const int MaxInfoBytes = 4 << 20;
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromMinutes(5);
+
+    private readonly GatewayConnection _gateway;
+    private readonly LightClient _light;
+    private readonly SocketNodeConnector _sockets = new();
+    private readonly BoundedWork _work = new();
+    private readonly Meter _meter = new("Walrus");
+    private readonly BlobReader _reader;
+    private readonly QuiltFiles _quilts;
+
+    public VerifiedNetwork(GatewayConnection gateway, Genesis genesis)
+    {
+        (_gateway, _light, Id) = (gateway, LightClient.FromGenesis(genesis), NetworkId.Of(genesis));
+        Limits = new NetworkLimits(new RedStuffParameters(genesis.Shards), TimeSpan.FromMilliseconds(genesis.EpochDurationMs), genesis.MaxEpochsAhead);
+        TimeProvider time = TimeProvider.System;
+        StorageNodeClients nodes = new(this, Limits.Encoding, time);
+        MemoryBudget memory = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2, time);
+        _reader = new BlobReader(nodes, memory, _work, time);
+        _quilts = new QuiltFiles(nodes, new SliverRecoverer(nodes, _work, time, new RecoveryTally(this)), memory, _work, time);
+        Uploader = new BlobUploader(nodes, memory, _work, time);
+    }
+
+    public NetworkId Id { get; }
+
+    public NetworkLimits Limits { get; }
+
+    public BlobUploader Uploader { get; }
+
+    public ulong Height => Math.Max(_light.Height, _gateway.Options.MinHeight);
+
+    /// <summary>Fetches a proof of a blob's state, and checks that it is genuine, recent, and not older than any seen before.</summary>
+    public async Task<AvailabilityProof> ProveAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        (ulong height, Epoch epoch) = (Height, _light.Trusted.Epoch);
+        AvailabilityProof proof = await _gateway.Ledger.GetProofAsync(blob, epoch, height, cancellationToken).ConfigureAwait(false);
+        AvailabilityStatement claim = proof.Statement;
+        if (claim.Height < height)
+            throw new WalrusException(WalrusError.StaleState, $"The gateway shows the ledger at height {claim.Height}, but it has reached {height}.");
+        try
+        {
+            _light.Verify(proof, blob);
+        }
+        catch (InvalidProofException) when (_light.Trusted.Epoch != epoch)
+        {
+            // A concurrent call has moved the trust to a later committee.
+            return await ProveAsync(blob, cancellationToken).ConfigureAwait(false);
+        }
+
+        TimeSpan maxAge = _gateway.Options.MaxProofAge ?? Limits.EpochDuration + ClockTolerance;
+        return _gateway.Options.Clock.GetUtcNow() - claim.Time <= maxAge
+            ? proof
+            : throw new WalrusException(WalrusError.StaleState, $"The gateway shows the ledger as of {claim.Time:u}, more than {maxAge} ago (MaxProofAge).");
+    }
+
+    /// <summary>Requires that the ledger proves what the gateway reported of a blob.</summary>
+    public async Task ConfirmAsync(BlobId blob, Func<AvailabilityProof, bool> holds, string report, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!holds(await _gateway.RequestAsync(limit => ProveAsync(blob, limit), cancellationToken).ConfigureAwait(false)))
+                throw new WalrusException(WalrusError.VerificationFailed, $"The gateway reports that blob {blob} was {report}, but the ledger's proof does not show it.");
+        }
+        catch (WalrusException failure)
+        {
+            failure.MayHavePaid = true;
+            throw;
+        }
+    }
+
+    /// <summary>Whether a proof shows this copy of a blob. A proof lists deletable objects, and of permanent ones only the latest end.</summary>
+    public static bool Shows(AvailabilityProof proof, WalrusBlob blob, bool permanent) => proof.Evidence.Value is { Invalid: false } value
+        && (permanent ? value.PermanentEnd >= blob.EndEpoch : value.Deletable.Any(copy => copy.Object == blob.ObjectId && copy.End >= blob.EndEpoch));
+
+    /// <summary>The committee of the latest proof. Its keys and weights are proven; addresses and shard numbers are hints.</summary>
+    public async Task<CommitteeSnapshot> GetCommitteeAsync(CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, "/v1/ledger/info");
+        using HttpResponseMessage answer = await _gateway.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        await answer.Content.LoadIntoBufferAsync(MaxInfoBytes, cancellationToken).ConfigureAwait(false);
+        using JsonDocument info = JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false));
+        try
+        {
+            return ReadCommittee(info.RootElement, _light.Trusted);
+        }
+        catch (Exception malformed) when (malformed is ArgumentException or FormatException or InvalidOperationException or KeyNotFoundException or OverflowException)
+        {
+            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway's list of storage nodes is invalid: {malformed.Message}", malformed);
+        }
+    }
+
+    /// <summary>Proves that a blob is certified, and starts to read it, or one file of it, from the nodes.</summary>
+    public async Task<Download> DownloadAsync(BlobId blob, QuiltColumns? file, long offset, CancellationToken cancellationToken)
+    {
+        AvailabilityStatement state = (await ProveAsync(blob, cancellationToken).ConfigureAwait(false)).Statement;
+        if (state.Availability != BlobAvailability.Certified)
+            throw new WalrusException(WalrusError.NotFound, $"The ledger proves that blob {blob} is not available in epoch {state.Epoch}.");
+        CommitteeSnapshot committee = await GetCommitteeAsync(cancellationToken).ConfigureAwait(false);
+        VerifiedBlobMetadata metadata = await _reader.ReadMetadataAsync(blob, committee, cancellationToken).ConfigureAwait(false);
+        if (file is { } columns)
+            return Download.Produce(await _quilts.OpenPartAsync(metadata, committee, columns, cancellationToken).ConfigureAwait(false), offset);
+        ByteRange? rest = offset == 0 ? null : new ByteRange(offset, metadata.UnencodedLength - offset);
+        return Download.Produce(await _reader.OpenAsync(metadata, committee, rest, ConsistencyCheck.Default, cancellationToken).ConfigureAwait(false));
+    }
+
+    public void Dispose()
+    {
+        _sockets.Dispose();
+        _work.Dispose();
+        _meter.Dispose();
+    }
+
+    HttpMessageHandler IStorageNodeConnector.HandlerFor(Uri nodeUrl) => _gateway.Options.NodeHandler ?? _sockets.HandlerFor(nodeUrl);
+
+    Meter IMeterFactory.Create(MeterOptions options) => _meter;
+
+    private CommitteeSnapshot ReadCommittee(JsonElement info, CommitteeRoster proven)
+    {
+        if (info.GetProperty("epoch").GetUInt32() != proven.Epoch.Value)
+            throw new WalrusException(WalrusError.StaleState, $"The gateway lists the storage nodes of another epoch than the proven epoch {proven.Epoch}.");
+        CommitteeMember[] members = ReadMembers(info.GetProperty("committee"));
+        CommitteeRoster claimed = new(
+            proven.Epoch, [.. members.Select(static member => new RosterMember(member.NodeId, Core.Signatures.BlsPublicKey.Parse(member.PublicKey.Span), (ushort)member.Weight))]);
+        if (claimed.Hash != proven.Hash)
+            throw new FormatException($"it is not the committee that the ledger proves for epoch {proven.Epoch}.");
+        // Shards may still be on their way from the previous committee. It only serves slivers, which are verified.
+        CommitteeMember[] previous = info.TryGetProperty("previousCommittee", out JsonElement json) && json.ValueKind == JsonValueKind.Object ? ReadMembers(json) : [];
+        return new CommitteeSnapshot(proven.Epoch, Limits.Encoding, members)
+        {
+            Previous = previous.Length == 0 ? null : new CommitteeSnapshot(new Epoch(proven.Epoch.Value - 1), Limits.Encoding, previous),
+        };
+    }
+
+    private static CommitteeMember[] ReadMembers(JsonElement committee) =>
+    [
+        .. committee.GetProperty("members").EnumerateArray().Select(static member => new CommitteeMember(
+            ObjectId.Parse(member.GetProperty("nodeId").GetString()!),
+            member.GetProperty("name").GetString()!,
+            new Uri(member.GetProperty("url").GetString()!),
+            member.GetProperty("blsKey").GetBytesFromBase64(),
+            member.GetProperty("shards").EnumerateArray().Select(static shard => new ShardIndex(shard.GetUInt16())))),
+    ];
+}
+
+/// <summary>The values of the genesis that bound a store.</summary>
+internal sealed record NetworkLimits(RedStuffParameters Encoding, TimeSpan EpochDuration, uint MaxEpochs);

@@ -1,0 +1,173 @@
+using System.Runtime.CompilerServices;
+using Walrus.Client.Ledger;
+using Walrus.Client.Payments;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Transactions;
+using Walrus.Sdk;
+
+namespace Walrus;
+
+/// <summary>The balance and blobs of an account. The ledger has no proofs of balances, lists and attributes: these are the gateway's word.</summary>
+public sealed class WalrusAccountClient
+{
+    private readonly GatewayConnection _gateway;
+    private readonly VerifiedNetwork? _verified;
+    private readonly WalrusAccount _account;
+
+    internal WalrusAccountClient(GatewayConnection gateway, VerifiedNetwork? verified, WalrusAccount account) =>
+        (_gateway, _verified, _account) = (gateway, verified, account);
+
+    /// <summary>The account's address.</summary>
+    public Address Address => _account.Address;
+
+    /// <summary>The balance in FROST; a billion FROST are one WAL.</summary>
+    public async Task<ulong> GetBalanceAsync(CancellationToken cancellationToken = default) =>
+        (await FindAccountAsync(cancellationToken).ConfigureAwait(false))?.Balance ?? 0;
+
+    /// <summary>The certified blobs that the account owns, expired ones included.</summary>
+    public async IAsyncEnumerable<WalrusBlob> ListBlobsAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        IAsyncEnumerable<LedgerBlob> owned = new OwnedObjects(_gateway.Ledger, Address).GetBlobsAsync(null, cancellationToken);
+        await foreach (LedgerBlob blob in GatewayConnection.TranslateAsync(owned).ConfigureAwait(false))
+        {
+            if (blob.CertifiedEpoch is not null)
+                yield return new WalrusBlob(blob.BlobId, blob.Id, (long)blob.Size, blob.Storage.End);
+        }
+    }
+
+    /// <summary>Pays for more epochs, and returns the blob with its new end.</summary>
+    public async Task<WalrusBlob> ExtendAsync(WalrusBlob blob, uint epochs, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(epochs);
+        LedgerBlob before = await GetObjectAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false);
+        await SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(ObjectOf(blob), epochs)), cancellationToken).ConfigureAwait(false);
+        WalrusBlob extended = blob with { EndEpoch = new Epoch(Math.Max(blob.EndEpoch.Value, before.Storage.End.Value)).Plus(epochs) };
+        if (_verified is not null)
+            await _verified.ConfirmAsync(blob.BlobId, proof => VerifiedNetwork.Shows(proof, extended, !before.Deletable), "extended", cancellationToken).ConfigureAwait(false);
+        return extended;
+    }
+
+    /// <summary>Deletes the account's copy of a blob. Copies that other stores paid for stay readable.</summary>
+    public async Task DeleteAsync(WalrusBlob blob, CancellationToken cancellationToken = default)
+    {
+        await SubmitAsync(new TransactionBuilder().Add(new DeleteBlob(ObjectOf(blob))), cancellationToken).ConfigureAwait(false);
+        if (_verified is not null)
+            await _verified.ConfirmAsync(blob.BlobId, proof => !VerifiedNetwork.Shows(proof, blob, permanent: false), "deleted", cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Describes a blob with a public attribute, such as <c>content-type</c>. A null value removes the attribute.</summary>
+    public Task SetAttributeAsync(WalrusBlob blob, string name, string? value, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        Command command = value is null ? new RemoveAttributeIfPresent(ObjectOf(blob), name) : new SetAttribute(ObjectOf(blob), name, value);
+        return SubmitAsync(new TransactionBuilder().Add(command), cancellationToken);
+    }
+
+    /// <summary>The attributes of a blob.</summary>
+    public async Task<IReadOnlyDictionary<string, string>> GetAttributesAsync(WalrusBlob blob, CancellationToken cancellationToken = default) =>
+        (await GetObjectAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false)).Attributes.ToDictionary();
+
+    internal async Task<LedgerBlob> GetObjectAsync(ObjectId id, CancellationToken cancellationToken) =>
+        await _gateway.RequestAsync(limit => _gateway.Ledger.GetBlobAsync(id, limit), cancellationToken).ConfigureAwait(false)
+        ?? throw new WalrusException(WalrusError.NotFound, $"Object {id} is not a blob.");
+
+    internal async Task<TransactionDigest> SubmitAsync(TransactionBuilder commands, CancellationToken cancellationToken)
+    {
+        await _account.NonceLock.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            for (int attempt = 1; ; attempt++)
+            {
+                try
+                {
+                    return await SignAndSendAsync(commands, cancellationToken).ConfigureAwait(false);
+                }
+                catch (WalrusException refused) when (refused is { MayHavePaid: false, InnerException: LedgerApiException { Reason: Reason.EWrongNonce } }
+                    && attempt < _gateway.Options.MaxAttempts)
+                {
+                    // Another process used the nonce, so the transaction is in no block and can be signed again.
+                }
+            }
+        }
+        finally
+        {
+            _account.NonceLock.Release();
+        }
+    }
+
+    /// <summary>Pays for a whole blob and keeps it in a temporary file, so that a seek does not pay again.</summary>
+    internal async Task<Stream> BuyAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        FileStream? file = null;
+        await _account.NonceLock.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            file = UploadBuffers.CreateTemporaryFile();
+            ReadPayer payer = new(_gateway.Http, _account.Key, new ReadPaymentOptions { Limit = _gateway.Options.MaxReadCost });
+            await payer.ReadAsync(blob, file, cancellationToken).ConfigureAwait(false);
+            file.Position = 0;
+            return file;
+        }
+        catch (Exception failure)
+        {
+            bool received = file?.Length > 0;
+            file?.Dispose();
+            if (cancellationToken.IsCancellationRequested || GatewayConnection.Translate(failure) is not { } known)
+                throw;
+            known.MayHavePaid = received || failure is not ReadTooDearException;
+            throw known;
+        }
+        finally
+        {
+            _account.NonceLock.Release();
+        }
+    }
+
+    /// <summary>Signs once and repeats the same bytes, which the ledger applies once.</summary>
+    private async Task<TransactionDigest> SignAndSendAsync(TransactionBuilder commands, CancellationToken cancellationToken)
+    {
+        LedgerInfo info = await _gateway.RequestAsync(_gateway.Ledger.GetInfoAsync, cancellationToken).ConfigureAwait(false);
+        LedgerAccount account = await FindAccountAsync(cancellationToken).ConfigureAwait(false)
+            ?? throw new WalrusException(WalrusError.Refused, $"Account {Address} has no WAL. On a development network, `walrus get-wal` supplies some.");
+        SignedTransaction transaction = commands.Sign(_verified?.Id ?? new NetworkId(info.NetworkId), _account.Key, account.Nonce, info.Epoch.Plus(1));
+        int sent = 0;
+        try
+        {
+            return await _gateway.RequestAsync(
+                async limit =>
+                {
+                    sent++;
+                    TransactionEffects effects = await _gateway.Ledger.SubmitAsync(transaction, limit).ConfigureAwait(false);
+                    return effects.Status.AbortReason is { } reason ? throw new TransactionAbortedException(reason) : transaction.Digest;
+                },
+                cancellationToken).ConfigureAwait(false);
+        }
+        catch (WalrusException failure)
+        {
+            // An untrusted gateway may report a refusal of a transaction that it has ordered.
+            failure.MayHavePaid = _verified is not null || sent > 1 || failure.Error != WalrusError.Refused;
+            throw;
+        }
+    }
+
+    private async Task<LedgerAccount?> FindAccountAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _gateway.RequestAsync(limit => _gateway.Ledger.GetAccountAsync(Address, null, 1, limit), cancellationToken).ConfigureAwait(false);
+        }
+        catch (WalrusException unknown) when (unknown.InnerException is LedgerApiException { Reason: "ACCOUNT_NOT_FOUND" })
+        {
+            return null;
+        }
+    }
+
+    private static ObjectId ObjectOf(WalrusBlob blob)
+    {
+        ArgumentNullException.ThrowIfNull(blob);
+        return blob.ObjectId ?? throw new ArgumentException($"Blob {blob.BlobId} was stored without an object of its own.", nameof(blob));
+    }
+}

@@ -1,0 +1,42 @@
+namespace Walrus;
+
+/// <summary>The cause of a <see cref="WalrusException"/>.</summary>
+public enum WalrusError
+{
+    /// <summary>The gateway or too many storage nodes did not answer. A later attempt may succeed.</summary>
+    Unavailable,
+
+    /// <summary>The network refused the request.</summary>
+    Refused,
+
+    /// <summary>The blob, file or object does not exist, or has expired.</summary>
+    NotFound,
+
+    /// <summary>The gateway charges more for the read than the options allow.</summary>
+    PaymentRequired,
+
+    /// <summary>An answer is forged, or contradicts what the ledger proves.</summary>
+    VerificationFailed,
+
+    /// <summary>A proof is genuine, but shows an old state of the ledger.</summary>
+    StaleState,
+
+    /// <summary>The content was not encrypted with this key, or was changed.</summary>
+    DecryptionFailed,
+}
+
+/// <summary>A call of a <see cref="WalrusClient"/> failed.</summary>
+public sealed class WalrusException(WalrusError error, string message, Exception? innerException = null) : Exception(message, innerException)
+{
+    /// <summary>The cause.</summary>
+    public WalrusError Error { get; } = error;
+
+    /// <summary>Whether trying again later may help.</summary>
+    public bool IsTransient => Error is WalrusError.Unavailable or WalrusError.StaleState;
+
+    /// <summary>False when no WAL was spent. Otherwise repeat a store with its <see cref="IdempotencyKey"/>.</summary>
+    public bool MayHavePaid { get; internal set; }
+
+    /// <summary>The key of the store that failed, for <see cref="StoreOptions.IdempotencyKey"/>.</summary>
+    public string? IdempotencyKey { get; internal set; }
+}
