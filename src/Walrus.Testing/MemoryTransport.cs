@@ -12,8 +12,9 @@ namespace Walrus.Testing;
 internal sealed class MemoryTransport : INodeTransport
 {
     private readonly ConcurrentDictionary<string, HttpMessageHandler> _open = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _partitioned = new(StringComparer.Ordinal);
 
-    public HttpMessageHandler HandlerFor(Uri nodeUrl) => new Route(this, nodeUrl.Authority);
+    public HttpMessageHandler HandlerFor(Uri nodeUrl) => new RoutingHandler(_ => Connect(nodeUrl.Authority));
 
     public void Configure(IWebHostBuilder web, HostedNode node) => web.UseTestServer();
 
@@ -22,15 +23,19 @@ internal sealed class MemoryTransport : INodeTransport
 
     public void Closing(HostedNode node) => _open.TryRemove(node.Node.Url.Authority, out _);
 
-    /// <summary>Finds the node anew for each request, as a connection would.</summary>
-    private sealed class Route(MemoryTransport transport, string authority) : HttpMessageHandler
+    public void SetPartitioned(Uri nodeUrl, bool isPartitioned) => _partitioned[nodeUrl.Authority] = isPartitioned;
+
+    private HttpMessageHandler Connect(string authority) => _open.TryGetValue(authority, out HttpMessageHandler? handler) && !_partitioned.GetValueOrDefault(authority)
+        ? handler
+        : throw new HttpRequestException(HttpRequestError.ConnectionError, $"Connection refused ({authority})", new SocketException((int)SocketError.ConnectionRefused));
+}
+
+/// <summary>Finds the server again for each request, as a connection would, so that it survives restarts.</summary>
+internal sealed class RoutingHandler(Func<Uri, HttpMessageHandler> connect) : HttpMessageHandler
+{
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            if (!transport._open.TryGetValue(authority, out HttpMessageHandler? handler))
-                throw new HttpRequestException(HttpRequestError.ConnectionError, $"Connection refused ({authority})", new SocketException((int)SocketError.ConnectionRefused));
-            using HttpMessageInvoker invoker = new(handler, disposeHandler: false);
-            return await invoker.SendAsync(request, cancellationToken);
-        }
+        using HttpMessageInvoker invoker = new(connect(request.RequestUri!), disposeHandler: false);
+        return await invoker.SendAsync(request, cancellationToken);
     }
 }

@@ -1,13 +1,20 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.TestHost;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 using Walrus.Client.Founding;
+using Walrus.Core.Bcs;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Core.Parameters;
 using Walrus.Gateway.Payments;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -16,6 +23,7 @@ using Walrus.Hosting;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Transport;
+using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 using Walrus.ServiceDefaults;
@@ -29,6 +37,13 @@ namespace Walrus.Testing;
 /// A whole network in one process: silos, storage nodes, ledger and gateway, without ports and without waiting. Disks and journal
 /// belong to the network, so that what a killed silo hosted is there when it comes back.
 /// </summary>
+/// <example><code>
+/// await using WalrusNetwork network = await WalrusNetwork.StartAsync();
+/// WalrusBlob blob = await network.Walrus.StoreAsync(new MemoryStream("hello"u8.ToArray()), new() { Epochs = 5 });
+/// await network.Nodes[0].StopAsync();
+/// await network.Clock.AdvanceEpochsAsync(3);
+/// await network.AssertAvailableAsync(blob.BlobId);
+/// </code></example>
 public sealed class WalrusNetwork : IAsyncDisposable
 {
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -43,6 +58,11 @@ public sealed class WalrusNetwork : IAsyncDisposable
     private readonly ISliverStore[] _stores;
     private readonly string _folder = Directory.CreateTempSubdirectory("walrus-test-").FullName;
     private readonly Dictionary<int, InProcessSiloHandle> _silos = [];
+    private readonly ConcurrentQueue<string> _faults = new();
+    private readonly ConcurrentQueue<GatewayHost> _listeners = new();
+    private readonly Random _random;
+    private readonly HttpClient _http;
+    private int _accounts;
 
     private WalrusNetwork(WalrusNetworkOptions options)
     {
@@ -64,7 +84,13 @@ public sealed class WalrusNetwork : IAsyncDisposable
             _keys);
         Holder = new WalrusTestHolder(this, _keys.Account(NetworkFounder.DevelopmentAccount));
         Nodes = [.. Enumerable.Range(0, _stores.Length).Select(index => new WalrusTestNode(this, index))];
+        _random = new Random(options.Seed.GetHashCode());
+        _http = new HttpClient(new RoutingHandler(_ => CreateGatewayHandler())) { BaseAddress = new Uri("http://localhost"), Timeout = Timeout.InfiniteTimeSpan };
+        Walrus = CreateClient(new() { RetryDelay = TimeSpan.Zero });
     }
+
+    /// <summary>The client that applications use, connected to this network. It retries without a pause.</summary>
+    public WalrusClient Walrus { get; }
 
     /// <summary>The holder of the development account's WAL, who stakes and pays.</summary>
     public WalrusTestHolder Holder { get; }
@@ -90,16 +116,28 @@ public sealed class WalrusNetwork : IAsyncDisposable
     /// <summary>The journal that all silos follow.</summary>
     public ILedgerJournal Journal => _journal;
 
-    /// <summary>What the network was founded with.</summary>
+    /// <summary>The network's genesis.</summary>
     public Genesis Genesis => _genesis;
 
     /// <summary>Starts a network and waits until a quorum of its nodes has opened the first epoch.</summary>
-    public static async Task<WalrusNetwork> StartAsync(WalrusNetworkOptions? options = null)
+    public static Task<WalrusNetwork> StartAsync(WalrusNetworkOptions? options = null) => StartAsync(options, CancellationToken.None);
+
+    /// <inheritdoc cref="StartAsync(WalrusNetworkOptions?)"/>
+    public static async Task<WalrusNetwork> StartAsync(WalrusNetworkOptions? options, CancellationToken cancellationToken)
     {
-        WalrusNetwork network = new(options ?? new WalrusNetworkOptions());
+        options ??= new WalrusNetworkOptions();
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.Nodes);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.Newcomers);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.Shards, RedStuffParameters.MinShards);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Shards, RedStuffParameters.MaxShards);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.Silos);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Silos, options.Nodes + options.Newcomers);
+        cancellationToken.ThrowIfCancellationRequested();
+        WalrusNetwork network = new(options);
         try
         {
-            await network.StartAsync();
+            await network.DeployAsync();
+            await network.WaitUntilOpenAsync(cancellationToken);
             return network;
         }
         catch
@@ -108,6 +146,76 @@ public sealed class WalrusNetwork : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>Another client of this network, for example with an account or encryption. The caller disposes it.</summary>
+    public WalrusClient CreateClient(WalrusClientOptions options) => new(_http, options);
+
+    /// <summary>Options for a client that trusts only this network's genesis: with the network's clock, and a way to its nodes.</summary>
+    public WalrusClientOptions CreateVerifyingOptions() => new()
+    {
+        TrustedGenesis = BcsFormat.ToBytes(_genesis),
+        Clock = Services(0).GetRequiredService<NetworkClock>(),
+        NodeHandler = new RoutingHandler(url => _transport.HandlerFor(new Uri(url, "/"))),
+        RetryDelay = TimeSpan.Zero,
+    };
+
+    /// <summary>A new account with a balance in FROST, by default 100 WAL. The caller disposes it.</summary>
+    public async Task<WalrusAccount> CreateAccountAsync(ulong balance = 100_000_000_000)
+    {
+        WalrusAccount account = WalrusAccount.FromSeed(SHA256.HashData(Encoding.UTF8.GetBytes($"walrus-test/{_options.Seed}/{Interlocked.Increment(ref _accounts)}")));
+        if (balance > 0)
+            await Holder.PayAsync(account.Address, balance);
+        return account;
+    }
+
+    /// <summary>Opens the gateway on a free loopback port until the network is disposed, for clients in other languages and processes.</summary>
+    public async Task<WalrusAddresses> ListenAsync()
+    {
+        GatewayHost host = new(Services(0), new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
+        _listeners.Enqueue(host);
+        await host.StartAsync(CancellationToken.None);
+        return new WalrusAddresses(new Uri(host.Application.Urls.Single()));
+    }
+
+    /// <summary>Gives a number of nodes one fault each. The seed chooses the nodes and their faults.</summary>
+    public async Task<IReadOnlyList<(WalrusTestNode Node, TestFault Fault)>> InjectFaultsAsync(int nodes)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(nodes);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, Nodes.Count);
+        Random random = new(DrawSeed());
+        WalrusTestNode[] chosen = [.. Nodes];
+        random.Shuffle(chosen);
+        (WalrusTestNode, TestFault)[] plan = [.. chosen.Zip(random.GetItems(Enum.GetValues<TestFault>(), nodes))];
+        foreach ((WalrusTestNode node, TestFault fault) in plan)
+            await node.InjectAsync(fault);
+        return plan;
+    }
+
+    /// <summary>Asserts that the gateway returns a blob, and that the bytes encode to its id.</summary>
+    /// <exception cref="WalrusAssertionException">It does not.</exception>
+    public async Task AssertAvailableAsync(BlobId blob)
+    {
+        using MemoryStream bytes = new();
+        try
+        {
+            await using Stream content = await Walrus.OpenReadAsync(blob);
+            await content.CopyToAsync(bytes);
+        }
+        catch (WalrusException unreadable)
+        {
+            throw Failure($"Blob {blob} is not available. {unreadable.Message}", unreadable);
+        }
+
+        BlobId read = new BlobEncoder(new RedStuffParameters(_options.Shards)).ComputeMetadata(new MemoryBlobSource(bytes.ToArray())).BlobId;
+        if (read != blob)
+            throw Failure($"Reading blob {blob} returned the bytes of blob {read}.");
+    }
+
+    /// <summary>Asserts that every WAL is accounted for, along with the ledger's other invariants.</summary>
+    /// <exception cref="WalrusAssertionException">An invariant is violated.</exception>
+    public Task AssertConservedAsync() => Ledger.Read(static machine => LedgerInvariants.Check(machine)) is { Count: > 0 } violations
+        ? Task.FromException(Failure($"The ledger violates its invariants: {string.Join("; ", violations)}."))
+        : Task.CompletedTask;
 
     /// <summary>Services of the silo with this number.</summary>
     public IServiceProvider Services(int silo) => _silos[silo].ServiceProvider;
@@ -124,12 +232,14 @@ public sealed class WalrusNetwork : IAsyncDisposable
     {
         foreach (WalrusTestNode node in Nodes.Where(node => node.Index % _options.Silos == silo))
             _transport.Closing(Hosted(node.Index));
+        Record($"silo {silo} kill");
         await Cluster.KillSiloAsync(_silos[silo]);
     }
 
     /// <summary>Brings a killed silo back, with the same nodes and the same disks.</summary>
     public async Task RestartSiloAsync(int silo)
     {
+        Record($"silo {silo} restart");
         _silos[silo] = await Cluster.StartSiloAsync(silo, Cluster.Options);
         if (silo == 0)
             ConnectGateway();
@@ -138,13 +248,19 @@ public sealed class WalrusNetwork : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        Walrus.Dispose();
+        _http.Dispose();
         Gateway?.Dispose();
+        while (_listeners.TryDequeue(out GatewayHost? listener))
+            await listener.DisposeAsync();
         if (Cluster is not null)
             await Cluster.DisposeAsync();
         foreach (ISliverStore store in _stores)
             await store.DisposeAsync();
         await _journal.DisposeAsync();
-        Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
+        // Only this network's pool: others may be running.
+        using SqliteConnection grainState = new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(_folder, OrleansDefaults.FileName) }.ConnectionString);
+        SqliteConnection.ClearPool(grainState);
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -158,7 +274,22 @@ public sealed class WalrusNetwork : IAsyncDisposable
 
     internal IServiceProvider ServicesOfNode(int node) => Services(node % _options.Silos);
 
-    private async Task StartAsync()
+    internal MemoryTransport? Memory => _transport as MemoryTransport;
+
+    internal void Record(string fault) => _faults.Enqueue(fault);
+
+    internal int DrawSeed()
+    {
+        lock (_random)
+            return _random.Next();
+    }
+
+    private WalrusAssertionException Failure(string message, Exception? cause = null) => new(
+        $"{message}{Environment.NewLine}Seed = {_options.Seed}, Nodes = {_options.Nodes}, Shards = {_options.Shards}; epoch {Clock.Read().Epoch}; "
+        + $"faults: {string.Join(", ", _faults.DefaultIfEmpty("none"))}.",
+        cause);
+
+    private async Task DeployAsync()
     {
         InProcessTestClusterBuilder builder = new((short)_options.Silos);
         builder.Options.ConfigureFileLogging = false;
@@ -168,7 +299,6 @@ public sealed class WalrusNetwork : IAsyncDisposable
         for (int silo = 0; silo < _options.Silos; silo++)
             _silos[silo] = Cluster.Silos[silo];
         ConnectGateway();
-        await WaitUntilOpenAsync();
     }
 
     private void ConnectGateway()
@@ -178,11 +308,11 @@ public sealed class WalrusNetwork : IAsyncDisposable
         Client = new WalrusTestClient(Gateway);
     }
 
-    private async Task WaitUntilOpenAsync()
+    private async Task WaitUntilOpenAsync(CancellationToken cancellationToken)
     {
         LedgerReplica ledger = Ledger;
         for (Task moved = ledger.NextMove(); ledger.Read(static machine => machine.EpochStatus.StartMs is null); moved = ledger.NextMove())
-            await moved.WaitAsync(TimeSpan.FromSeconds(60));
+            await moved.WaitAsync(TimeSpan.FromSeconds(60), cancellationToken);
     }
 
     private void ConfigureSilo(InProcessTestSiloSpecificOptions silo, IHostApplicationBuilder builder)
@@ -242,3 +372,10 @@ public sealed class WalrusNetwork : IAsyncDisposable
         public void Configure(IWebHostBuilder web) => web.UseTestServer();
     }
 }
+
+/// <summary>The addresses at which a test network listens.</summary>
+/// <param name="Gateway">Publisher, aggregator, ledger API and development controls.</param>
+public sealed record WalrusAddresses(Uri Gateway);
+
+/// <summary>An assertion about a network failed. The message has the seed and the faults that were injected.</summary>
+public sealed class WalrusAssertionException(string message, Exception? innerException = null) : Exception(message, innerException);

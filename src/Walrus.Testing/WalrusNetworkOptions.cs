@@ -23,7 +23,7 @@ public sealed record WalrusNetworkOptions
     /// <summary>Silos the nodes are spread over, node i on silo i modulo this. The gateway is on the first.</summary>
     public int Silos { get; init; } = 1;
 
-    /// <summary>Seeds every key, so that a run can be repeated.</summary>
+    /// <summary>Seeds every key and every <see cref="TestFault"/>, so that a run can be repeated.</summary>
     public ulong Seed { get; init; } = 1;
 
     /// <summary>Epoch duration. Time moves only when the test says so.</summary>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Testing;
 
-/// <summary>Somebody with WAL. Every call returns when the ledger has done it, and throws when the ledger refuses.</summary>
+/// <summary>An account with WAL. Every call returns when the ledger has done it, and throws when the ledger refuses.</summary>
 public sealed class WalrusTestHolder
 {
     private readonly WalrusNetwork _network;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
@@ -29,18 +30,53 @@ public sealed class WalrusTestNode
     public ISliverStore Store => _network.StoreOf(Index);
 
     /// <summary>From now on it refuses connections and signs nothing.</summary>
-    public Task StopAsync() => Controls.StopAsync(Index, CancellationToken.None);
+    public Task StopAsync() => Control("stop").StopAsync(Index, CancellationToken.None);
 
     /// <summary>It answers again, and catches up on what it missed.</summary>
-    public Task StartAsync() => Controls.StartAsync(Index, CancellationToken.None);
+    public Task StartAsync() => Control("start").StartAsync(Index, CancellationToken.None);
 
     /// <summary>Damages what it stores, or how it answers from now on.</summary>
-    public Task InjectAsync(NodeFault fault) => Controls.InjectAsync(Index, fault, CancellationToken.None);
+    [OverloadResolutionPriority(1)]
+    public Task InjectAsync(NodeFault fault)
+    {
+        ArgumentNullException.ThrowIfNull(fault);
+        return Control(fault.Name).InjectAsync(Index, fault, CancellationToken.None);
+    }
+
+    /// <summary>Makes the node fail until <see cref="HealAsync"/>.</summary>
+    /// <param name="fault">The kind of failure.</param>
+    /// <param name="rate">The share of slivers that rot, or of answers that are wrong or late, from 0 to 1.</param>
+    public Task InjectAsync(TestFault fault, double rate = 1)
+    {
+        if (rate is not (>= 0 and <= 1))
+            throw new ArgumentOutOfRangeException(nameof(rate), rate, "A rate is between 0 and 1.");
+        return fault switch
+        {
+            TestFault.Kill => StopAsync(),
+            TestFault.Partition => PartitionAsync(),
+            TestFault.BitRot => SeededAsync(NodeFaultKind.BitRot),
+            TestFault.Lie => SeededAsync(NodeFaultKind.Lie),
+            TestFault.Slow => SeededAsync(NodeFaultKind.Slow),
+            TestFault.Cheat => SeededAsync(NodeFaultKind.AnswerWrongly),
+            _ => throw new ArgumentOutOfRangeException(nameof(fault)),
+        };
+
+        Task SeededAsync(NodeFaultKind kind) => InjectAsync(new NodeFault(kind, rate, _network.DrawSeed()));
+    }
+
+    /// <summary>Ends all faults of the node and starts it. It repairs damaged slivers as it finds them.</summary>
+    public async Task HealAsync()
+    {
+        _network.Memory?.SetPartitioned(WalrusNetwork.UrlOf(Index), false);
+        INodeControls controls = Control("heal");
+        await controls.StartAsync(Index, CancellationToken.None);
+        await controls.InjectAsync(Index, new NodeFault(NodeFaultKind.None), CancellationToken.None);
+    }
 
     /// <summary>Services of the silo that hosts it.</summary>
     public IServiceProvider Services => _network.ServicesOfNode(Index);
 
-    /// <summary>What it says of itself.</summary>
+    /// <summary>Its own report of its state.</summary>
     public Task<NodeReport> ReportAsync() =>
         _network.ServicesOfNode(Index).GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>($"node-{Index}").ReportAsync();
 
@@ -88,5 +124,17 @@ public sealed class WalrusTestNode
     public Task<TransactionEffects> SubmitAsync(Command command) =>
         _network.SubmitterOf(_network.Keys.Account(Name)).SubmitAsync(new TransactionBuilder().Add(command));
 
-    private INodeControls Controls => _network.ServicesOfNode(Index).GetRequiredService<INodeControls>();
+    private Task PartitionAsync()
+    {
+        MemoryTransport transport = _network.Memory ?? throw new NotSupportedException("A network with a Transport of its own cannot be partitioned.");
+        transport.SetPartitioned(WalrusNetwork.UrlOf(Index), true);
+        _network.Record($"{Name} partition");
+        return Task.CompletedTask;
+    }
+
+    private INodeControls Control(string action)
+    {
+        _network.Record($"{Name} {action}");
+        return Services.GetRequiredService<INodeControls>();
+    }
 }

@@ -1,0 +1,23 @@
+namespace Walrus.Testing;
+
+/// <summary>A way for a storage node to fail. Every random choice follows from the network's seed.</summary>
+public enum TestFault
+{
+    /// <summary>The node stops.</summary>
+    Kill,
+
+    /// <summary>Clients, the gateway and other nodes cannot reach the node. It keeps running, and still signs for the ledger.</summary>
+    Partition,
+
+    /// <summary>Bits flip in the slivers that the node holds.</summary>
+    BitRot,
+
+    /// <summary>The node answers with wrong bytes.</summary>
+    Lie,
+
+    /// <summary>The node answers late.</summary>
+    Slow,
+
+    /// <summary>The node makes up its answers in storage challenges.</summary>
+    Cheat,
+}
