@@ -2,7 +2,7 @@ using System.Net.Http.Json;
 
 namespace Walrus.AppHost;
 
-/// <summary>What the dashboard can do to the network beside stopping and starting its processes.</summary>
+/// <summary>Commands of the Aspire dashboard, besides stopping and starting processes.</summary>
 internal static class DevelopmentCommands
 {
     /// <summary>Adds the commands. The gateway carries them out, those on nodes as well.</summary>
@@ -19,7 +19,7 @@ internal static class DevelopmentCommands
         foreach ((int index, IResourceBuilder<ProjectResource> node) in nodes.Index())
         {
             AddFault(node, index, "Wipe the disk", "Deletes everything that the node stores. It fetches it from the other nodes again.", "Eraser", new { kind = "wipe" });
-            AddFault(node, index, "Damage the disk", "Flips bits in a tenth of what the node stores. It finds and mends them.", "Bug", new { kind = "bit-rot", rate = 0.1 });
+            AddFault(node, index, "Damage the disk", "Flips bits in a tenth of what the node stores. It finds and repairs them.", "Bug", new { kind = "bit-rot", rate = 0.1 });
         }
 
         void AddFault(IResourceBuilder<ProjectResource> node, int index, string name, string description, string icon, object fault) =>

@@ -53,6 +53,9 @@ internal sealed record NetworkSettings
     /// <summary>Container image of the server, for publishing.</summary>
     public required string Image { get; init; }
 
+    /// <summary>Whether the processes are containers that reach each other by name.</summary>
+    public bool IsPublished { get; init; }
+
     public string GenesisFile => In("genesis.bin");
 
     public string KeysFolder => In("keys");
@@ -74,6 +77,7 @@ internal sealed record NetworkSettings
         NetworkSettings settings = new()
         {
             Topology = topology,
+            IsPublished = isPublished,
             Nodes = Number(section, "Nodes", 4, 1, 150),
             Shards = Number(section, "Shards", 100, 4, 1000),
             Epoch = EpochOf(section),
@@ -109,13 +113,13 @@ internal sealed record NetworkSettings
             : throw Invalid("Epoch", text, "a duration of at least 500ms, such as 60s or 1h");
     }
 
-    private static int Number(IConfigurationSection section, string name, int usual, int least, int most)
+    private static int Number(IConfigurationSection section, string name, int usual, int min, int max)
     {
         if (section[name] is not { } text)
             return usual;
-        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= least && number <= most
+        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number >= min && number <= max
             ? number
-            : throw Invalid(name, text, $"a number from {least} to {most}");
+            : throw Invalid(name, text, $"a number from {min} to {max}");
     }
 
     private static SettingException Invalid(string name, string value, string expected) => new($"Invalid value '{value}' for Walrus:{name}: expected {expected}.");

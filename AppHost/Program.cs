@@ -40,7 +40,7 @@ IResourceBuilder<ProjectResource> gateway = AddServer(
     "--roles", "gateway,dashboard", "--gateway-port", Text(network.GatewayPort), "--dashboard-port", Text(network.DashboardPort))
     .WithExternalHttpEndpoints()
     .WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = (url.Url + "/v1/ledger/info", "Ledger"))
-    // Added after the line that opens endpoints to the world: the dashboard asks nobody for a password.
+    // Added after the line that opens endpoints to the world: the dashboard has no login.
     .WithHttpEndpoint(port: network.DashboardPort, targetPort: network.DashboardPort, name: "dashboard", isProxied: false)
     .WithUrlForEndpoint("dashboard", static url => url.DisplayText = "Dashboard of the network");
 foreach (IResourceBuilder<ProjectResource> node in nodes)
@@ -50,6 +50,10 @@ if (builder.ExecutionContext.IsRunMode)
 {
     DevelopmentCommands.Add(gateway, nodes);
     QuietConsole.Prepare(builder, gateway);
+}
+else
+{
+    ComposeEnvironment.Add(builder, network);
 }
 
 builder.Build().Run();

@@ -3,7 +3,7 @@ using Connection = Aspire.Hosting.ApplicationModel.IResourceBuilder<Aspire.Hosti
 
 namespace Walrus.AppHost;
 
-/// <summary>What the processes of the network have in common.</summary>
+/// <summary>The storage that the processes of the network share.</summary>
 /// <param name="Members">Where they find each other.</param>
 /// <param name="Journal">Options of the server that say where the ledger's journal is.</param>
 /// <param name="Connections">Connection strings that the journal needs.</param>

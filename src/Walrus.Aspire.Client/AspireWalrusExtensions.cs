@@ -1,0 +1,69 @@
+using System.Data.Common;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Walrus;
+
+namespace Microsoft.Extensions.Hosting;
+
+/// <summary>Connects a service to a Walrus network of its Aspire application.</summary>
+public static class AspireWalrusExtensions
+{
+    private const string Section = "Aspire:Walrus:Client";
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Registers a singleton <see cref="WalrusClient"/> for a connection string, with a health check and tracing.</summary>
+    /// <exception cref="InvalidOperationException">The configuration names no valid gateway.</exception>
+    public static void AddWalrusClient(this IHostApplicationBuilder builder, string connectionName, Action<WalrusClientSettings>? configureSettings = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(connectionName);
+        Add(builder, connectionName, serviceKey: null, configureSettings);
+    }
+
+    /// <summary>Registers a keyed client; <paramref name="name"/> is both its key and the name of its connection string.</summary>
+    /// <inheritdoc cref="AddWalrusClient"/>
+    public static void AddKeyedWalrusClient(this IHostApplicationBuilder builder, string name, Action<WalrusClientSettings>? configureSettings = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        Add(builder, name, name, configureSettings);
+    }
+
+    private static void Add(IHostApplicationBuilder builder, string name, string? serviceKey, Action<WalrusClientSettings>? configureSettings)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        WalrusClientSettings settings = new();
+        builder.Configuration.GetSection(Section).Bind(settings);
+        builder.Configuration.GetSection($"{Section}:{name}").Bind(settings);
+        if (builder.Configuration.GetConnectionString(name) is { } connection)
+            settings.Endpoint = FindEndpoint(connection) ?? throw new InvalidOperationException($"ConnectionStrings:{name} is invalid: expected Endpoint=http://host:port.");
+        configureSettings?.Invoke(settings);
+        Uri gateway = settings.Endpoint ?? throw new InvalidOperationException(
+            $"No Walrus gateway is configured. Call WithReference in the AppHost, or set ConnectionStrings:{name} or {Section}:Endpoint.");
+
+        string client = WalrusServiceCollectionExtensions.Register(builder.Services, serviceKey, gateway, settings.Options).Name;
+        if (!settings.DisableTracing)
+            builder.Services.AddOpenTelemetry().WithTracing(static tracing => tracing.AddSource(WalrusClient.ActivitySourceName));
+        if (!settings.DisableHealthChecks && builder.Properties.TryAdd($"{Section}:{client}", true))
+        {
+            builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
+                client, services => new GatewayHealthCheck(services.GetRequiredService<IHttpClientFactory>().CreateClient(client)), null, null, HealthTimeout));
+        }
+    }
+
+    private static Uri? FindEndpoint(string connection)
+    {
+        object? endpoint = connection;
+        if (connection.Contains('='))
+            new DbConnectionStringBuilder { ConnectionString = connection }.TryGetValue("Endpoint", out endpoint);
+        return Uri.TryCreate(endpoint as string, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null;
+    }
+
+    private sealed class GatewayHealthCheck(HttpClient gateway) : IHealthCheck
+    {
+        public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+        {
+            using HttpResponseMessage answer = await gateway.GetAsync("/health", HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+            return answer.IsSuccessStatusCode ? HealthCheckResult.Healthy() : new(context.Registration.FailureStatus, $"The gateway answered {(int)answer.StatusCode}.");
+        }
+    }
+}

@@ -1,0 +1,158 @@
+using System.Globalization;
+using System.Net.Http.Json;
+using System.Net.NetworkInformation;
+using System.Reflection;
+using Aspire.Hosting.ApplicationModel;
+
+namespace Aspire.Hosting;
+
+/// <summary>Adds a Walrus storage network to an application.</summary>
+public static class WalrusBuilderExtensions
+{
+    private const int ContainerGatewayPort = 31415, ContainerDashboardPort = 31416, MaxNodes = 150;
+    private const string ContainerData = "/data";
+
+    // Nodes need consecutive ports, which Aspire does not allocate. These are below its range, and that of outgoing connections.
+    private const int FirstNodePort = 6_700, NodePortCount = 1_100;
+    private static int _nodePortOffset = Random.Shared.Next(NodePortCount);
+
+    /// <summary>
+    /// Adds a network of ten storage nodes that keeps its data in memory. It runs as one process and needs no container engine.
+    /// Published, it is a container with a volume.
+    /// </summary>
+    /// <param name="builder">The application.</param>
+    /// <param name="name">The name of the resource and of its connection string.</param>
+    /// <param name="port">The gateway's port; null: a free one.</param>
+    /// <example><code>
+    /// var storage = builder.AddWalrus("storage").WithDataFolder("../data");
+    /// builder.AddProject&lt;Projects.Api&gt;("api").WithReference(storage).WaitFor(storage);
+    /// </code></example>
+    public static IResourceBuilder<WalrusResource> AddWalrus(this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        string server = FindServer(builder);
+        bool isPublished = builder.ExecutionContext.IsPublishMode;
+        WalrusResource resource = new(name, Path.GetDirectoryName(server)!);
+        // Without a proxy: the server opens its development controls by the user at the other end of a connection.
+        IResourceBuilder<WalrusResource> walrus = builder.AddResource(resource)
+            .WithHttpEndpoint(port, isPublished ? ContainerGatewayPort : port, env: "Walrus__GatewayPort", isProxied: false)
+            .WithHttpEndpoint(null, isPublished ? ContainerDashboardPort : null, "dashboard", "Walrus__DashboardPort", isProxied: false)
+            .WithUrlForEndpoint("dashboard", static url => url.DisplayText = "Walrus dashboard")
+            .WithHttpHealthCheck("/health", endpointName: "http")
+            .WithEnvironment(context => Configure(context, resource))
+            .WithOtlpExporter();
+        return isPublished ? PublishAsContainer(walrus) : AddCommands(walrus.WithArgs(server));
+    }
+
+    /// <summary>Keeps the network between runs in a folder, relative to the AppHost's.</summary>
+    public static IResourceBuilder<WalrusResource> WithDataFolder(this IResourceBuilder<WalrusResource> builder, string path)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        builder.Resource.Data = Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory);
+        return builder;
+    }
+
+    /// <summary>Sets the number of storage nodes (1 to 150) and shards (4 to 1000). A data folder fixes both at its first start.</summary>
+    public static IResourceBuilder<WalrusResource> WithNodes(this IResourceBuilder<WalrusResource> builder, int nodes, int shards = 100)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentOutOfRangeException.ThrowIfLessThan(shards, 4);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(shards, 1000);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, Math.Min(shards, MaxNodes));
+        (builder.Resource.Nodes, builder.Resource.Shards) = (nodes, shards);
+        return builder;
+    }
+
+    /// <summary>Makes the manifest ask for the connection string of an existing network instead of describing a container.</summary>
+    public static IResourceBuilder<WalrusResource> PublishAsConnectionString(this IResourceBuilder<WalrusResource> builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(builder);
+        return builder;
+    }
+
+    private static string FindServer(IDistributedApplicationBuilder builder)
+    {
+        string path = builder.AppHostAssembly?.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(static item => item.Key == "WalrusServerPath")?.Value
+            ?? throw new DistributedApplicationException("The AppHost does not name the Walrus server. Reference the package Walrus.Aspire.Hosting with its build assets.");
+        return File.Exists(path) ? path : throw new DistributedApplicationException($"The Walrus server '{path}' does not exist. Restore and build the AppHost again.");
+    }
+
+    // Variables instead of arguments, so that a later WithEnvironment overrides them.
+    private static void Configure(EnvironmentCallbackContext context, WalrusResource resource)
+    {
+        Dictionary<string, object> variables = context.EnvironmentVariables;
+        variables["Walrus__Nodes"] = Text(resource.Nodes);
+        variables["Walrus__Shards"] = Text(resource.Shards);
+        if (context.ExecutionContext.IsPublishMode)
+            (variables["Walrus__Data"], variables["Walrus__Bind"], variables["Walrus__Dev"]) = (ContainerData, "0.0.0.0", "false");
+        else
+            (variables["Walrus__Data"], variables["Walrus__NodeBasePort"]) = (resource.Data, Text(FindNodePorts(resource.Nodes)));
+    }
+
+    private static int FindNodePorts(int count)
+    {
+        HashSet<int> taken = [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(static listener => listener.Port)];
+        for (int tried = 0; tried < NodePortCount; tried += count)
+        {
+            int first = FirstNodePort + (Interlocked.Add(ref _nodePortOffset, count) - count) % NodePortCount;
+            if (!taken.Overlaps(Enumerable.Range(first, count)))
+                return first;
+        }
+
+        throw new DistributedApplicationException($"The storage nodes need {count} consecutive free ports between {FirstNodePort} and {FirstNodePort + NodePortCount}.");
+    }
+
+    private static IResourceBuilder<WalrusResource> PublishAsContainer(IResourceBuilder<WalrusResource> walrus)
+    {
+        ContainerResource container = null!;
+        walrus.PublishAsDockerFile(published => container = published.WithVolume($"{walrus.Resource.Name}-data", ContainerData).Resource);
+        // The container that replaces an executable has no connection string of its own.
+        return walrus.WithManifestPublishingCallback(async manifest =>
+        {
+            await manifest.WriteContainerAsync(container).ConfigureAwait(false);
+            manifest.WriteConnectionString(walrus.Resource);
+        });
+    }
+
+    private static IResourceBuilder<WalrusResource> AddCommands(IResourceBuilder<WalrusResource> walrus) => walrus
+        .WithHttpCommand("/dev/v1/nodes", "Stop a node", "http", "stop-node", new()
+        {
+            Description = "Stops the first storage node that is running.",
+            IconName = "PlugDisconnected",
+            PrepareRequest = static context => SelectNodeAsync(context, "running", "stop"),
+        })
+        .WithHttpCommand("/dev/v1/nodes", "Start a node", "http", "start-node", new()
+        {
+            Description = "Starts the first storage node that is stopped.",
+            IconName = "PlugConnected",
+            PrepareRequest = static context => SelectNodeAsync(context, "stopped", "start"),
+        })
+        .WithHttpCommand("/dev/v1/clock/advance", "Next epoch", "http", "next-epoch", new()
+        {
+            Description = "Moves the network's clock to the next epoch.",
+            IconName = "FastForward",
+            PrepareRequest = static context =>
+            {
+                context.Request.Content = JsonContent.Create(new { epochs = 1 });
+                return Task.CompletedTask;
+            },
+        });
+
+    private static async Task SelectNodeAsync(HttpCommandRequestContext context, string state, string action)
+    {
+        Uri list = context.Request.RequestUri!;
+        NodeList? listed = await context.HttpClient.GetFromJsonAsync<NodeList>(list, context.CancellationToken).ConfigureAwait(false);
+        ListedNode node = listed?.Nodes.FirstOrDefault(candidate => candidate.State == state) ?? throw new InvalidOperationException($"No storage node is {state}.");
+        context.Request.RequestUri = new Uri($"{list}/{node.Index}/{action}");
+    }
+
+    private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private sealed record NodeList(ListedNode[] Nodes);
+
+    private sealed record ListedNode(int Index, string State);
+}

@@ -1,0 +1,20 @@
+namespace Aspire.Hosting.ApplicationModel;
+
+/// <summary>A Walrus network in one process: storage nodes, ledger, gateway and dashboard.</summary>
+/// <param name="name">The name of the resource.</param>
+/// <param name="workingDirectory">The folder of the server.</param>
+public sealed class WalrusResource([ResourceName] string name, string workingDirectory)
+    : ExecutableResource(name, "dotnet", workingDirectory), IResourceWithConnectionString
+{
+    /// <summary>The gateway.</summary>
+    public EndpointReference PrimaryEndpoint => field ??= new EndpointReference(this, "http");
+
+    /// <summary>The connection string: <c>Endpoint=http://host:port</c>.</summary>
+    public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"Endpoint={PrimaryEndpoint.Property(EndpointProperty.Url)}");
+
+    internal int Nodes { get; set; } = 10;
+
+    internal int Shards { get; set; } = 100;
+
+    internal string Data { get; set; } = "memory";
+}
