@@ -56,3 +56,65 @@ internal static class UpCommand
         output.WriteLine("  walrus store FILE");
     }
 }
+
+/// <summary>Finds the program that runs a network.</summary>
+internal static class DevelopmentServer
+{
+    private const string Name = "Walrus.Server";
+    private static readonly string FileName = OperatingSystem.IsWindows() ? Name + ".exe" : Name;
+
+    // Where only its library is installed, the runtime can start that.
+    private static readonly string[] FileNames = [FileName, Name + ".dll"];
+
+    /// <summary>The server beside this command, or the one built from the same sources.</summary>
+    /// <param name="folder">The folder of this command.</param>
+    /// <exception cref="CommandFailedException">There is none.</exception>
+    public static string Find(string folder) => Folders(folder).SelectMany(static place => FileNames.Select(name => Path.Combine(place, name))).FirstOrDefault(File.Exists)
+        ?? throw new CommandFailedException(
+            $"The server is not installed: '{Path.Combine(folder, FileName)}' does not exist.",
+            "Build it in the folder of the sources: dotnet build -c Release src/Walrus.Server. Then name its file with --server.");
+
+    /// <summary>Beside the command, in the tool's package, or in the output of a build: <c>src/Walrus.Cli/bin/Release/net10.0</c> has a counterpart.</summary>
+    private static IEnumerable<string> Folders(string folder)
+    {
+        yield return folder;
+        yield return Path.Combine(folder, "server");
+        DirectoryInfo framework = new(Path.TrimEndingDirectorySeparator(folder));
+        if (framework.Parent is { } configuration && configuration.Parent is { Name: "bin" } output && output.Parent?.Parent is { } sources)
+            yield return Path.Combine(sources.FullName, Name, output.Name, configuration.Name, framework.Name);
+    }
+}
+
+/// <summary>Picks from what a server prints when it starts what its users need next.</summary>
+internal sealed class ServerBanner
+{
+    private const string Gateway = "publisher, aggregator ";
+    private const string Dashboard = "dashboard ";
+    private const string Account = "development account ";
+    private const string Key = "key in ";
+
+    /// <summary>Where the gateway listens.</summary>
+    public string? Url { get; private set; }
+
+    /// <summary>Where the dashboard listens, if there is one.</summary>
+    public string? DashboardUrl { get; private set; }
+
+    /// <summary>Key file of an account with WAL, if there is one.</summary>
+    public string? Wallet { get; private set; }
+
+    /// <summary>Whether the server takes requests.</summary>
+    public bool IsReady { get; private set; }
+
+    /// <summary>Reads the next line.</summary>
+    public void Read(string line)
+    {
+        if (line.StartsWith(Gateway, StringComparison.Ordinal))
+            Url = line[Gateway.Length..].Trim();
+        else if (line.StartsWith(Dashboard, StringComparison.Ordinal))
+            DashboardUrl = line[Dashboard.Length..].Trim();
+        else if (line.StartsWith(Account, StringComparison.Ordinal) && line.IndexOf(Key, StringComparison.Ordinal) is > 0 and var at)
+            Wallet = line[(at + Key.Length)..].Trim();
+        else if (line == "ready")
+            IsReady = true;
+    }
+}

@@ -13,6 +13,10 @@ internal static class NetworkFailure
     /// <summary>The failure that an exception means, or null if the network has nothing to do with it.</summary>
     public static CommandFailedException? Explain(Exception exception) => exception switch
     {
+        WalrusException { Error: WalrusError.VerificationFailed or WalrusError.StaleState } untrusted =>
+            new(untrusted.Message, "Check that --genesis is the genesis of this network, or choose another gateway with --url."),
+        WalrusException { InnerException: { } cause } when Explain(cause) is { } explained => explained,
+        WalrusException failed => new(failed.Message, failed.IsTransient ? "`walrus health` shows which storage nodes are down." : "Check the arguments of the command."),
         LedgerApiException { Code: null } silent => new(silent.Message, NotReached),
         LedgerApiException { Reason: { } reason } refused => LedgerRefusal.Find(reason) ?? new($"{refused.Message} ({reason})", "Nothing was spent. Check the options of the command, or try again later."),
         LedgerApiException refused => new(refused.Message, "Nothing was spent. Check the options of the command, or try again later."),

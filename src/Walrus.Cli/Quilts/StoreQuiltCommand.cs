@@ -27,7 +27,7 @@ internal static class StoreQuiltCommand
     {
         Option<string[]> paths = List("--paths", "PATH", "Files, and folders with all files below them. Their names are their identifiers.");
         Option<string[]> blobs = List("--blobs", "JSON", """Files with identifiers and tags: {"path":"a.txt","identifier":"a","tags":{"k":"v"}}.""");
-        StoreOptions options = new();
+        StoreArguments options = new();
         Command command = new("store-quilt", "Stores many files as one blob, a quilt, from which each can be read alone.") { paths, blobs };
         command.Aliases.Add("write-quilt");
         options.AddTo(command);
@@ -38,10 +38,10 @@ internal static class StoreQuiltCommand
         });
         return command.Asks(console, async (gateway, parsed, cancellation) =>
         {
-            QuiltFile[] files = [.. parsed.GetValue(paths) is { Length: > 0 } given ? QuiltFile.FromPaths(given, console) : (parsed.GetValue(blobs) ?? []).Select(QuiltFile.FromJson)];
+            QuiltEntry[] files = [.. parsed.GetValue(paths) is { Length: > 0 } given ? QuiltEntry.FromPaths(given, console) : (parsed.GetValue(blobs) ?? []).Select(QuiltEntry.FromJson)];
             if (files.Length == 0)
                 throw new CommandFailedException("There are no files in these folders.", "Nothing was stored.");
-            using OpenFiles open = new([.. files.Select(static file => file.Path)], console);
+            using InputFiles open = new([.. files.Select(static file => file.Path)], console);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
             Quilt quilt = Pack(files, open, network.Info);
             if (options.IsDryRun(parsed))
@@ -57,7 +57,7 @@ internal static class StoreQuiltCommand
     private static Option<string[]> List(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help, AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore };
 
-    private static Quilt Pack(QuiltFile[] files, OpenFiles open, LedgerInfo network)
+    private static Quilt Pack(QuiltEntry[] files, InputFiles open, LedgerInfo network)
     {
         try
         {
@@ -95,7 +95,7 @@ internal static class StoreQuiltCommand
     private static Report ReportStored(StoreReceipt receipt, ObjectId? shared, Quilt quilt, NetworkDetails network, string payer) => new(
         output =>
         {
-            StoreOutcome.Describe(new FieldReport(), receipt with { SharedObject = shared ?? receipt.SharedObject }, network, payer).WriteText(output);
+            FileOutcome.Describe(new FieldReport(), receipt with { SharedObject = shared ?? receipt.SharedObject }, network, payer).WriteText(output);
             output.WriteLine();
             QuiltTable.Write(output, quilt.Index, receipt.BlobId);
         },

@@ -10,7 +10,7 @@ namespace Walrus.Cli.Slivers;
 internal sealed class OutputFile : IDisposable
 {
     // Here Unix has names for what processes have open.
-    private static readonly string[] OpenFiles = ["/proc/", "/dev/fd/"];
+    private static readonly string[] InputFiles = ["/proc/", "/dev/fd/"];
 
     private readonly string _path;
     private readonly string _temporaryPath;
@@ -92,5 +92,5 @@ internal sealed class OutputFile : IDisposable
     // Nor must /dev/stdout, whatever it leads to.
     private static bool IsNameOfOpenFile(string path) =>
         new[] { Path.GetFullPath(path), new FileInfo(path).LinkTarget }.Any(static name =>
-            name is not null && OpenFiles.Any(folder => name.StartsWith(folder, StringComparison.Ordinal)));
+            name is not null && InputFiles.Any(folder => name.StartsWith(folder, StringComparison.Ordinal)));
 }

@@ -9,7 +9,7 @@ using Walrus.Ledger.Accounting;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary>What storing a blob would take.</summary>
+/// <summary>The size and cost of storing a blob.</summary>
 /// <param name="Path">The file as it was named.</param>
 /// <param name="BlobId">Its blob id.</param>
 /// <param name="Size">Its bytes.</param>

@@ -1,3 +1,6 @@
+using Walrus.Cli.Network;
+using Walrus.Cli.Output;
+using Walrus.Cli.Tokens;
 using Walrus.Client.Storing;
 using Walrus.Core.Encoding;
 
@@ -6,9 +9,36 @@ namespace Walrus.Cli.Storing;
 /// <summary>A way for blobs into the network.</summary>
 internal interface IBlobStore : IDisposable
 {
-    /// <summary>Who pays, as people read it.</summary>
+    /// <summary>The payer as shown to the user.</summary>
     string Payer { get; }
 
-    /// <summary>Stores one blob, with progress where somebody watches.</summary>
+    /// <summary>Stores one blob, with progress on a terminal.</summary>
     Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellation);
+}
+
+/// <summary>Stores through a gateway, with progress on a terminal.</summary>
+internal sealed class GatewayStore(Gateway gateway, UploadTokens tokens, CommandConsole console) : IBlobStore
+{
+    /// <inheritdoc/>
+    public string Payer => "the gateway";
+
+    /// <inheritdoc/>
+    public async Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellation)
+    {
+        using ProgressLine? progress = ProgressLine.StartUpload(console, label, source.Length);
+        // One attempt: the user has one token for each file, and a second run of the command reuses what the first paid for.
+        using WalrusClient walrus = new(gateway.Uploads, new() { MaxAttempts = 1, UploadTokens = tokens.Next, Progress = new UploadProgress(progress) });
+        return await walrus.PublishAsync(source, order, key: null, cancellation);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        // The connection belongs to the command.
+    }
+
+    private sealed class UploadProgress(ProgressLine? line) : IProgress<TransferProgress>
+    {
+        public void Report(TransferProgress value) => line?.Report(value.Bytes);
+    }
 }

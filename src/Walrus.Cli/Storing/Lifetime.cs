@@ -11,10 +11,10 @@ namespace Walrus.Cli.Storing;
 /// <summary>How long to store: a number of epochs, or until a time or an epoch.</summary>
 internal sealed class Lifetime
 {
-    private const string Longest = "max";
+    private const string MaxKeyword = "max";
 
-    private readonly Option<string> _epochs = new Option<string>("--epochs") { Description = $"Number of epochs to store for, the current one included, or {Longest}; at least 7 days if not given.", HelpName = $"N|{Longest}" }
-        .Accept(static text => text == Longest || TryCount(text, out _), $"a whole number of at least 1, or {Longest}");
+    private readonly Option<string> _epochs = new Option<string>("--epochs") { Description = $"Number of epochs to store for, the current one included, or {MaxKeyword}; at least 7 days if not given.", HelpName = $"N|{MaxKeyword}" }
+        .Accept(static text => text == MaxKeyword || TryCount(text, out _), $"a whole number of at least 1, or {MaxKeyword}");
 
     private readonly Option<string> _time = new Option<string>("--earliest-expiry-time") { Description = "Store at least until this time: 2027-01-31T12:00:00Z.", HelpName = "TIME" }
         .Accept(static text => TryTime(text, out _), "a time such as 2027-01-31T12:00:00Z");
@@ -44,7 +44,7 @@ internal sealed class Lifetime
             return Require(parsed.Number(_end, 0) - network.Info.Epoch.Value, _end, end, network);
         if (parsed.GetValue(_epochs) is not { } epochs)
             return StoreOrder.Usual(network).Epochs;
-        return epochs == Longest ? network.Info.MaxEpochsAhead : Require(TryCount(epochs, out uint count) ? count : 0, _epochs, epochs, network);
+        return epochs == MaxKeyword ? network.Info.MaxEpochsAhead : Require(TryCount(epochs, out uint count) ? count : 0, _epochs, epochs, network);
     }
 
     private static long EpochsUntil(DateTimeOffset time, NetworkDetails network)

@@ -23,7 +23,7 @@ namespace Walrus.Cli.Storing;
 /// <param name="console">Shows progress.</param>
 internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account account, NetworkDetails network, CommandConsole console) : IBlobStore
 {
-    private static readonly TimeSpan NodePatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Gateway _relay = new(url, console.Network);
     private readonly AccountSession _session = new(gateway, account);
@@ -91,10 +91,10 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
         return new BlobEncoder(Gateway.ParametersOf(network.Info)).ComputeMetadata(source, Work.Options(progress, cancellation));
     }
 
-    /// <summary>A permanent copy that lasts as long, whoever stored it.</summary>
+    /// <summary>A permanent copy that lasts as long, of any owner.</summary>
     private async Task<BlobStatus.Permanent?> FindPermanentAsync(BlobId blob, StoreOrder order, CancellationToken cancellation)
     {
-        using NodeConnections nodes = new(console, network.Info, NodePatience);
+        using NodeConnections nodes = new(console, network.Info, NodeTimeout);
         BlobStatus? status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, blob, cancellation);
         return status is BlobStatus.Permanent { IsCertified: true } copy && copy.EndEpoch >= EndOf(order) ? copy : null;
     }

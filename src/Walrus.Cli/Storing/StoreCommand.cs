@@ -16,13 +16,13 @@ internal static class StoreCommand
     public static Command Create(CommandConsole console)
     {
         Argument<string[]> files = new Argument<string[]>("FILES") { Description = "The files to store, each as a blob; - for standard input.", Arity = ArgumentArity.OneOrMore }.AcceptFile();
-        StoreOptions options = new();
+        StoreArguments options = new();
         Command command = new("store", "Stores files, each as a blob.") { files };
         command.Aliases.Add("write");
         options.AddTo(command);
         return command.Asks(console, async (gateway, parsed, cancellation) =>
         {
-            using OpenFiles open = new(parsed.GetValue(files)!, console);
+            using InputFiles open = new(parsed.GetValue(files)!, console);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
             open.RequireFit(Gateway.ParametersOf(network.Info));
             if (options.IsDryRun(parsed))
@@ -30,7 +30,7 @@ internal static class StoreCommand
             using Ed25519Account? owner = options.IsShared(parsed) ? null : options.FindOwner(parsed);
             using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellation);
             StoreOrder order = options.ToOrder(parsed, network, owner?.Address);
-            List<StoreOutcome> outcomes = [];
+            List<FileOutcome> outcomes = [];
             long stored = 0;
             foreach ((string path, IBlobSource source) in open.All)
             {
@@ -39,21 +39,21 @@ internal static class StoreCommand
                 stored += outcomes[^1].Failure is null ? source.Length : 0;
             }
 
-            return StoreOutcome.Report(outcomes, network, options.PayerOf(parsed, store, owner), console, parsed.Has(SharedOptions.Json));
+            return FileOutcome.Report(outcomes, network, options.PayerOf(parsed, store, owner), console, parsed.Has(SharedOptions.Json));
         });
     }
 
-    /// <summary>Stores one file. The others go on when it fails.</summary>
-    private static async Task<StoreOutcome> StoreAsync(
+    /// <summary>Stores one file. The others continue when it fails.</summary>
+    private static async Task<FileOutcome> StoreAsync(
         IBlobStore store, string path, IBlobSource source, string label, StoreOrder order, CancellationToken cancellation)
     {
         try
         {
-            return new StoreOutcome(path, await store.StoreAsync(source, $"{label} {path.Visible()}", order, cancellation), null);
+            return new FileOutcome(path, await store.StoreAsync(source, $"{label} {path.Visible()}", order, cancellation), null);
         }
         catch (Exception failure) when (failure is not OperationCanceledException && NetworkFailure.ExplainAny(failure) is { } explained)
         {
-            return new StoreOutcome(path, null, explained);
+            return new FileOutcome(path, null, explained);
         }
     }
 }

@@ -13,7 +13,10 @@ internal static class Layers
         ["Walrus.Storage.Embedded"] = ["Walrus.Storage"],
         ["Walrus.Storage.Postgres"] = ["Walrus.Storage"],
         ["Walrus.Client"] = ["Walrus.Ledger"],
-        ["Walrus.Cli"] = ["Walrus.Client", "Walrus.Storage"],
+        ["Walrus.Sdk"] = ["Walrus.Client"],
+        ["Walrus.Aspire.Client"] = ["Walrus.Sdk"],
+        ["Walrus.Aspire.Hosting"] = [],
+        ["Walrus.Cli"] = ["Walrus.Sdk", "Walrus.Storage"],
         ["Walrus.Grains.Contracts"] = ["Walrus.Core", "Walrus.Ledger"],
         ["Walrus.Grains"] = ["Walrus.Storage", "Walrus.Grains.Contracts", "Walrus.Client"],
         ["Walrus.Http"] = ["Walrus.Client"],
@@ -28,7 +31,7 @@ internal static class Layers
         ],
         ["Walrus.Server"] = ["Walrus.Hosting"],
         ["Walrus.Server.Azure"] = ["Walrus.Hosting"],
-        ["Walrus.Testing"] = ["Walrus.Hosting"],
+        ["Walrus.Testing"] = ["Walrus.Hosting", "Walrus.Sdk"],
         ["AppHost"] = ["Walrus.Server", "Walrus.Client"],
     };
 

@@ -11,14 +11,14 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Cli.Storing;
 
 /// <summary>How to store, for files and quilts alike.</summary>
-internal sealed class StoreOptions
+internal sealed class StoreArguments
 {
     private readonly Lifetime _lifetime = new();
     private readonly Option<string> _permanent = Flag.Create("--permanent", "Keep the blob until it expires: not even its owner can delete it.");
     private readonly Option<string> _deletable = Flag.Create("--deletable", "Let the owner delete the blob; this is the default.");
     private readonly Option<string> _force = Flag.Create("--force", "Store a permanent blob even if another permanent copy lasts as long.");
     private readonly Option<string> _ignoreResources = Flag.Create("--ignore-resources", "Buy new space, even if the account has registered the blob before.");
-    private readonly Option<string> _share = Flag.Create("--share", "Make the blob object public: it has no owner, and anybody can extend it.");
+    private readonly Option<string> _share = Flag.Create("--share", "Make the blob object public: it has no owner, and any account can extend it.");
     private readonly Option<string> _dryRun = Flag.Create("--dry-run", "Only show the encoded size and the cost.");
     private readonly Option<string> _token = UploadTokens.Option();
     private readonly RelayOptions _relay = new();
@@ -44,11 +44,11 @@ internal sealed class StoreOptions
     /// <summary>The number of epochs from the current one on.</summary>
     public uint EpochsFrom(ParseResult parsed, NetworkDetails network) => _lifetime.EpochsFrom(parsed, network);
 
-    /// <summary>The account that will own the blob object; null if nobody named one and there is none here: then the gateway keeps it.</summary>
+    /// <summary>The account that will own the blob object; null if none is named or found: then the gateway keeps it.</summary>
     /// <exception cref="CommandFailedException">It has no key file.</exception>
     public Ed25519Account? FindOwner(ParseResult parsed) => AccountKey.Find(parsed, _wallet);
 
-    /// <summary>Who pays, as people read it, and that it owns the blob if nobody else does.</summary>
+    /// <summary>The payer as shown to the user, with a note when it also owns the blob.</summary>
     public string PayerOf(ParseResult parsed, IBlobStore store, Ed25519Account? owner) =>
         owner is null && !IsShared(parsed) ? $"{store.Payer}, which owns the blob; to own it yourself, use {_wallet.Name}" : store.Payer;
 
@@ -71,7 +71,7 @@ internal sealed class StoreOptions
         }
     }
 
-    /// <summary>What to ask of the store. The blob object goes to an account, is public, or stays with the gateway.</summary>
+    /// <summary>The order for the store. The blob object goes to an account, is public, or stays with the gateway.</summary>
     public StoreOrder ToOrder(ParseResult parsed, NetworkDetails network, Address? owner) => new(EpochsFrom(parsed, network))
     {
         Permanent = parsed.Has(_permanent),
@@ -79,4 +79,39 @@ internal sealed class StoreOptions
         Share = owner is null && IsShared(parsed),
         Owner = owner,
     };
+}
+
+/// <summary>Options for storing through an upload relay.</summary>
+internal sealed class RelayOptions
+{
+    private static readonly string[] Booleans = ["true", "false"];
+
+    private readonly Option<string> _url = new Option<string>("--upload-relay")
+    {
+        Description = "Pay with the account instead of the gateway, and upload through the relay at this URL. Every gateway is a relay.",
+        HelpName = "URL",
+    }.Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
+
+    private readonly Option<string> _noTipQuestion = Flag.Create("--skip-tip-confirmation", "Accepted and ignored: only relays without a tip can be used.");
+
+    private readonly Option<string> _childProcess = new Option<string>("--child-process-uploads")
+    {
+        Description = "Accepted and ignored: no upload continues in the background.",
+        HelpName = string.Join('|', Booleans),
+        Arity = ArgumentArity.ZeroOrOne,
+    }.Accept(Booleans.Contains, string.Join(" or ", Booleans));
+
+    public void AddTo(Command command)
+    {
+        foreach (Option option in new[] { _url, _noTipQuestion, _childProcess })
+            command.Options.Add(option);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(_noTipQuestion) is not null && result.GetResult(_url) is null)
+                result.AddError($"Use {_noTipQuestion.Name} together with {_url.Name}.");
+        });
+    }
+
+    /// <summary>The relay to use, or null for none.</summary>
+    public Uri? UrlOf(ParseResult parsed) => parsed.GetValue(_url) is { } text ? NetworkOptions.Find(text) : null;
 }

@@ -6,22 +6,22 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary>What became of one file: a receipt, or a failure.</summary>
-internal sealed record StoreOutcome(string Path, StoreReceipt? Receipt, CommandFailedException? Failure)
+/// <summary>The result for one file: a receipt, or a failure.</summary>
+internal sealed record FileOutcome(string Path, StoreReceipt? Receipt, CommandFailedException? Failure)
 {
     /// <summary>The report of a command that stored all its files.</summary>
     /// <exception cref="CommandFailedException">Some were not stored. The others are reported then.</exception>
-    public static IReport Report(IReadOnlyList<StoreOutcome> outcomes, NetworkDetails network, string payer, CommandConsole console, bool asJson)
+    public static IReport Report(IReadOnlyList<FileOutcome> outcomes, NetworkDetails network, string payer, CommandConsole console, bool asJson)
     {
         Report report = new(output => WriteText(output, outcomes, network, payer), json => WriteJson(json, outcomes));
-        StoreOutcome[] failed = [.. outcomes.Where(static outcome => outcome.Failure is not null)];
+        FileOutcome[] failed = [.. outcomes.Where(static outcome => outcome.Failure is not null)];
         if (failed.Length == 0)
             return report;
         if (outcomes.Count == 1)
             throw failed[0].Failure!;
         if (failed.Length < outcomes.Count)
             console.Write(report, asJson);
-        foreach (StoreOutcome outcome in failed)
+        foreach (FileOutcome outcome in failed)
         {
             console.Error.WriteLine($"Error: '{outcome.Path.Visible()}': {outcome.Failure!.Message.Visible()}");
             console.Error.WriteLine(outcome.Failure.Next);
@@ -37,10 +37,10 @@ internal sealed record StoreOutcome(string Path, StoreReceipt? Receipt, CommandF
         .Add("stored until", HumanText.Start(network, receipt.EndEpoch))
         .Add("cost", receipt.Object is null ? "nothing: another permanent copy lasts as long, so no blob object was created" : $"{HumanText.Wal(receipt.Cost)}, paid by {payer}");
 
-    private static void WriteText(TextWriter output, IReadOnlyList<StoreOutcome> outcomes, NetworkDetails network, string payer)
+    private static void WriteText(TextWriter output, IReadOnlyList<FileOutcome> outcomes, NetworkDetails network, string payer)
     {
         bool isFirst = true;
-        foreach (StoreOutcome outcome in outcomes.Where(static outcome => outcome.Receipt is not null))
+        foreach (FileOutcome outcome in outcomes.Where(static outcome => outcome.Receipt is not null))
         {
             if (!isFirst)
                 output.WriteLine();
@@ -49,10 +49,10 @@ internal sealed record StoreOutcome(string Path, StoreReceipt? Receipt, CommandF
         }
     }
 
-    private static void WriteJson(Utf8JsonWriter json, IReadOnlyList<StoreOutcome> outcomes)
+    private static void WriteJson(Utf8JsonWriter json, IReadOnlyList<FileOutcome> outcomes)
     {
         json.WriteStartArray();
-        foreach (StoreOutcome outcome in outcomes)
+        foreach (FileOutcome outcome in outcomes)
         {
             json.WriteStartObject();
             json.WritePropertyName("blobStoreResult");

@@ -6,14 +6,14 @@ using Walrus.Core.Parameters;
 namespace Walrus.Cli.Storing;
 
 /// <summary>Files that are to be stored, all open before the first is paid for: a wrong name among them costs nothing.</summary>
-internal sealed class OpenFiles : IDisposable
+internal sealed class InputFiles : IDisposable
 {
     private readonly List<BlobFile> _files = [];
     private readonly IReadOnlyList<string> _paths;
 
     /// <summary>Opens files.</summary>
     /// <exception cref="CommandFailedException">One is missing, or is a folder.</exception>
-    public OpenFiles(IReadOnlyList<string> paths, CommandConsole console)
+    public InputFiles(IReadOnlyList<string> paths, CommandConsole console)
     {
         _paths = paths;
         try

@@ -11,7 +11,7 @@ namespace Walrus.Cli.Quilts;
 /// <param name="Path">Where it is.</param>
 /// <param name="Identifier">Its name in the quilt.</param>
 /// <param name="Given">What else the user says of it.</param>
-internal sealed record QuiltFile(string Path, string Identifier, QuiltTags Given)
+internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Given)
 {
     private const string Form = """Expected {"path":"FILE","identifier":"NAME","tags":{"KEY":"VALUE"}}; identifier and tags are optional.""";
 
@@ -21,20 +21,20 @@ internal sealed record QuiltFile(string Path, string Identifier, QuiltTags Given
         : new QuiltTags([.. Given.Entries, new(FileTypes.Tag, type)]);
 
     /// <summary>Files by their names, and all files of folders by their paths below the folder.</summary>
-    public static IEnumerable<QuiltFile> FromPaths(IEnumerable<string> paths, CommandConsole console) => paths.SelectMany(path => Directory.Exists(path)
-        ? FolderFiles.List(path, console).Select(file => new QuiltFile(file, NameBelow(path, file), QuiltTags.Empty))
-        : [new QuiltFile(path, System.IO.Path.GetFileName(path), QuiltTags.Empty)]);
+    public static IEnumerable<QuiltEntry> FromPaths(IEnumerable<string> paths, CommandConsole console) => paths.SelectMany(path => Directory.Exists(path)
+        ? FolderFiles.List(path, console).Select(file => new QuiltEntry(file, NameBelow(path, file), QuiltTags.Empty))
+        : [new QuiltEntry(path, System.IO.Path.GetFileName(path), QuiltTags.Empty)]);
 
     /// <summary>A file described in JSON.</summary>
     /// <exception cref="CommandFailedException">The text is something else.</exception>
-    public static QuiltFile FromJson(string text)
+    public static QuiltEntry FromJson(string text)
     {
         try
         {
             using JsonDocument json = JsonDocument.Parse(text);
             string path = (json.RootElement.TryGetProperty("path", out JsonElement file) ? file.GetString() : null) ?? throw new FormatException("There is no path.");
             string identifier = json.RootElement.TryGetProperty("identifier", out JsonElement name) ? name.GetString() ?? "" : System.IO.Path.GetFileName(path);
-            return new QuiltFile(path, identifier, json.RootElement.TryGetProperty("tags", out JsonElement tags) ? ReadTags(tags) : QuiltTags.Empty);
+            return new QuiltEntry(path, identifier, json.RootElement.TryGetProperty("tags", out JsonElement tags) ? ReadTags(tags) : QuiltTags.Empty);
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)
         {

@@ -1,0 +1,118 @@
+using System.Diagnostics;
+using System.IO.Compression;
+using System.Text.Json.Nodes;
+using Walrus.Architecture.Tests;
+using Walrus.Server.Tests;
+
+namespace Walrus.Packages.Tests;
+
+/// <summary>The four kinds of users, each with the folder feed and the first example of their page.</summary>
+[Collection("One at a time")]
+public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
+{
+    // Replaces the last line of the AppHost's example: does what a person would do with the running application.
+    private const string AppHostDriver = """
+        var api = builder.CreateResourceBuilder<ProjectResource>("api").WithHttpEndpoint();
+        await using var app = builder.Build();
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
+        await app.StartAsync(limit.Token);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("api", limit.Token);
+        using HttpClient http = new();
+        string files = api.GetEndpoint("http").Url + "/files", gateway = storage.GetEndpoint("http").Url;
+        string id = await (await http.PutAsync(files, new StringContent("a file of the service"))).EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+        foreach (string command in new[] { "next-epoch", "stop-node", "stop-node", "start-node" })
+        {
+            if (await app.ResourceCommands.ExecuteCommandAsync("storage", command) is { Success: false } failed)
+                throw new Exception($"{command}: {failed.Message}");
+        }
+        string[] pages = [$"{files}/{id}", $"{gateway}/dev/v1/nodes", $"{gateway}/v1/ledger/info", storage.GetEndpoint("dashboard").Url];
+        File.WriteAllLines("answers.txt", await Task.WhenAll(pages.Select(page => http.GetStringAsync(page))));
+        await app.StopAsync();
+        """;
+
+    private readonly UserFolder _user = new(output);
+    private readonly ServerPorts _ports = ServerPorts.Find();
+
+    private string Gateway => $"http://127.0.0.1:{_ports.Gateway}";
+
+    public void Dispose() => _user.Dispose();
+
+    [Fact]
+    [Trait("Category", "Cluster")]
+    public async Task The_packages_of_this_build_serve_every_kind_of_user()
+    {
+        await _user.PackAsync(Repository.Root, "--no-build");
+        await UsePackagesAsync();
+    }
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task The_packages_of_a_fresh_clone_work_without_it()
+    {
+        await _user.RunAsync("git", "clone", "--quiet", new Uri(Repository.Root).AbsoluteUri, "clone");
+        await _user.PackAsync(_user["clone"]);
+        Directory.Delete(_user["clone"], recursive: true);
+        await UsePackagesAsync();
+    }
+
+    private async Task UsePackagesAsync()
+    {
+        Assert.All(Directory.GetFiles(_user["feed"]), AssertComplete);
+        await Task.WhenAll(BuildProjectsAsync(), UseToolAsync());
+        Assert.DoesNotContain("Walrus.Client", File.ReadLines(_user["Hello/inputs.txt"]));
+        Assert.DoesNotContain(File.ReadLines(_user["Tests/inputs.txt"]), input => input is "Orleans.Analyzers" or "Orleans.CodeGenerator");
+
+        string[] printed = await Task.WhenAll(_user.RunProjectAsync("Hello"), _user.RunProjectAsync("Tests"), _user.RunProjectAsync("Host"));
+
+        Assert.EndsWith(": hello, walrus", printed[0], StringComparison.Ordinal);
+        Assert.Contains("Total: 1, Errors: 0, Failed: 0, Skipped: 0", printed[1], StringComparison.Ordinal);
+        string[] answers = await File.ReadAllLinesAsync(_user["answers.txt"]);
+        Assert.Equal("a file of the service", answers[0]);
+        Assert.Equal(1, (int)Assert.Single(JsonNode.Parse(answers[1])!["nodes"]!.AsArray(), node => (string?)node!["state"] == "stopped")!["index"]!);
+        Assert.Equal(2, (int)JsonNode.Parse(answers[2])!["epoch"]!);
+    }
+
+    private static void AssertComplete(string file)
+    {
+        using ZipArchive package = ZipFile.OpenRead(file);
+        string[] names = [.. package.Entries.Select(entry => entry.FullName)];
+        Assert.All(["icon.png", "LICENSE", ".md", ".pdb"], end => Assert.Contains(names, name => name.EndsWith(end, StringComparison.Ordinal)));
+        Assert.Equal(names.Contains("tools/server/Walrus.Server.dll"), names.Contains("tools/server/Dockerfile"));
+        bool hasServer = names.Any(name => name.EndsWith("/Walrus.Server.dll", StringComparison.Ordinal));
+        Assert.InRange(new FileInfo(file).Length, 0, hasServer ? 64 << 20 : 2 << 20);
+    }
+
+    private async Task UseToolAsync()
+    {
+        await _user.RunAsync("dotnet", "tool", "install", "Walrus.Tool", "--prerelease", "--tool-path", "tools", "--source", _user["feed"]);
+        string walrus = _user["tools/walrus"];
+        Process up = _user.Start(walrus, ["up", "--json", "--", .. ServerProcessHandle.Arguments(_ports, "data", "--dashboard-port", $"{ServerPorts.FindRow(1)}")]);
+        Task<string> errors = up.StandardError.ReadToEndAsync();
+        if (await up.StandardOutput.ReadLineAsync() is null)
+            Assert.Fail(await errors);
+
+        await File.WriteAllTextAsync(_user["note.txt"], "a note");
+        await _user.RunAsync(walrus, "store", "note.txt", "--url", Gateway);
+        string id = await _user.RunAsync(walrus, "blob-id", "note.txt", "--url", Gateway);
+        Assert.Equal("a note", await _user.RunAsync(walrus, "read", id, "--url", Gateway));
+        using HttpClient http = new();
+        await File.WriteAllTextAsync(_user["genesis.json"], await http.GetStringAsync($"{Gateway}/v1/ledger/genesis"));
+        Assert.Equal("a note", await _user.RunAsync(walrus, "read", id, "--url", Gateway, "--genesis", "genesis.json"));
+    }
+
+    private async Task BuildProjectsAsync()
+    {
+        string hello = UserFolder.Example("dotnet.md", 0, ("http://127.0.0.1:31415", Gateway));
+        Assert.InRange(hello.AsSpan().Count('\n'), 1, 10);
+        string host = UserFolder.Example(
+            "aspire-integration.md", 0, ("(args)", "(new DistributedApplicationOptions { DisableDashboard = true })"), ("builder.Build().Run();", AppHostDriver));
+        _user.WriteProject("Hello", "Microsoft.NET.Sdk", "Walrus", hello);
+        _user.WriteProject(
+            "Tests", "Microsoft.NET.Sdk", "Walrus.Testing", UserFolder.Example("testing.md", 0), $"""<PackageReference Include="xunit.v3" Version="{UserFolder.VersionOf("xunit.v3")}" />""");
+        _user.WriteProject("Api", "Microsoft.NET.Sdk.Web", "Walrus.Aspire.Client", UserFolder.Example("aspire-integration.md", 1));
+        _user.WriteProject("Host", $"Aspire.AppHost.Sdk/{UserFolder.VersionOf("Aspire.Hosting")}", "Walrus.Aspire.Hosting", host, """<ProjectReference Include="../Api/Api.csproj" />""");
+        IEnumerable<string> projects = new[] { "Hello", "Tests", "Api", "Host" }.Select(name => $"""<Project Path="{name}/{name}.csproj" />""");
+        await File.WriteAllTextAsync(_user["all.slnx"], $"<Solution>{string.Concat(projects)}</Solution>");
+        await _user.RunAsync("dotnet", "build", "all.slnx", "--verbosity", "quiet", "-m:1", "-clp:ErrorsOnly");
+    }
+}

@@ -1,0 +1,99 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+using Walrus.Architecture.Tests;
+using Walrus.Server.Tests;
+
+namespace Walrus.Packages.Tests;
+
+/// <summary>
+/// A folder outside the checkout with its own NuGet cache, so that no package of ours outlives the test. The machine's cache is a read-only
+/// fallback for third-party packages.
+/// </summary>
+internal sealed partial class UserFolder(ITestOutputHelper output) : IDisposable
+{
+    private readonly DataFolder _folder = new();
+    private readonly List<Process> _processes = [];
+    private readonly Dictionary<string, string> _environment = new() { ["MSBUILDDISABLENODEREUSE"] = "1", ["DOTNET_NOLOGO"] = "1", ["NuGetAudit"] = "false" };
+    private string _version = "";
+
+    public string this[string name] => Path.Combine(_folder.Path, name);
+
+    /// <summary>A C# example of a page in docs/, with some of its text replaced.</summary>
+    public static string Example(string page, int index, params (string Old, string New)[] changes) =>
+        changes.Aggregate(CodeBlock().Matches(Repository.Read($"docs/{page}"))[index].Groups[1].Value, (code, change) =>
+        {
+            Assert.Contains(change.Old, code, StringComparison.Ordinal);
+            return code.Replace(change.Old, change.New, StringComparison.Ordinal);
+        });
+
+    /// <summary>The version of a third-party package that the checkout uses, and that is therefore cached.</summary>
+    public static string VersionOf(string package)
+    {
+        XElement versions = XElement.Parse(Repository.Read("Directory.Packages.props"));
+        string version = (string)versions.Descendants("PackageVersion").Single(item => (string?)item.Attribute("Include") == package).Attribute("Version")!;
+        return version.StartsWith('$') ? versions.Descendants(version[2..^1]).Single().Value : version;
+    }
+
+    public async Task PackAsync(string checkout, params string[] options)
+    {
+        _version = (await RunAsync(Path.Combine(checkout, "pack"), [.. options, "--output", "feed"])).Split('\n')[^1];
+        _environment["NUGET_FALLBACK_PACKAGES"] = (await RunAsync("dotnet", "nuget", "locals", "global-packages", "--list")).Split(": ", 2)[1];
+        _environment["NUGET_PACKAGES"] = this["cache"];
+        await File.WriteAllTextAsync(this["nuget.config"], """<configuration><packageSources><add key="walrus" value="feed" /></packageSources></configuration>""");
+    }
+
+    public void WriteProject(string name, string sdk, string package, string code, string items = "")
+    {
+        Directory.CreateDirectory(this[name]);
+        File.WriteAllText(this[$"{name}/{name}.cs"], code);
+        File.WriteAllText(this[$"{name}/{name}.csproj"], $"""
+            <Project Sdk="{sdk}">
+              <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
+              <ItemGroup><PackageReference Include="{package}" Version="{_version}" />{items}</ItemGroup>
+              <Target Name="ListInputs" AfterTargets="CoreCompile"><WriteLinesToFile File="inputs.txt" Lines="@(Analyzer->'%(Filename)');@(ReferencePath->'%(Filename)')" /></Target>
+            </Project>
+            """);
+    }
+
+    public Process Start(string program, params string[] arguments)
+    {
+        ProcessStartInfo start = new(program, arguments) { WorkingDirectory = _folder.Path, RedirectStandardOutput = true, RedirectStandardError = true };
+        foreach ((string name, string value) in _environment)
+            start.Environment[name] = value;
+        Process process = Process.Start(start)!;
+        lock (_processes)
+            _processes.Add(process);
+        return process;
+    }
+
+    /// <summary>Runs a program that must succeed, and returns its output.</summary>
+    public async Task<string> RunAsync(string program, params string[] arguments)
+    {
+        long started = Stopwatch.GetTimestamp();
+        Process process = Start(program, arguments);
+        string[] text = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        await process.WaitForExitAsync();
+        string command = $"{Path.GetFileName(program)} {string.Join(' ', arguments)}";
+        output.WriteLine($"{Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s: {command}");
+        Assert.True(process.ExitCode == 0, $"{command} ended with {process.ExitCode}:\n{text[1]}\n{text[0]}");
+        return text[0].Trim();
+    }
+
+    public Task<string> RunProjectAsync(string name, params string[] arguments) => RunAsync("dotnet", [$"{name}/bin/Debug/net10.0/{name}.dll", .. arguments]);
+
+    public void Dispose()
+    {
+        foreach (Process process in _processes)
+        {
+            process.Kill(entireProcessTree: true);
+            process.WaitForExit();
+            process.Dispose();
+        }
+
+        _folder.Dispose();
+    }
+
+    [GeneratedRegex("```csharp\n(.*?)```", RegexOptions.Singleline)]
+    private static partial Regex CodeBlock();
+}
