@@ -77,6 +77,7 @@ public static class GatewayApi
             new MemoryBudget(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (144L << 20) },
             services.GetRequiredService<BoundedWork>(),
             time,
+            services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) },
             verifier: services.GetRequiredService<LedgerFounding>().Signatures,
             meters: meters);
         ConcurrencyLimiter limiter = Limiters.Create(options.Limits.Stores, waiting: int.MaxValue);

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 using Walrus.Client.Founding;
+using Walrus.Client.Writing;
 using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -323,6 +324,8 @@ public sealed class WalrusNetwork : IAsyncDisposable
         builder.AddServiceDefaults();
         OrleansDefaults.Apply(builder.Configuration, _folder);
         builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
+        // Tests look at the nodes right after a store, so the gateway waits for them instead of finishing in the background.
+        builder.Services.AddSingleton(new BlobUploaderOptions());
         builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
         builder.AddWalrus(new ProcessParts
         {

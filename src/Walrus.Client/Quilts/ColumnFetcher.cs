@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
@@ -32,7 +33,11 @@ internal sealed class ColumnFetcher(
         try
         {
             ParallelOptions requests = new() { MaxDegreeOfParallelism = options.GatheringRequests, CancellationToken = cancellation };
-            await Parallel.ForAsync(0, count, requests, (place, stop) => PutAsync(batch, place, new SliverIndex(first.Value + place), stop)).ConfigureAwait(false);
+            IEnumerable<SliverIndex> columns = Enumerable.Range(first.Value, count).Select(static column => new SliverIndex(column));
+            ConcurrentQueue<SliverIndex> missing = [];
+            await Parallel.ForEachAsync(fetcher.Group(columns, Axis.Secondary), requests, (group, stop) => FetchAsync(batch, first, group, missing, stop)).ConfigureAwait(false);
+            if (!missing.IsEmpty)
+                await Parallel.ForEachAsync(missing, requests, (column, stop) => RecoverAsync(batch, first, column, stop)).ConfigureAwait(false);
             return batch;
         }
         catch
@@ -42,20 +47,30 @@ internal sealed class ColumnFetcher(
         }
     }
 
-    private async ValueTask PutAsync(ColumnBatch batch, int place, SliverIndex column, CancellationToken cancellation)
+    private async ValueTask FetchAsync(
+        ColumnBatch batch, SliverIndex first, SliverIndex[] group, ConcurrentQueue<SliverIndex> missing, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource late = new(fetcher.PatienceFor(column, Axis.Secondary), time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
-        try
+        using CancellationTokenSource late = new(fetcher.PatienceFor(group[0], Axis.Secondary), time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        foreach ((SliverIndex column, Task<FetchedSliver> fetch) in group.Zip(fetcher.FetchGroup(group, Axis.Secondary, stop.Token)))
         {
-            batch.Put(place, await fetcher.FetchReplaceableAsync(column, Axis.Secondary, stop.Token).ConfigureAwait(false));
+            try
+            {
+                batch.Put(column.Value - first.Value, await fetch.ConfigureAwait(false));
+            }
+            catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
+            {
+                missing.Enqueue(column);
+            }
         }
-        catch (Exception missing) when (!cancellation.IsCancellationRequested && missing is StorageNodeException or OperationCanceledException)
-        {
-            SliverPairIndex pair = metadata.Parameters.PairOf(column, Axis.Secondary);
-            ObjectId holder = committee.HolderOf(pair, metadata.BlobId).NodeId;
-            LostSliver lost = new(metadata, Axis.Secondary, column, []);
-            batch.Put(place, await recoverer.RecoverAsync(lost, committee, holder, cancellation).ConfigureAwait(false));
-        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    private async ValueTask RecoverAsync(ColumnBatch batch, SliverIndex first, SliverIndex column, CancellationToken cancellationToken)
+    {
+        ObjectId holder = committee.HolderOf(metadata.Parameters.PairOf(column, Axis.Secondary), metadata.BlobId).NodeId;
+        LostSliver lost = new(metadata, Axis.Secondary, column, []);
+        batch.Put(column.Value - first.Value, await recoverer.RecoverAsync(lost, committee, holder, cancellationToken).ConfigureAwait(false));
     }
 }

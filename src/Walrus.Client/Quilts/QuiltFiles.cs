@@ -112,6 +112,6 @@ public sealed class QuiltFiles(
     }
 
     private ColumnFetcher FetcherFor(VerifiedBlobMetadata metadata, CommitteeSnapshot committee) => new(
-        metadata, committee, new SliverFetcher(metadata, committee, clients, new SliverVerificationQueue(metadata, work), _standing),
+        metadata, committee, new SliverFetcher(metadata, committee, clients, work, _standing),
         recoverer, memory, _options, time);
 }

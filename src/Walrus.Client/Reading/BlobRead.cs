@@ -14,6 +14,7 @@ namespace Walrus.Client.Reading;
 public sealed class BlobRead : IAsyncDisposable
 {
     private const int PieceBytes = 1 << 20;
+    private const int JoinedBytes = 64 << 10;
     private readonly SliverFetcher _fetcher;
     private readonly MemoryBudget _memory;
     private readonly BoundedWork _work;
@@ -130,8 +131,27 @@ public sealed class BlobRead : IAsyncDisposable
 
             int start = (int)(_position % _rowBytes);
             int count = (int)Math.Min(_rowBytes - start, Range.End - _position);
-            await WriteAsync(destination, fetched.Sliver.Data.Slice(start, count), cancellation).ConfigureAwait(false);
+            ReadOnlyMemory<byte> bytes = fetched.Sliver.Data.Slice(start, count);
+            if (2 * _rowBytes <= JoinedBytes && _window.IsNextReady)
+                await WriteJoinedAsync(destination, bytes, _window, cancellation).ConfigureAwait(false);
+            else
+                await WriteAsync(destination, bytes, cancellation).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Writes a short sliver together with the following ones that have arrived: a write costs more than their copy.</summary>
+    private async Task WriteJoinedAsync(Stream destination, ReadOnlyMemory<byte> first, SliverWindow window, CancellationToken cancellationToken)
+    {
+        using PooledBytes joined = PooledBytes.Rent(JoinedBytes);
+        first.CopyTo(joined.Memory);
+        int length = first.Length;
+        for (; length + _rowBytes <= JoinedBytes && window.IsNextReady; length += _rowBytes)
+        {
+            using FetchedSliver next = (await window.TakeAsync(cancellationToken).ConfigureAwait(false))!;
+            next.Sliver.Data.CopyTo(joined.Memory[length..]);
+        }
+
+        await WriteAsync(destination, joined.Memory[..(int)Math.Min(length, Range.End - _position)], cancellationToken).ConfigureAwait(false);
     }
 
     private async Task WriteAsync(Stream destination, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)

@@ -13,7 +13,7 @@ public sealed record BlobReaderOptions
     public int WindowBytes { get; init; } = 8 << 20;
 
     /// <summary>Slivers fetched ahead of the reader, at most.</summary>
-    public int WindowSlivers { get; init; } = 64;
+    public int WindowSlivers { get; init; } = 512;
 
     /// <summary>Requests under way at a time while a blob is put together from whatever slivers can be had.</summary>
     public int GatheringRequests { get; init; } = 32;

@@ -29,11 +29,11 @@ internal sealed class BlobRebuild(
     {
         try
         {
-            if (!await GatherAsync(slivers, Axis.Primary, cancellation).ConfigureAwait(false))
+            if (!await GatherAsync(slivers, Axis.Primary, inBundles: true, cancellation).ConfigureAwait(false))
             {
                 slivers.ForEach(sliver => sliver.Dispose());
                 slivers.Clear();
-                if (!await GatherAsync(slivers, Axis.Secondary, cancellation).ConfigureAwait(false))
+                if (!await GatherAsync(slivers, Axis.Secondary, inBundles: true, cancellation).ConfigureAwait(false))
                     throw new BlobUnavailableException(metadata.BlobId, "too few slivers can be had", _failures);
             }
 
@@ -45,20 +45,30 @@ internal sealed class BlobRebuild(
         }
     }
 
-    private async Task<bool> GatherAsync(List<FetchedSliver> slivers, Axis axis, CancellationToken cancellation)
+    private async Task<bool> GatherAsync(List<FetchedSliver> slivers, Axis axis, bool inBundles, CancellationToken cancellation)
     {
         int needed = SliversNeeded(axis) - slivers.Count;
         if (needed <= 0)
             return true;
         HashSet<int> present = [.. slivers.Select(sliver => (int)sliver.Sliver.Index.Value)];
         // Slivers of the blob itself come first, because they need not be computed; nodes that failed come last.
-        IEnumerable<Func<CancellationToken, Task<FetchedSliver>>> candidates = Enumerable.Range(0, Parameters.Shards)
+        SliverIndex[] absent = [.. Enumerable.Range(0, Parameters.Shards)
             .Where(index => !present.Contains(index))
             .Select(index => new SliverIndex(index))
-            .OrderBy(index => fetcher.IsSuspect(index, axis))
+            .OrderBy(index => fetcher.IsSuspect(index, axis))];
+        SliverIndex[][] bundles = [.. fetcher.Group(absent.Take(needed).Where(index => !fetcher.IsSuspect(index, axis)), axis)
+            .Where(static group => group.Length > 1)
+            .Take(inBundles ? options.GatheringRequests : 0)];
+        Gathering<FetchedSliver> gathering = new(needed, options.GatheringRequests, fetcher.Patience(axis), time, static sliver => sliver.Dispose())
+        {
+            StartFirst = token => bundles.SelectMany(group => fetcher.FetchGroup(group, axis, token)),
+        };
+        IEnumerable<Func<CancellationToken, Task<FetchedSliver>>> candidates = absent.Except(bundles.SelectMany(static group => group))
             .Select(index => (Func<CancellationToken, Task<FetchedSliver>>)(token => fetcher.FetchAsync(index, axis, token)));
-        Gathering<FetchedSliver> gathering = new(needed, options.GatheringRequests, fetcher.Patience(axis), time, static sliver => sliver.Dispose());
         IReadOnlyList<FetchedSliver>? answers = await gathering.RunAsync(candidates, cancellation).ConfigureAwait(false);
+        // One wrong sliver fails its whole bundle; the others in it may be just enough.
+        if (answers is null && bundles.Length > 0 && gathering.Failures.Exists(static failure => failure is InvalidNodeAnswerException))
+            return await GatherAsync(slivers, axis, inBundles: false, cancellation).ConfigureAwait(false);
         _failures.AddRange(gathering.Failures);
         slivers.AddRange(answers ?? []);
         return answers is not null;

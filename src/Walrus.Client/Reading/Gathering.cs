@@ -19,6 +19,9 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
     /// <summary>What the candidates that failed failed with.</summary>
     public List<StorageNodeException> Failures { get; } = [];
 
+    /// <summary>Starts requests that precede the candidates, for at most as many answers as are needed.</summary>
+    public Func<CancellationToken, IEnumerable<Task<T>>> StartFirst { get; init; } = static _ => [];
+
     /// <summary>The answers, or null when the candidates do not suffice.</summary>
     public async Task<IReadOnlyList<T>?> RunAsync(IEnumerable<Func<CancellationToken, Task<T>>> candidates, CancellationToken cancellation)
     {
@@ -27,6 +30,7 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
         bool complete = false;
         try
         {
+            _running.UnionWith(StartFirst(stop.Token));
             Ask(waiting, Math.Min(parallel, needed), stop.Token);
             while (_answers.Count < needed && _running.Count > 0)
                 await TakeNextAsync(waiting, stop.Token).ConfigureAwait(false);

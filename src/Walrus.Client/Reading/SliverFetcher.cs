@@ -5,6 +5,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core;
 using Walrus.Core.Bcs;
+using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
@@ -12,13 +13,27 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Reading;
 
+/// <summary>A verified sliver, in the pooled buffer it arrived in.</summary>
+internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDisposable
+{
+    private IDisposable? _buffer = buffer;
+
+    public Sliver Sliver => sliver;
+
+    public void Dispose() => Interlocked.Exchange(ref _buffer, null)?.Dispose();
+}
+
 /// <summary>Gets slivers of one blob from the nodes that hold them; none leaves here unverified.</summary>
 internal sealed class SliverFetcher(
-    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, SliverVerificationQueue verification, NodeStanding standing)
+    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeStanding standing)
 {
     // A node that was slow a moment ago gets this part of the usual patience.
     private const int SuspectPatienceDivisor = 8;
 
+    // A fraction of a reader's window, so that one bundle is verified while the next is on its way.
+    private const int BundleBytes = 1 << 20;
+
+    private readonly SliverVerificationQueue _verification = new(metadata, work);
     private readonly ConcurrentDictionary<(SliverIndex, Axis), bool> _failed = new();
 
     /// <summary>What the nodes served so far.</summary>
@@ -30,7 +45,7 @@ internal sealed class SliverFetcher(
 
     /// <summary>Whether this sliver could not be had before, or the node that holds it failed a moment ago.</summary>
     public bool IsSuspect(SliverIndex index, Axis axis) =>
-        _failed.ContainsKey((index, axis)) || standing.IsSuspect(committee.HolderOf(Parameters.PairOf(index, axis), Blob));
+        _failed.ContainsKey((index, axis)) || standing.IsSuspect(HolderOf(index, axis));
 
     /// <summary>Time after which the answer for this sliver is slow.</summary>
     public TimeSpan PatienceFor(SliverIndex index, Axis axis) => Patience(axis) / (IsSuspect(index, axis) ? SuspectPatienceDivisor : 1);
@@ -38,28 +53,49 @@ internal sealed class SliverFetcher(
     /// <summary>Time after which an answer with a sliver of this axis is slow.</summary>
     public TimeSpan Patience(Axis axis) => standing.Patience(metadata.SliverLength(axis));
 
+    /// <summary>The number of slivers of this axis that one request carries at most.</summary>
+    public int SliversPerRequest(Axis axis) => Math.Clamp(BundleBytes / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
+
+    /// <summary>Sorts slivers into groups that one request to one node can fetch.</summary>
+    public IEnumerable<SliverIndex[]> Group(IEnumerable<SliverIndex> indices, Axis axis) => indices
+        .GroupBy(index => HolderOf(index, axis))
+        .SelectMany(share => share.Chunk(clients.For(share.Key.Url).Bundles.IsOffered ? SliversPerRequest(axis) : 1));
+
     /// <summary>
-    /// As <see cref="FetchAsync(SliverIndex, Axis, CancellationToken)"/>, for a sliver that others can stand in for: a node that could
-    /// not be reached a moment ago is passed over.
+    /// Starts to fetch a <see cref="Group"/> of slivers that others can replace: a node that could not be reached a moment ago is skipped.
     /// </summary>
-    /// <exception cref="StorageNodeException">The node failed, or its sliver does not verify.</exception>
-    public Task<FetchedSliver> FetchReplaceableAsync(SliverIndex index, Axis axis, CancellationToken cancellation)
+    /// <returns>A task for each sliver, as from <see cref="FetchAsync(SliverIndex, Axis, CancellationToken)"/>.</returns>
+    public Task<FetchedSliver>[] FetchGroup(SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
     {
-        CommitteeMember holder = committee.HolderOf(Parameters.PairOf(index, axis), Blob);
-        if (committee.Fallback is not null || standing.IsWorthTrying(holder))
-            return FetchAsync(index, axis, cancellation);
-        return Task.FromException<FetchedSliver>(new NodeUnreachableException(holder.Url, UnreachableKind.Refused, "It could not be reached a moment ago."));
+        CommitteeMember holder = HolderOf(group[0], axis);
+        if (committee.Fallback is null && !standing.IsWorthTrying(holder))
+        {
+            NodeUnreachableException skipped = new(holder.Url, UnreachableKind.Refused, "It could not be reached a moment ago.");
+            return [.. Enumerable.Repeat(Task.FromException<FetchedSliver>(skipped), group.Length)];
+        }
+
+        Task<FetchedSliver?[]>? bundle = group.Length > 1 ? FetchBundleAsync(holder, group, axis, cancellationToken) : null;
+        return [.. group.Select((index, position) => FetchAsync(index, axis, bundle, position, cancellationToken))];
     }
 
     /// <summary>The sliver, from the node that holds its shard, or the one to fall back on while shards are on the move.</summary>
     /// <exception cref="StorageNodeException">The node failed, or its sliver does not verify.</exception>
-    public async Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellation)
+    public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellation) => FetchAsync(index, axis, bundle: null, 0, cancellation);
+
+    private CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
+
+    private int EntryLength(Axis axis) => SliverBundle.TagLength + Sliver.BcsLength(metadata.SliverLength(axis));
+
+    private async Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, Task<FetchedSliver?[]>? bundle, int position, CancellationToken cancellation)
     {
         SliverPairIndex pair = Parameters.PairOf(index, axis);
         CommitteeMember holder = committee.HolderOf(pair, Blob);
         CommitteeMember other = committee.Fallback?.HolderOf(pair, Blob) ?? holder;
         try
         {
+            if (bundle is not null && (await bundle.ConfigureAwait(false))[position] is { } bundled)
+                return bundled;
+            // Also for a sliver that a bundle left out: the node then says why.
             return await FetchAsync(holder, pair, axis, cancellation).ConfigureAwait(false);
         }
         catch (StorageNodeException) when (other.NodeId != holder.NodeId)
@@ -99,7 +135,7 @@ internal sealed class SliverFetcher(
             Sliver sliver = Sliver.FromBytes(body.Memory, axis);
             if (sliver.Index != Parameters.SliverOf(pair, axis))
                 throw new BcsException($"it is sliver {sliver.Index}");
-            await verification.VerifyAsync(sliver).ConfigureAwait(false);
+            await _verification.VerifyAsync(sliver).ConfigureAwait(false);
             return new FetchedSliver(body, sliver);
         }
         catch (Exception e)
@@ -108,6 +144,80 @@ internal sealed class SliverFetcher(
             if (e is ProtocolException)
                 throw new InvalidNodeAnswerException(node.Url, $"The {axis} sliver of pair {pair} of blob {Blob} is wrong: {e.Message}", e);
             throw;
+        }
+    }
+
+    /// <summary>The slivers of a group; null for those that the node left out, and for all if it sends no bundles. A wrong one fails them all.</summary>
+    private async Task<FetchedSliver?[]> FetchBundleAsync(CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
+    {
+        FetchedSliver?[] fetched = new FetchedSliver?[group.Length];
+        int limit = group.Length * EntryLength(axis);
+        SliverIndex blamed = group[0];
+        using NodeStanding.Watch watch = standing.Begin(node, metadata.SliverLength(axis));
+        try
+        {
+            IEnumerable<SliverPairIndex> pairs = group.Select(index => Parameters.PairOf(index, axis));
+            if (await clients.For(node.Url).Bundles.TryGetAsync(Blob, axis, pairs, limit, cancellationToken).ConfigureAwait(false) is not { } body)
+                return fetched;
+            using SharedBuffer buffer = new(body);
+            Sliver[] slivers = Unpack(node, body.Memory, group, axis);
+            EncodingOptions options = new() { MaxDegreeOfParallelism = work.Slots };
+            // Not cancelled: a reader that gives up waiting still has a use for slivers that have arrived.
+            SliverFault[] faults = await work.RunAsync(() => SliverVerifier.Check(slivers, metadata, options), CancellationToken.None).ConfigureAwait(false);
+            if (Array.FindIndex(faults, static fault => fault != SliverFault.None) is var wrong and >= 0)
+            {
+                blamed = slivers[wrong].Index;
+                throw InvalidBundle(node, new InvalidSliverException(faults[wrong], axis, blamed, Blob));
+            }
+
+            foreach (Sliver sliver in slivers)
+                fetched[Array.IndexOf(group, sliver.Index)] = new FetchedSliver(buffer.Share(), sliver);
+            watch.Succeeded();
+            if (slivers.Length > 0)
+                Served.Add(node.NodeId, body.Memory.Length - slivers.Length * SliverBundle.TagLength);
+            return fetched;
+        }
+        catch (StorageNodeException e)
+        {
+            standing.Failed(node, Blob, Parameters.PairOf(blamed, axis), axis, e);
+            throw;
+        }
+    }
+
+    private Sliver[] Unpack(CommitteeMember node, ReadOnlyMemory<byte> body, SliverIndex[] group, Axis axis)
+    {
+        try
+        {
+            SliverBundle bundle = SliverBundle.Parse(body, Parameters);
+            Sliver[] slivers = [.. bundle.Slivers.Select(static entry => entry.Sliver)];
+            return bundle.Metadata.IsEmpty && slivers.All(sliver => sliver.Axis == axis && group.Contains(sliver.Index))
+                ? slivers
+                : throw new BcsException("It has entries that were not asked for.");
+        }
+        catch (BcsException malformed)
+        {
+            throw InvalidBundle(node, malformed);
+        }
+    }
+
+    private InvalidNodeAnswerException InvalidBundle(CommitteeMember node, ProtocolException cause) =>
+        new(node.Url, $"A bundle of slivers of blob {Blob} is wrong: {cause.Message}", cause);
+
+    /// <summary>A buffer that returns to its pool when its creator and all that share it have disposed it, once each.</summary>
+    private sealed class SharedBuffer(PooledBytes bytes) : IDisposable
+    {
+        private int _references = 1;
+
+        public SharedBuffer Share()
+        {
+            Interlocked.Increment(ref _references);
+            return this;
+        }
+
+        public void Dispose()
+        {
+            if (Interlocked.Decrement(ref _references) == 0)
+                bytes.Dispose();
         }
     }
 }

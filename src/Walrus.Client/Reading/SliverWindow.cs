@@ -28,10 +28,13 @@ internal sealed class SliverWindow : IAsyncDisposable
         _last = last;
         _width = width;
         _next = first.Value;
-        if (holdLast)
-            _held = Start(last);
         FetchAhead();
+        if (holdLast)
+            _held = _next > last.Value ? _ahead.Last() : Start([last]).Single();
     }
+
+    /// <summary>Whether the next sliver can be taken without waiting.</summary>
+    public bool IsNextReady => _ahead.TryPeek(out Fetch? head) && head.Sliver.IsCompletedSuccessfully;
 
     /// <summary>The last sliver, once all under way have come and as long as it has not been taken; null if it is not held.</summary>
     public async Task<FetchedSliver?> PeekLastAsync() => _held is null ? null : await _held.Sliver.ConfigureAwait(false);
@@ -50,7 +53,9 @@ internal sealed class SliverWindow : IAsyncDisposable
     public async Task<FetchedSliver?> TakeAsync(CancellationToken cancellation)
     {
         Fetch head = _ahead.Peek();
-        await WaitAsync(head.Sliver, _fetcher.PatienceFor(head.Index, Axis.Primary), cancellation).ConfigureAwait(false);
+        cancellation.ThrowIfCancellationRequested();
+        if (!head.Sliver.IsCompleted)
+            await WaitAsync(head.Sliver, _fetcher.PatienceFor(head.Index, Axis.Primary), cancellation).ConfigureAwait(false);
         // Others on the way may come yet, and serve as well in rebuilding the blob.
         if (head.Sliver.IsCompleted && !head.Sliver.IsCompletedSuccessfully)
             await SettleAsync(cancellation).ConfigureAwait(false);
@@ -97,11 +102,24 @@ internal sealed class SliverWindow : IAsyncDisposable
 
     private void FetchAhead()
     {
-        for (; _ahead.Count < _width && _next <= _last.Value; _next++)
-            _ahead.Enqueue(_next == _last.Value && _held is not null ? _held : Start(new SliverIndex(_next)));
+        int remaining = _last.Value + 1 - _next, count = Math.Min(_width - _ahead.Count, remaining);
+        // Waits for room for a whole bundle; otherwise every sliver that is taken would cause a request of its own.
+        if (count == 0 || count < Math.Min(remaining, Math.Min(_width / 2, _fetcher.SliversPerRequest(Axis.Primary))))
+            return;
+        Fetch? held = count == remaining ? _held : null;
+        foreach (Fetch fetch in Start(Enumerable.Range(_next, held is null ? count : count - 1).Select(static index => new SliverIndex(index))))
+            _ahead.Enqueue(fetch);
+        if (held is not null)
+            _ahead.Enqueue(held);
+        _next += count;
     }
 
-    private Fetch Start(SliverIndex index) => new(index, _fetcher.FetchReplaceableAsync(index, Axis.Primary, _stop.Token));
+    private Fetch[] Start(IEnumerable<SliverIndex> indices) =>
+    [
+        .. _fetcher.Group(indices, Axis.Primary)
+            .SelectMany(group => group.Zip(_fetcher.FetchGroup(group, Axis.Primary, _stop.Token), static (index, sliver) => new Fetch(index, sliver)))
+            .OrderBy(static fetch => fetch.Index.Value),
+    ];
 
     private Fetch[] UnderWay() => _held is null || _ahead.Contains(_held) ? [.. _ahead] : [.. _ahead, _held];
 

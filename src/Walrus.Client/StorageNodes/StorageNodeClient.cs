@@ -1,9 +1,16 @@
+using System.Globalization;
 using System.Net;
-using System.Net.Http.Headers;
 using System.Text.Json;
 using Walrus.Client.Buffers;
 using Walrus.Client.Http;
+using Walrus.Core;
+using Walrus.Core.Bcs;
+using Walrus.Core.Challenges;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
+using Walrus.Core.Recovery;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.StorageNodes;
 
@@ -12,12 +19,11 @@ namespace Walrus.Client.StorageNodes;
 /// verified. Every call has a time limit and throws a <see cref="StorageNodeException"/> when it does not succeed.
 /// Safe for concurrent use.
 /// </summary>
-public sealed partial class StorageNodeClient
+public sealed class StorageNodeClient
 {
-    private readonly HttpClient _http;
+    private readonly NodeChannel _channel;
     private readonly RedStuffParameters _parameters;
     private readonly StorageNodeClientOptions _options;
-    private readonly TimeProvider _time;
 
     /// <summary>A client of the node at the base address of <paramref name="http"/>, which stays the caller's.</summary>
     /// <param name="http">Its <see cref="HttpClient.BaseAddress"/> ends with a slash; its own timeout is infinite.</param>
@@ -28,102 +34,222 @@ public sealed partial class StorageNodeClient
     {
         ArgumentNullException.ThrowIfNull(http);
         Url = http.BaseAddress ?? throw new ArgumentException("A storage node is reached by its base address.", nameof(http));
-        _http = http;
+        _channel = new NodeChannel(http, Url, time);
         _parameters = parameters;
-        _time = time;
         _options = options ?? new StorageNodeClientOptions();
+        Bundles = new BundleClient(_channel, _options, time);
     }
 
     /// <summary>Base URL of the node.</summary>
     public Uri Url { get; }
 
-    private Task<PooledBytes> GetBytesAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellation) =>
-        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadBytesAsync(response, limit, token), cancellation);
+    /// <summary>The routes that carry several slivers at once.</summary>
+    internal BundleClient Bundles { get; }
 
-    private Task<T> GetJsonAsync<T>(string path, TimeSpan timeout, Func<JsonElement, T> read, CancellationToken cancellation) =>
-        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadJsonAsync(response, read, token), cancellation);
+    /// <summary>Blob id and metadata: BCS of BlobMetadataWithId, not verified.</summary>
+    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, ForbiddenBlob.</exception>
+    public Task<PooledBytes> GetMetadataAsync(BlobId blob, CancellationToken cancellation) =>
+        _channel.GetBytesAsync($"v1/blobs/{blob}/metadata", StorageNodeLimits.OtherBody, _options.RequestTimeout, cancellation);
 
-    private Task<StoreOutcome> PutBytesAsync(string path, ReadOnlyMemory<byte> body, TimeSpan timeout, CancellationToken cancellation) =>
-        SendAsync(HttpMethod.Put, path, new UploadContent(body), timeout, (response, _) => Task.FromResult(OutcomeOf(response)), cancellation);
+    /// <summary>Stores metadata: BCS of BlobMetadata, without the id. The memory is free again when the task has completed.</summary>
+    /// <exception cref="StorageNodeRefusedException">NotRegistered, InvalidMetadata, InvalidBlob, ….</exception>
+    public Task<StoreOutcome> PutMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellation) =>
+        _channel.PutBytesAsync($"v1/blobs/{blob}/metadata", metadata, _options.RequestTimeout, cancellation);
 
-    private StoreOutcome OutcomeOf(HttpResponseMessage response) => response.StatusCode switch
+    /// <summary>Whether the node has the metadata.</summary>
+    public Task<StoredStatus> GetMetadataStatusAsync(BlobId blob, CancellationToken cancellation) =>
+        _channel.GetJsonAsync($"v1/blobs/{blob}/metadata/status", _options.RequestTimeout, StoredStatusJson.Read, cancellation);
+
+    /// <summary>A sliver of a blob of unknown size: BCS of SliverData, not verified.</summary>
+    /// <exception cref="StorageNodeRefusedException">SliverNotFound, ForbiddenBlob, IndexOutOfRange, ShardNotAssigned.</exception>
+    public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation) =>
+        _channel.GetBytesAsync(SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters), _options.TransferTimeout, cancellation);
+
+    /// <summary>A sliver of a blob of <paramref name="blobSize"/> unencoded bytes: BCS of SliverData, not verified.</summary>
+    /// <exception cref="StorageNodeRefusedException">SliverNotFound, ForbiddenBlob, IndexOutOfRange, ShardNotAssigned.</exception>
+    public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, long blobSize, CancellationToken cancellation) =>
+        _channel.GetBytesAsync(
+            SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters, axis, blobSize), _options.TransferTimeout, cancellation);
+
+    /// <summary>Stores a sliver: BCS of SliverData. The memory is free again when the task has completed.</summary>
+    /// <exception cref="StorageNodeRefusedException">NotRegistered, MetadataNotFound, InvalidSliver, ShardNotAssigned, ….</exception>
+    public Task<StoreOutcome> PutSliverAsync(
+        BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation) =>
+        _channel.PutBytesAsync(SliverPath(blob, pair, axis), sliver, _options.TransferTimeout, cancellation);
+
+    /// <summary>Whether the node has the sliver.</summary>
+    /// <exception cref="StorageNodeRefusedException">IndexOutOfRange, ShardNotAssigned.</exception>
+    public Task<StoredStatus> GetSliverStatusAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation) =>
+        _channel.GetJsonAsync($"{SliverPath(blob, pair, axis)}/status", _options.RequestTimeout, StoredStatusJson.Read, cancellation);
+
+    private static string SliverPath(BlobId blob, SliverPairIndex pair, Axis axis) =>
+        $"v1/blobs/{blob}/slivers/{pair}/{axis.WireName()}";
+
+    /// <summary>The node's signed word that it holds all its slivers of the blob; its signature is not checked here.</summary>
+    /// <param name="blob">The blob.</param>
+    /// <param name="persistence">Permanent, or the deletable blob object.</param>
+    /// <param name="wait">How long the node may wait for the registration; zero: not at all.</param>
+    /// <param name="cancellation">Gives up.</param>
+    /// <exception cref="StorageNodeRefusedException">NotRegistered, MissingSlivers.</exception>
+    public Task<SignedMessage> GetConfirmationAsync(
+        BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation)
     {
-        HttpStatusCode.Created => StoreOutcome.Stored,
-        HttpStatusCode.OK => StoreOutcome.AlreadyStored,
-        HttpStatusCode.Accepted => StoreOutcome.Buffered,
-        _ => throw new InvalidNodeAnswerException(Url, $"HTTP {(int)response.StatusCode} is not an answer to a PUT."),
-    };
-
-    private async Task<T> SendAsync<T>(
-        HttpMethod method, string path, UploadContent? content, TimeSpan timeout,
-        Func<HttpResponseMessage, CancellationToken, Task<T>> read, CancellationToken cancellation,
-        Action<HttpRequestHeaders>? addHeaders = null)
-    {
-        using CancellationTokenSource deadline = new(timeout, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
-        try
-        {
-            // Not disposed: that would dispose the content, which ends with CloseAsync below.
-            HttpRequestMessage request = Request(method, path, content);
-            addHeaders?.Invoke(request.Headers);
-            using HttpResponseMessage response = await _http
-                .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token).ConfigureAwait(false);
-            if (!response.IsSuccessStatusCode)
-                throw await RefusalAsync(response, either.Token).ConfigureAwait(false);
-            return await read(response, either.Token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (TransportFailure.Of(e, cancellation, deadline.Token) is { } kind)
-        {
-            string message = kind == UnreachableKind.TimedOut ? $"{method} {path} was not answered within {timeout.TotalSeconds:0.###} s." : e.Message;
-            throw new NodeUnreachableException(Url, kind, message, e);
-        }
-        finally
-        {
-            if (content is not null)
-                await content.CloseAsync().ConfigureAwait(false);
-        }
+        string path = persistence.DeletableObject is { } deletable
+            ? $"v1/blobs/{blob}/confirmation/deletable/{deletable}"
+            : $"v1/blobs/{blob}/confirmation/permanent";
+        if (wait > TimeSpan.Zero)
+            path += string.Create(CultureInfo.InvariantCulture, $"?wait_for_registration=true&wait_millis={(long)wait.TotalMilliseconds}");
+        return _channel.GetJsonAsync(path, _options.RequestTimeout + wait, ReadConfirmation, cancellation);
     }
 
-    private static HttpRequestMessage Request(HttpMethod method, string path, UploadContent? content) => new(method, path)
-    {
-        Content = content,
-        // Cleartext listeners speak HTTP/1.1 only.
-        Version = HttpVersion.Version11,
-        VersionPolicy = HttpVersionPolicy.RequestVersionOrLower,
-    };
+    /// <summary>The node's signature under the block at a height of the ledger, which it executed; not checked here.</summary>
+    /// <exception cref="StorageNodeRefusedException">Unavailable: the node has not come so far.</exception>
+    public Task<SignedMessage> GetCheckpointSignatureAsync(ulong height, CancellationToken cancellation) =>
+        _channel.GetJsonAsync(string.Create(CultureInfo.InvariantCulture, $"v1/checkpoints/{height}/signature"), _options.RequestTimeout, ReadConfirmation, cancellation);
 
-    private async Task<StorageNodeException> RefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
+    internal static SignedMessage ReadConfirmation(JsonElement data) =>
+        SignedMessage.FromJson(data.Member("signed"));
+
+    /// <summary>What the node's view of the ledger says of the blob.</summary>
+    public Task<BlobStatus> GetBlobStatusAsync(BlobId blob, CancellationToken cancellation) =>
+        _channel.GetJsonAsync($"v1/blobs/{blob}/status", _options.RequestTimeout, BlobStatusJson.Read, cancellation);
+
+    /// <summary>What the node says of itself.</summary>
+    /// <param name="detailed">Whether to list its shards one by one.</param>
+    /// <param name="cancellation">Gives up.</param>
+    public Task<NodeHealth> GetHealthAsync(bool detailed, CancellationToken cancellation) =>
+        _channel.GetJsonAsync(detailed ? "v1/health?detailed=true" : "v1/health", _options.RequestTimeout, NodeHealthJson.Read, cancellation);
+
+    /// <summary>What the clock of the node's machine says, to the second; null if the node does not tell.</summary>
+    public Task<DateTimeOffset?> GetTimeAsync(CancellationToken cancellation) => _channel.SendAsync(
+        HttpMethod.Get, "v1/health", content: null, _options.RequestTimeout, static (response, _) => Task.FromResult(response.Headers.Date), cancellation);
+
+    /// <summary>Recovery symbols with their proofs: BCS vector of GeneralRecoverySymbol, not verified.</summary>
+    /// <param name="blob">The blob.</param>
+    /// <param name="filter">Which symbols.</param>
+    /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
+    /// <param name="cancellation">Gives up.</param>
+    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, SymbolNotPresentAtShards, Unavailable, ….</exception>
+    public Task<PooledBytes> GetRecoverySymbolsAsync(BlobId blob, SymbolFilter filter, int symbolSize, CancellationToken cancellation)
     {
-        int status = (int)response.StatusCode;
-        if (status < 400)
-            return new InvalidNodeAnswerException(Url, $"HTTP {status} is not an answer of this API.");
-        using PooledBytes? body = await BoundedBody.ReadAsync(response.Content, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false);
-        ErrorEnvelope? envelope = null;
-        if (body is not null)
-            ErrorEnvelope.TryParse(body.Memory, status, out envelope);
-        return new StorageNodeRefusedException(Url, status, envelope);
+        ArgumentNullException.ThrowIfNull(filter);
+        int symbols = filter is SymbolFilter.Cells cells ? cells.Symbols.Count : _parameters.Shards;
+        int limit = StorageNodeLimits.SymbolsBody(symbols, symbolSize);
+        return _channel.GetBytesAsync($"v1/blobs/{blob}/recoverySymbols?{filter.ToQuery()}", limit, _options.RequestTimeout, cancellation);
     }
 
-    private async Task<PooledBytes> ReadBytesAsync(HttpResponseMessage response, int limit, CancellationToken cancellation)
+    /// <summary>
+    /// The symbols that the node's slivers provide for some systematic slivers, without proofs: BCS as <see cref="DecodingSymbolListing"/>
+    /// reads it.
+    /// </summary>
+    /// <param name="blob">The blob.</param>
+    /// <param name="axis">Axis of the slivers to recover.</param>
+    /// <param name="targets">The slivers to recover.</param>
+    /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
+    /// <param name="cancellation">Gives up.</param>
+    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, RecoverySymbolOutOfRange, Unavailable, ….</exception>
+    public Task<PooledBytes> GetDecodingSymbolsAsync(
+        BlobId blob, Axis axis, IReadOnlyCollection<SliverIndex> targets, int symbolSize, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(targets);
+        string query = string.Concat(targets.Select(static target => $"targetSlivers={target}&"));
+        int limit = StorageNodeLimits.SymbolsBody(targets.Count * _parameters.Shards, symbolSize);
+        return _channel.GetBytesAsync($"v1/blobs/{blob}/decodingSymbols?{query}targetType={axis.WireName()}", limit, _options.RequestTimeout, cancellation);
+    }
+
+    /// <summary>Shows the node a proof that the blob is inconsistent. Its signed word on that is not checked here.</summary>
+    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, InvalidProof.</exception>
+    public Task<SignedMessage> PostInconsistencyProofAsync(BlobId blob, InconsistencyProof proof, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(proof);
+        string path = $"v1/blobs/{blob}/inconsistencyProof/{proof.Axis.WireName()}";
+        return _channel.SendAsync(
+            HttpMethod.Post, path, new UploadContent(proof.ToBytes()), _options.TransferTimeout,
+            (response, token) => _channel.ReadJsonAsync(response, SignedMessage.FromJson, token), cancellation);
+    }
+
+    /// <summary>Fetches slivers of a shard from a node that has or had it (HTTP API 7.8).</summary>
+    /// <param name="request">The signed <see cref="SyncShardRequest"/>.</param>
+    /// <param name="sender">Key of the node that signed it.</param>
+    /// <param name="take">Is given each sliver, unverified and in ascending order of the blobs; it owns and disposes it.</param>
+    /// <param name="cancellation">Gives up.</param>
+    /// <returns>How many slivers came. Go on behind the last blob; only 0 is the end.</returns>
+    /// <exception cref="StorageNodeRefusedException">RequestUnauthorized, InvalidEpoch, ShardNotAssigned, Unavailable, ….</exception>
+    public Task<int> SyncShardAsync(
+        SignedMessage request, BlsPublicKey sender, Func<SyncedSliver, CancellationToken, ValueTask> take, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        ArgumentNullException.ThrowIfNull(sender);
+        string key = Convert.ToBase64String(sender.Bytes.Span);
+        return _channel.SendAsync(
+            HttpMethod.Post, "v1/migrate/sync_shard", new UploadContent(BcsFormat.ToBytes(request)), _options.SyncTimeout,
+            (response, token) => TakeAllAsync(response, take, token), cancellation,
+            // The bare key is no scheme, and base64 has characters that a scheme may not have.
+            headers => headers.TryAddWithoutValidation("Authorization", key));
+    }
+
+    private async Task<int> TakeAllAsync(
+        HttpResponseMessage response, Func<SyncedSliver, CancellationToken, ValueTask> take, CancellationToken cancellation)
     {
         if (response.StatusCode != HttpStatusCode.OK)
-            throw new InvalidNodeAnswerException(Url, $"HTTP {(int)response.StatusCode} is not an answer to a GET.");
-        return await BoundedBody.ReadAsync(response.Content, limit, cancellation).ConfigureAwait(false)
-            ?? throw new InvalidNodeAnswerException(Url, $"The answer exceeds {limit} bytes.");
+            throw new InvalidNodeAnswerException(Url, $"HTTP {(int)response.StatusCode} is not an answer to a POST.");
+        Stream stream = await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
+        ShardSyncReader reader = new(stream, StorageNodeLimits.SliverBody(_parameters));
+        await using (reader.ConfigureAwait(false))
+        {
+            int taken = 0;
+            IAsyncEnumerator<SyncedSliver> slivers = reader.ReadAsync(cancellation).GetAsyncEnumerator(cancellation);
+            await using (slivers.ConfigureAwait(false))
+            {
+                for (; await NextAsync(slivers).ConfigureAwait(false); taken++)
+                    await take(slivers.Current, cancellation).ConfigureAwait(false);
+            }
+
+            return taken;
+        }
     }
 
-    private async Task<T> ReadJsonAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellation)
+    private async Task<bool> NextAsync(IAsyncEnumerator<SyncedSliver> slivers)
     {
-        using PooledBytes body = await ReadBytesAsync(response, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false);
         try
         {
-            using JsonDocument document = JsonDocument.Parse(body.Memory);
-            return read(document.RootElement.Member("success").Member("data"));
+            return await slivers.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
+        catch (ProtocolException malformed)
         {
-            // InvalidOperationException: text in JSON that is not UTF-8.
-            throw new InvalidNodeAnswerException(Url, $"The answer is not the JSON of this API: {e.Message}", e);
+            throw new InvalidNodeAnswerException(Url, $"The slivers of the shard do not decode: {malformed.Message}", malformed);
         }
+    }
+
+    /// <summary>What a shard of the node answered in the current epoch's storage challenge; not verified (proof of storage 4).</summary>
+    /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not answer.</exception>
+    public async Task<ShardAnswers> GetChallengeAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
+    {
+        int length = _parameters.Shards * Bytes32.Length;
+        using PooledBytes answers = await GetExactlyAsync($"v1/challenges/{epoch}/answers/{shard}", length, cancellation).ConfigureAwait(false);
+        return new ShardAnswers(shard, [.. Enumerable.Range(0, _parameters.Shards).Select(i => new Bytes32(answers.Memory.Span.Slice(i * Bytes32.Length, Bytes32.Length)))]);
+    }
+
+    /// <summary>What the answer of one shard of the node with another was computed from; not verified.</summary>
+    /// <param name="epoch">The current epoch.</param>
+    /// <param name="shard">The node's shard.</param>
+    /// <param name="other">The other.</param>
+    /// <param name="length">Bytes of the values of two shards.</param>
+    /// <param name="cancellation">Gives up.</param>
+    /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not answer.</exception>
+    public async Task<byte[]> GetChallengeValuesAsync(Epoch epoch, ShardIndex shard, ShardIndex other, int length, CancellationToken cancellation)
+    {
+        using PooledBytes values = await GetExactlyAsync($"v1/challenges/{epoch}/answers/{shard}/{other}", length, cancellation).ConfigureAwait(false);
+        return values.Memory.ToArray();
+    }
+
+    private async Task<PooledBytes> GetExactlyAsync(string path, int length, CancellationToken cancellation)
+    {
+        PooledBytes bytes = await _channel.GetBytesAsync(path, length, _options.TransferTimeout, cancellation).ConfigureAwait(false);
+        if (bytes.Memory.Length == length)
+            return bytes;
+        int actual = bytes.Memory.Length;
+        bytes.Dispose();
+        throw new InvalidNodeAnswerException(Url, $"The answer has {actual} bytes, not {length}.");
     }
 }

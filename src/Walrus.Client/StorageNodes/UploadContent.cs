@@ -6,20 +6,20 @@ namespace Walrus.Client.StorageNodes;
 
 /// <summary>
 /// A request body in borrowed memory. Handlers may still read a body after the answer has come, so the borrower
-/// closes the content and only then gives the memory back: after <see cref="CloseAsync"/> nobody reads it.
+/// closes the content and only then gives the memory back: after <see cref="CloseAsync"/> it is no longer read.
 /// </summary>
 internal sealed class UploadContent : HttpContent
 {
     private const int LargeBody = 64 << 10;
 
-    private readonly ReadOnlyMemory<byte> _body;
+    private readonly ReadOnlyMemory<byte>[] _pieces;
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _gate = new();
     private Task _copy = Task.CompletedTask;
 
-    public UploadContent(ReadOnlyMemory<byte> body)
+    public UploadContent(params ReadOnlyMemory<byte>[] pieces)
     {
-        _body = body;
+        _pieces = pieces;
         Headers.ContentType = new MediaTypeHeaderValue(WalrusJson.BcsMediaType);
     }
 
@@ -33,7 +33,7 @@ internal sealed class UploadContent : HttpContent
             copy = _copy;
         }
 
-        // Its outcome belongs to whoever sent the request; here only its end matters.
+        // Its outcome belongs to the sender of the request; here only its end matters.
         await copy.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Dispose();
     }
@@ -54,14 +54,15 @@ internal sealed class UploadContent : HttpContent
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _closing.Token);
         // Then what follows is one write, and not the rest of one: a connection within the process passes it on without a copy.
-        if (_body.Length >= LargeBody)
+        if (_pieces is [{ Length: >= LargeBody }])
             await stream.FlushAsync(linked.Token).ConfigureAwait(false);
-        await stream.WriteAsync(_body, linked.Token).ConfigureAwait(false);
+        foreach (ReadOnlyMemory<byte> piece in _pieces)
+            await stream.WriteAsync(piece, linked.Token).ConfigureAwait(false);
     }
 
     protected override bool TryComputeLength(out long length)
     {
-        length = _body.Length;
+        length = _pieces.Sum(static piece => (long)piece.Length);
         return true;
     }
 

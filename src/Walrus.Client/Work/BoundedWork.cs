@@ -24,6 +24,9 @@ public sealed class BoundedWork : IDisposable
     /// <summary>How many run now.</summary>
     internal int Running => Slots - _slots.CurrentCount;
 
+    /// <summary>The threads that a running computation may spread over: its own and one for each free slot.</summary>
+    internal int AvailableThreads => 1 + _slots.CurrentCount;
+
     /// <summary>Runs <paramref name="work"/> when a slot is free.</summary>
     public async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellation)
     {

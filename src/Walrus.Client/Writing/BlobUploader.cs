@@ -30,6 +30,7 @@ public sealed class BlobUploader(
     IMeterFactory? meters = null)
 {
     private readonly BlobUploaderOptions _options = options ?? new BlobUploaderOptions();
+    private readonly BackgroundUploads _background = new(memory.TotalBytes / 4);
     private readonly Histogram<double>? _quorumTime = meters?.CreateDuration("walrus.quorum.duration", "Time from the start of an upload until a quorum has confirmed the blob.");
 
     /// <summary>Longest time from the start until a quorum has confirmed.</summary>
@@ -49,18 +50,21 @@ public sealed class BlobUploader(
         ArgumentNullException.ThrowIfNull(parameters);
         ArgumentNullException.ThrowIfNull(source);
         BlobEncoder encoder = new(parameters) { MaxParity = _options.ParityBytes };
-        EncodingOptions options = new() { CancellationToken = cancellation };
         SliverBatch? slivers = TryMakeRoom(parameters, source.Length);
         try
         {
-            VerifiedBlobMetadata metadata = await work.RunAsync(
-                () => slivers is null ? encoder.ComputeMetadata(source, options) : encoder.Encode(source, slivers, options), cancellation).ConfigureAwait(false);
-            return new PreparedBlob(metadata, source, slivers);
+            return new PreparedBlob(await work.RunAsync(Encode, cancellation).ConfigureAwait(false), source, slivers);
         }
         catch
         {
             slivers?.Dispose();
             throw;
+        }
+
+        VerifiedBlobMetadata Encode()
+        {
+            EncodingOptions encoding = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellation };
+            return slivers is null ? encoder.ComputeMetadata(source, encoding) : encoder.Encode(source, slivers, encoding);
         }
     }
 
@@ -76,7 +80,7 @@ public sealed class BlobUploader(
 
     /// <summary>
     /// Serves all nodes at once. Completes once a quorum has confirmed and the other nodes that can be reached have had
-    /// a fair chance: half the quorum's time again.
+    /// a fair chance: half the quorum's time again. With a <see cref="BlobUploaderOptions.BackgroundTimeout"/> it does not wait for them.
     /// </summary>
     /// <param name="blob">The blob; in use, by several threads, until the task has completed.</param>
     /// <param name="committee">The nodes that hold the blob.</param>
@@ -94,20 +98,23 @@ public sealed class BlobUploader(
         VerifiedBlobMetadata metadata = blob.Metadata;
         if (metadata.Parameters.Shards != committee.Parameters.Shards)
             throw new ArgumentException($"The blob is encoded for {metadata.Parameters.Shards} shards, the committee has {committee.Parameters.Shards}.", nameof(blob));
+        cancellation.ThrowIfCancellationRequested();
         using CancellationTokenSource deadline = new(limit < TimeSpan.Zero ? TimeSpan.Zero : limit, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
-        using UploadJob job = new(metadata, persistence, committee.Epoch, _options, time);
-        using UploadQuorum quorum = new(committee, metadata.BlobId, persistence, _options.RecoveryWait, verifier, time);
-        await using SharedEncoding encoding = new(job, blob, memory, work, committee.Members.Length, stop.Token);
         long start = time.GetTimestamp();
-        Task nodes = Task.WhenAll(committee.Members.Select((member, index) =>
-            ServeAsync(index, Node(job, committee, member), job, quorum, encoding, stop.Token)));
+        UploadJob job = new(metadata, persistence, committee.Epoch, _options, time);
+        UploadQuorum quorum = new(committee, metadata.BlobId, persistence, _options.RecoveryWait, verifier, time);
+        RunningUpload upload = new(job, quorum, blob.Slivers, token => new SharedEncoding(job, blob, memory, _background, work, committee.Members.Length, token));
+        bool isInBackground = false;
         try
         {
+            upload.Start(committee, clients);
             ConfirmationCertificate certificate = await quorum.Certified.WaitAsync(stop.Token).ConfigureAwait(false);
             TimeSpan quorumTime = time.GetElapsedTime(start);
             _quorumTime?.Record(quorumTime.TotalSeconds);
-            await GraceAsync(nodes, quorumTime, stop.Token).ConfigureAwait(false);
+            isInBackground = TryMoveToBackground(upload, blob);
+            if (!isInBackground)
+                await GraceAsync(upload.Finished, quorumTime, stop.Token).ConfigureAwait(false);
             return new UploadResult(certificate, quorum.Results());
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -116,9 +123,26 @@ public sealed class BlobUploader(
         }
         finally
         {
-            await stop.CancelAsync().ConfigureAwait(false);
-            await nodes.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!isInBackground)
+                await upload.DisposeAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Only an upload with all slivers in memory can outlive its call: the blob's source belongs to the caller.</summary>
+    private bool TryMoveToBackground(RunningUpload upload, PreparedBlob blob)
+    {
+        if (_options.BackgroundTimeout <= TimeSpan.Zero || blob.Slivers is not { } slivers || !_background.TryEnter(slivers))
+            return false;
+        _ = FinishAsync(upload, slivers);
+        return true;
+    }
+
+    private async Task FinishAsync(RunningUpload upload, SliverBatch slivers)
+    {
+        using CancellationTokenSource timeout = new(_options.BackgroundTimeout, time);
+        await Task.WhenAny(upload.Finished.WaitAsync(timeout.Token), _background.Evicted).ConfigureAwait(false);
+        await upload.DisposeAsync().ConfigureAwait(false);
+        _background.Leave(slivers);
     }
 
     /// <summary>Room for all slivers of a blob; null if they are too many to keep.</summary>
@@ -130,29 +154,59 @@ public sealed class BlobUploader(
             : null;
     }
 
-    private NodeUpload Node(UploadJob job, CommitteeSnapshot committee, CommitteeMember member) =>
-        new(job, member.Name, [.. committee.PairsOf(member, job.Metadata.BlobId)], clients.For(member.Url));
-
     private async Task GraceAsync(Task nodes, TimeSpan quorumTime, CancellationToken stop)
     {
         TimeSpan grace = TimeSpan.FromTicks(Math.Max(quorumTime.Ticks / 2, _options.MinGrace.Ticks));
         await nodes.WaitAsync(grace, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+}
 
-    private static async Task ServeAsync(
-        int member, NodeUpload node, UploadJob job, UploadQuorum quorum, SharedEncoding encoding, CancellationToken stop)
+/// <summary>Serves all nodes of one upload and reports to its quorum, until they are done or it is disposed. Owns the job and the quorum.</summary>
+internal sealed class RunningUpload : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly UploadJob _job;
+    private readonly UploadQuorum _quorum;
+    private readonly SliverBatch? _slivers;
+    private readonly SharedEncoding _encoding;
+
+    public RunningUpload(UploadJob job, UploadQuorum quorum, SliverBatch? slivers, Func<CancellationToken, SharedEncoding> createEncoding) =>
+        (_job, _quorum, _slivers, _encoding) = (job, quorum, slivers, createEncoding(_stop.Token));
+
+    /// <summary>Completes when no node is being served any longer; never fails.</summary>
+    public Task Finished { get; private set; } = Task.CompletedTask;
+
+    public void Start(CommitteeSnapshot committee, StorageNodeClients clients)
+    {
+        NodeUpload[] nodes = [.. committee.Members.Select(
+            member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member.Url)))];
+        Finished = Task.WhenAll(nodes.Select((node, member) => ServeAsync(member, node, _stop.Token)));
+    }
+
+    /// <summary>Stops, and waits until neither the source nor the slivers are being read.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await Finished.ConfigureAwait(false);
+        await _encoding.DisposeAsync().ConfigureAwait(false);
+        _quorum.Dispose();
+        _job.Dispose();
+        _stop.Dispose();
+    }
+
+    private async Task ServeAsync(int member, NodeUpload node, CancellationToken stop)
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("upload to node");
         trace?.SetTag("walrus.node", node.Name);
         try
         {
-            Backoff backoff = job.NewBackoff();
-            while (!await TryServeAsync(member, node, quorum, encoding, stop).ConfigureAwait(false))
+            Backoff backoff = _job.NewBackoff();
+            for (bool isFirst = true; !await TryServeAsync(member, node, isFirst, stop).ConfigureAwait(false); isFirst = false)
             {
-                if (!await quorum.RetriesNeeded.WaitAsync(stop).ConfigureAwait(false))
+                if (!await _quorum.RetriesNeeded.WaitAsync(stop).ConfigureAwait(false))
                     return;
                 await backoff.PauseAsync(stop).ConfigureAwait(false);
-                if (quorum.Certified.IsCompleted)
+                if (_quorum.Certified.IsCompleted)
                     return;
             }
         }
@@ -160,36 +214,42 @@ public sealed class BlobUploader(
         {
             // The upload has ended; this node stays unfinished.
         }
-        // What is no fault of the node ends the upload, whatever it is.
+        // Any failure that is not the node's fault ends the upload.
         catch (Exception e)
         {
-            quorum.Break(e);
+            _quorum.Break(e);
         }
     }
 
     /// <summary>False when the node failed and may be tried again.</summary>
-    private static async Task<bool> TryServeAsync(
-        int member, NodeUpload node, UploadQuorum quorum, SharedEncoding encoding, CancellationToken stop)
+    private async Task<bool> TryServeAsync(int member, NodeUpload node, bool isFirst, CancellationToken stop)
     {
         try
         {
-            IReadOnlyList<SliverPairIndex> lacking = await node.PrepareAsync(stop).ConfigureAwait(false);
-            quorum.Resume(member);
-            if (lacking.Count > 0)
-            {
-                await foreach (SliverBatch batch in encoding.BatchesAsync(member, lacking, stop).ConfigureAwait(false))
-                    await node.SendAsync(batch, stop).ConfigureAwait(false);
-            }
-
-            encoding.Excuse(member);
-            quorum.Confirm(member, await node.ConfirmAsync(stop).ConfigureAwait(false));
+            // A retry goes step by step: that shows early that the node is back, and sends only what it lacks.
+            SignedMessage? confirmation = isFirst && _slivers is not null ? await node.TrySendAtOnceAsync(_slivers, stop).ConfigureAwait(false) : null;
+            _quorum.Confirm(member, confirmation ?? await SendInStepsAsync(member, node, stop).ConfigureAwait(false));
             return true;
         }
         catch (Exception e) when (e is StorageNodeException or ProtocolException and not BlobTooLargeException)
         {
-            encoding.Excuse(member);
-            quorum.Fail(member, e);
+            _encoding.StopWaitingFor(member);
+            _quorum.Fail(member, e);
             return !UploadFailure.MayRecover(e);
         }
+    }
+
+    private async Task<SignedMessage> SendInStepsAsync(int member, NodeUpload node, CancellationToken stop)
+    {
+        IReadOnlyList<SliverPairIndex> lacking = await node.PrepareAsync(stop).ConfigureAwait(false);
+        _quorum.Resume(member);
+        if (lacking.Count > 0)
+        {
+            await foreach (SliverBatch batch in _encoding.BatchesAsync(member, lacking, stop).ConfigureAwait(false))
+                await node.SendAsync(batch, stop).ConfigureAwait(false);
+        }
+
+        _encoding.StopWaitingFor(member);
+        return await node.ConfirmAsync(stop).ConfigureAwait(false);
     }
 }

@@ -21,13 +21,19 @@ public sealed record BlobUploaderOptions
     /// </summary>
     public TimeSpan MinGrace { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>
+    /// When positive, an upload completes as soon as it has its certificate, and serves the remaining nodes in the background for at most
+    /// this long. <see cref="MinGrace"/> then applies only to blobs whose slivers are not all in memory, and while the background is full.
+    /// </summary>
+    public TimeSpan BackgroundTimeout { get; init; }
+
     /// <summary>Time that nodes which answer late hold up the common encoding for all, at most.</summary>
     public TimeSpan GatheringWait { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Slivers on their way to one node at a time.</summary>
+    /// <summary>Requests with slivers on their way to one node at a time.</summary>
     public int TransfersPerNode { get; init; } = 8;
 
-    /// <summary>Slivers on their way to all nodes of one upload at a time.</summary>
+    /// <summary>Requests with slivers on their way to all nodes of one upload at a time.</summary>
     public int TransfersInAll { get; init; } = 64;
 
     /// <summary>Times that one request is made when the node is overloaded or the connection breaks.</summary>

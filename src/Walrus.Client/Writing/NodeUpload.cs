@@ -4,80 +4,122 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Client.Writing;
 
-/// <summary>The steps of an upload at one node: metadata, the slivers that it lacks, its confirmation.</summary>
-internal sealed class NodeUpload(UploadJob job, string name, IReadOnlyList<SliverPairIndex> pairs, StorageNodeClient client)
+/// <summary>
+/// An upload at one node: metadata, the slivers that it lacks, its confirmation. For a small blob that is one request. Larger ones take
+/// the steps in turn, with slivers in bundles, or one by one if the node knows only the official routes.
+/// </summary>
+internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverPairIndex> pairs, StorageNodeClient client)
 {
-    private HashSet<(SliverPairIndex Pair, Axis Axis)> _lacking = [];
+    // Small enough to stay in the processor's cache between the node's verification and its write.
+    private const int BundleBytes = 2 << 20;
+
+    // From this length on, a bundle ends where the slivers stop being adjacent: a node in this process uses one piece without a copy.
+    private const int ContiguousBytes = 256 << 10;
+
+    private const int MaxConcurrentBundles = 4;
+
+    // In the order in which they lie in a batch.
+    private readonly SliverSlot[] _share = [.. pairs.OrderBy(static pair => pair.Value).SelectMany(SliverSlot.Of)];
+    private SliverSlot[] _lacking = [];
 
     /// <summary>Name of the node.</summary>
     public string Name => name;
 
     private BlobId Blob => job.Metadata.BlobId;
 
-    /// <summary>Sends the metadata and finds out which pairs the node needs slivers of.</summary>
-    public async Task<IReadOnlyList<SliverPairIndex>> PrepareAsync(CancellationToken cancellation)
+    /// <summary>Does the whole upload in one request and returns the confirmation; null when it is too large or the node cannot do that.</summary>
+    public async Task<SignedMessage?> TrySendAtOnceAsync(SliverBatch slivers, CancellationToken cancellationToken)
     {
-        StoreOutcome outcome = await PutMetadataAsync(cancellation).ConfigureAwait(false);
-        _lacking = [.. pairs.SelectMany(pair => new[] { (pair, Axis.Primary), (pair, Axis.Secondary) })];
+        if (job.MetadataEntry.Length + _share.Sum(slot => (long)slivers.EntryLength(slot)) > BundleBytes)
+            return null;
+        ReadOnlyMemory<byte>[] body = [job.MetadataEntry, .. slivers.Entries(_share)];
+        return await OnceRegisteredAsync(SendAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<SignedMessage?> SendAsync(CancellationToken token) =>
+            await client.Bundles.TryPutAndConfirmAsync(Blob, body, job.Persistence, token).ConfigureAwait(false) is { } signed ? RequireEpoch(signed) : null;
+    }
+
+    /// <summary>Sends the metadata and finds out which pairs the node needs slivers of.</summary>
+    public async Task<IReadOnlyList<SliverPairIndex>> PrepareAsync(CancellationToken cancellationToken)
+    {
+        StoreOutcome outcome = await OnceRegisteredAsync(token => client.PutMetadataAsync(Blob, job.MetadataBody, token), cancellationToken).ConfigureAwait(false);
         // New metadata mean that there can be no slivers yet.
-        if (outcome == StoreOutcome.AlreadyStored)
-            await ForEachAsync([.. _lacking], ForgetIfStoredAsync, cancellation).ConfigureAwait(false);
-        return [.. pairs.Where(pair => _lacking.Contains((pair, Axis.Primary)) || _lacking.Contains((pair, Axis.Secondary)))];
+        _lacking = outcome == StoreOutcome.AlreadyStored ? await FindLackingAsync(cancellationToken).ConfigureAwait(false) : _share;
+        return [.. _lacking.Select(static slot => slot.Pair).Distinct()];
     }
 
     /// <summary>Sends the slivers of a batch that the node lacks.</summary>
-    public Task SendAsync(SliverBatch batch, CancellationToken cancellation)
+    public async Task SendAsync(SliverBatch batch, CancellationToken cancellationToken)
     {
-        List<(SliverPairIndex Pair, Axis Axis)> wanted;
-        lock (_lacking)
-            wanted = [.. _lacking.Where(sliver => batch.Contains(sliver.Pair))];
-        return ForEachAsync(wanted, (sliver, token) => SendAsync(batch, sliver, token), cancellation);
+        List<SliverSlot> singles = [];
+        await ForEachAsync(Bundles(batch), Math.Min(job.Options.TransfersPerNode, MaxConcurrentBundles), SendBundleAsync, cancellationToken).ConfigureAwait(false);
+        await ForEachAsync(singles, job.Options.TransfersPerNode, SendSliverAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task SendBundleAsync(List<SliverSlot> bundle, CancellationToken stop)
+        {
+            if (bundle.Count > 1 && await TransferAsync(token => client.Bundles.TryPutAsync(Blob, batch.Entries(bundle), token), stop).ConfigureAwait(false))
+                return;
+            lock (singles)
+                singles.AddRange(bundle);
+        }
+
+        Task SendSliverAsync(SliverSlot slot, CancellationToken stop) =>
+            TransferAsync(token => client.PutSliverAsync(Blob, slot.Pair, slot.Axis, batch.Body(slot), token), stop);
     }
 
     /// <summary>Asks for the confirmation.</summary>
     /// <exception cref="NodeInOtherEpochException">It is of another epoch; a node that is behind was given time.</exception>
-    public Task<SignedMessage> ConfirmAsync(CancellationToken cancellation) => TryAsync(ConfirmOnceAsync, cancellation);
+    public Task<SignedMessage> ConfirmAsync(CancellationToken cancellationToken) => RetryAsync(
+        async token => RequireEpoch(await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false)),
+        cancellationToken);
 
-    private async Task<SignedMessage> ConfirmOnceAsync(CancellationToken cancellation)
+    private SignedMessage RequireEpoch(SignedMessage confirmation)
     {
-        SignedMessage confirmation = await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, cancellation).ConfigureAwait(false);
-        Epoch spoken = ProtocolMessage.ParsePrefix(confirmation.SerializedMessage.Span).Epoch;
-        return spoken == job.Epoch ? confirmation : throw new NodeInOtherEpochException(client.Url, spoken, job.Epoch);
+        Epoch signed = ProtocolMessage.ParsePrefix(confirmation.SerializedMessage.Span).Epoch;
+        return signed == job.Epoch ? confirmation : throw new NodeInOtherEpochException(client.Url, signed, job.Epoch);
     }
 
-    private async Task<StoreOutcome> PutMetadataAsync(CancellationToken cancellation)
+    private async Task<SliverSlot[]> FindLackingAsync(CancellationToken cancellationToken)
     {
-        long start = job.Time.GetTimestamp();
-        Backoff backoff = job.NewBackoff();
-        while (true)
+        StoredStatus[] statuses = new StoredStatus[_share.Length];
+        await ForEachAsync(Enumerable.Range(0, _share.Length), job.Options.TransfersPerNode, AskAsync, cancellationToken).ConfigureAwait(false);
+        return [.. _share.Where((_, i) => statuses[i] != StoredStatus.Stored)];
+
+        async Task AskAsync(int i, CancellationToken stop) =>
+            statuses[i] = await RetryAsync(token => client.GetSliverStatusAsync(Blob, _share[i].Pair, _share[i].Axis, token), stop).ConfigureAwait(false);
+    }
+
+    /// <summary>The lacking slivers of a batch, a request's worth at a time. One that exceeds a bundle stays alone.</summary>
+    private List<List<SliverSlot>> Bundles(SliverBatch batch)
+    {
+        List<List<SliverSlot>> bundles = [];
+        long bytes = 0;
+        foreach (SliverSlot slot in _lacking.Where(slot => batch.Contains(slot.Pair)))
         {
-            try
+            if (bundles.Count == 0 || bytes + batch.EntryLength(slot) > BundleBytes || (bytes >= ContiguousBytes && !batch.AreAdjacent(bundles[^1][^1], slot)))
             {
-                return await TryAsync(token => client.PutMetadataAsync(Blob, job.MetadataBody, token), cancellation).ConfigureAwait(false);
+                bundles.Add([]);
+                bytes = 0;
             }
-            catch (StorageNodeException e) when (UploadFailure.IsUnregistered(e) && job.Time.GetElapsedTime(start) < job.Options.RegistrationWait)
-            {
-                await backoff.PauseAsync(cancellation).ConfigureAwait(false);
-            }
+
+            bundles[^1].Add(slot);
+            bytes += batch.EntryLength(slot);
         }
+
+        return bundles;
     }
 
-    private async Task ForgetIfStoredAsync((SliverPairIndex Pair, Axis Axis) sliver, CancellationToken cancellation)
-    {
-        StoredStatus status = await TryAsync(
-            token => client.GetSliverStatusAsync(Blob, sliver.Pair, sliver.Axis, token), cancellation).ConfigureAwait(false);
-        if (status == StoredStatus.Stored)
-            Forget(sliver);
-    }
+    // The first failure stops the rest: a node is served as a whole or not at all.
+    private static Task ForEachAsync<T>(IEnumerable<T> items, int concurrency, Func<T, CancellationToken, Task> act, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(
+            items, new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = cancellationToken }, (item, token) => new ValueTask(act(item, token)));
 
-    private async Task SendAsync(SliverBatch batch, (SliverPairIndex Pair, Axis Axis) sliver, CancellationToken cancellation)
+    private async Task<T> TransferAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
-        await job.Transfers.WaitAsync(cancellation).ConfigureAwait(false);
+        await job.Transfers.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            ReadOnlyMemory<byte> body = batch.Body(sliver.Pair, sliver.Axis);
-            await TryAsync(token => client.PutSliverAsync(Blob, sliver.Pair, sliver.Axis, body, token), cancellation).ConfigureAwait(false);
-            Forget(sliver);
+            return await RetryAsync(request, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -85,34 +127,36 @@ internal sealed class NodeUpload(UploadJob job, string name, IReadOnlyList<Slive
         }
     }
 
-    private void Forget((SliverPairIndex Pair, Axis Axis) sliver)
+    /// <summary>Repeats a request until the node has learned of the registration.</summary>
+    private async Task<T> OnceRegisteredAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
-        lock (_lacking)
-            _lacking.Remove(sliver);
+        long start = job.Time.GetTimestamp();
+        Backoff backoff = job.NewBackoff();
+        while (true)
+        {
+            try
+            {
+                return await RetryAsync(request, cancellationToken).ConfigureAwait(false);
+            }
+            catch (StorageNodeException e) when (UploadFailure.IsUnregistered(e) && job.Time.GetElapsedTime(start) < job.Options.RegistrationWait)
+            {
+                await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
     }
 
-    private Task ForEachAsync(
-        IReadOnlyCollection<(SliverPairIndex, Axis)> slivers,
-        Func<(SliverPairIndex, Axis), CancellationToken, Task> act,
-        CancellationToken cancellation)
-    {
-        // The first failure stops the rest: a node is served as a whole or not at all.
-        ParallelOptions options = new() { MaxDegreeOfParallelism = job.Options.TransfersPerNode, CancellationToken = cancellation };
-        return Parallel.ForEachAsync(slivers, options, (sliver, token) => new ValueTask(act(sliver, token)));
-    }
-
-    private async Task<T> TryAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellation)
+    private async Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
         Backoff backoff = job.NewBackoff();
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                return await request(cancellation).ConfigureAwait(false);
+                return await request(cancellationToken).ConfigureAwait(false);
             }
-            catch (StorageNodeException e) when (attempt < job.Options.Attempts && UploadFailure.IsPassing(e))
+            catch (StorageNodeException e) when (attempt < job.Options.Attempts && UploadFailure.IsTransient(e))
             {
-                await backoff.PauseAsync(cancellation).ConfigureAwait(false);
+                await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
             }
         }
     }

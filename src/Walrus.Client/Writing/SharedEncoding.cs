@@ -13,7 +13,8 @@ namespace Walrus.Client.Writing;
 /// an encoding of their own. Slivers that the blob came with serve every node at once.
 /// </summary>
 internal sealed class SharedEncoding(
-    UploadJob job, PreparedBlob blob, MemoryBudget memory, BoundedWork work, int nodes, CancellationToken stop) : IAsyncDisposable
+    UploadJob job, PreparedBlob blob, MemoryBudget memory, BackgroundUploads background, BoundedWork work, int nodes, CancellationToken stop)
+    : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly HashSet<int> _awaited = [.. Enumerable.Range(0, nodes)];
@@ -54,7 +55,7 @@ internal sealed class SharedEncoding(
     }
 
     /// <summary>This node need not be waited for.</summary>
-    public void Excuse(int member)
+    public void StopWaitingFor(int member)
     {
         lock (_gate)
             Arrive(member);
@@ -158,15 +159,15 @@ internal sealed class SharedEncoding(
     private async Task DeliverAsync(SliverConsumer[] consumers)
     {
         long start = job.Time.GetTimestamp();
-        int most = consumers.Length - consumers.Length / 3;
+        int awaited = consumers.Length - consumers.Length / 3;
         await foreach (Task _ in Task.WhenEach(consumers.Select(static consumer => consumer.Finished)).WithCancellation(stop).ConfigureAwait(false))
         {
-            if (--most == 0)
+            if (--awaited == 0)
                 break;
         }
 
-        TimeSpan patience = TimeSpan.FromTicks(Math.Max(2 * job.Time.GetElapsedTime(start).Ticks, job.Options.BatchGrace.Ticks));
-        await Task.WhenAll(consumers.Select(static consumer => consumer.Finished)).WaitAsync(patience, job.Time, stop)
+        TimeSpan grace = TimeSpan.FromTicks(Math.Max(2 * job.Time.GetElapsedTime(start).Ticks, job.Options.BatchGrace.Ticks));
+        await Task.WhenAll(consumers.Select(static consumer => consumer.Finished)).WaitAsync(grace, job.Time, stop)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         stop.ThrowIfCancellationRequested();
         foreach (SliverConsumer slow in consumers.Where(static consumer => !consumer.Finished.IsCompleted))
@@ -176,6 +177,8 @@ internal sealed class SharedEncoding(
     private async Task<SliverBatch> EncodeAsync(SliverPairIndex[] pairs)
     {
         long bytes = SliverBatch.BytesPerPair(Parameters, BlobSize) * pairs.Length;
+        if (memory.FreeBytes < bytes)
+            background.Evict();
         MemoryLease lease = await memory.TakeAsync(bytes, job.Options.MemoryWait, stop).ConfigureAwait(false);
         SliverBatch batch = new(Parameters, BlobSize, pairs, lease);
         try

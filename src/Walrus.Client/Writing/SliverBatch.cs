@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Walrus.Client.Buffers;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -8,14 +9,23 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Writing;
 
+/// <summary>One of the two slivers of a pair.</summary>
+internal readonly record struct SliverSlot(SliverPairIndex Pair, Axis Axis)
+{
+    /// <summary>Both slivers of a pair.</summary>
+    public static SliverSlot[] Of(SliverPairIndex pair) => [new(pair, Axis.Primary), new(pair, Axis.Secondary)];
+}
+
 /// <summary>
-/// The slivers of some pairs in native memory, framed as they go over the wire, so that sending them copies nothing.
+/// The slivers of some pairs in native memory, framed as entries of a <see cref="SliverBundle"/>, so that sending them copies nothing.
 /// Shared by the nodes it serves: the memory is given back when the last of them has disposed its reference.
 /// </summary>
 internal sealed class SliverBatch : ISliverMemory, IDisposable
 {
-    private const int Alignment = 64;
-    private readonly Dictionary<SliverPairIndex, int> _slots = [];
+    private const int Absent = -1;
+
+    // The position of each pair of the blob among those in this batch.
+    private readonly int[] _positions;
     private readonly MemoryLease _lease;
     private readonly NativeMemoryBlock _memory;
     private readonly Frame _primary;
@@ -29,25 +39,51 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
         _secondary = new Frame(parameters.SliverLength(Axis.Secondary, blobSize));
         _lease = lease;
         _memory = NativePool.Rent(BytesPerPair(parameters, blobSize) * pairs.Count);
-        int symbolSize = parameters.SymbolSize(blobSize);
+        _positions = new int[parameters.Shards];
+        Array.Fill(_positions, Absent);
+        int symbolSize = parameters.SymbolSize(blobSize), position = 0;
         foreach (SliverPairIndex pair in pairs)
         {
-            _slots.Add(pair, _slots.Count);
+            _positions[pair.Value] = position++;
             foreach (Axis axis in (ReadOnlySpan<Axis>)[Axis.Primary, Axis.Secondary])
-                FrameOf(axis).Write(_memory.Span(OffsetOf(pair, axis), FrameOf(axis).Length), symbolSize, parameters.SliverOf(pair, axis));
+                FrameOf(axis).Write(_memory.Span(OffsetOf(pair, axis), FrameOf(axis).Length), axis, symbolSize, parameters.SliverOf(pair, axis));
         }
     }
 
     /// <summary>Bytes that the two slivers of a pair take in memory.</summary>
     public static long BytesPerPair(RedStuffParameters parameters, long blobSize) =>
-        (long)Padded(Sliver.BcsLength(parameters.SliverLength(Axis.Primary, blobSize)))
-        + Padded(Sliver.BcsLength(parameters.SliverLength(Axis.Secondary, blobSize)));
+        (long)new Frame(parameters.SliverLength(Axis.Primary, blobSize)).Length + new Frame(parameters.SliverLength(Axis.Secondary, blobSize)).Length;
+
+    /// <summary>Bytes of all slivers.</summary>
+    public long Bytes => _lease.Bytes;
 
     /// <summary>Whether the slivers of this pair are here.</summary>
-    public bool Contains(SliverPairIndex pair) => _slots.ContainsKey(pair);
+    public bool Contains(SliverPairIndex pair) => _positions[pair.Value] != Absent;
 
     /// <summary>BCS of a sliver, once it has been encoded.</summary>
-    public ReadOnlyMemory<byte> Body(SliverPairIndex pair, Axis axis) => _memory.Slice(OffsetOf(pair, axis), FrameOf(axis).Length);
+    public ReadOnlyMemory<byte> Body(SliverSlot slot) => _memory.Slice(OffsetOf(slot.Pair, slot.Axis), EntryLength(slot))[SliverBundle.TagLength..];
+
+    /// <summary>Bytes that a sliver takes in a bundle.</summary>
+    public int EntryLength(SliverSlot slot) => FrameOf(slot.Axis).Length;
+
+    /// <summary>Whether one sliver lies directly behind another.</summary>
+    public bool AreAdjacent(SliverSlot first, SliverSlot second) => OffsetOf(first.Pair, first.Axis) + EntryLength(first) == OffsetOf(second.Pair, second.Axis);
+
+    /// <summary>Slivers as the body of a bundle, in as few pieces as possible.</summary>
+    public ReadOnlyMemory<byte>[] Entries(IReadOnlyList<SliverSlot> slots)
+    {
+        List<ReadOnlyMemory<byte>> pieces = [];
+        for (int next = 0; next < slots.Count;)
+        {
+            SliverSlot first = slots[next++];
+            int length = EntryLength(first);
+            while (next < slots.Count && AreAdjacent(slots[next - 1], slots[next]))
+                length += EntryLength(slots[next++]);
+            pieces.Add(_memory.Slice(OffsetOf(first.Pair, first.Axis), length));
+        }
+
+        return [.. pieces];
+    }
 
     /// <inheritdoc/>
     public Span<byte> Data(SliverPairIndex pair, Axis axis) =>
@@ -67,28 +103,23 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
 
     private Frame FrameOf(Axis axis) => axis == Axis.Primary ? _primary : _secondary;
 
-    private long OffsetOf(SliverPairIndex pair, Axis axis)
-    {
-        int primary = Padded(_primary.Length);
-        long start = (long)_slots[pair] * (primary + Padded(_secondary.Length));
-        return axis == Axis.Primary ? start : start + primary;
-    }
+    private long OffsetOf(SliverPairIndex pair, Axis axis) =>
+        (long)_positions[pair.Value] * (_primary.Length + _secondary.Length) + (axis == Axis.Primary ? 0 : _primary.Length);
 
-    private static int Padded(int length) => (length + Alignment - 1) / Alignment * Alignment;
-
-    /// <summary>What stands around the data of every sliver on one axis: its length before, symbol size and index behind.</summary>
+    /// <summary>The bytes around the data of every sliver on one axis: axis and length before, symbol size and index behind.</summary>
     private readonly record struct Frame(int DataLength)
     {
         private const int TrailerLength = 2 * sizeof(ushort);
 
-        public int Length { get; } = Sliver.BcsLength(DataLength);
+        public int Length { get; } = SliverBundle.TagLength + Sliver.BcsLength(DataLength);
 
         public int HeaderLength => Length - TrailerLength - DataLength;
 
-        public void Write(Span<byte> body, int symbolSize, SliverIndex index)
+        public void Write(Span<byte> body, Axis axis, int symbolSize, SliverIndex index)
         {
+            body[0] = (byte)axis;
             uint rest = (uint)DataLength;
-            for (int i = 0; i < HeaderLength; i++, rest >>= 7)
+            for (int i = SliverBundle.TagLength; i < HeaderLength; i++, rest >>= 7)
                 body[i] = (byte)(i < HeaderLength - 1 ? rest | 0x80 : rest);
             Span<byte> trailer = body[^TrailerLength..];
             BinaryPrimitives.WriteUInt16LittleEndian(trailer, (ushort)symbolSize);

@@ -2,11 +2,11 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Client.Writing;
 
-/// <summary>What may be tried again, and when.</summary>
+/// <summary>Decides which failures are retried, and when.</summary>
 internal static class UploadFailure
 {
     /// <summary>The same request may well succeed at once: the node is overloaded, or the connection broke.</summary>
-    public static bool IsPassing(Exception failure) => failure switch
+    public static bool IsTransient(Exception failure) => failure switch
     {
         StorageNodeRefusedException refused => refused is { IsTransient: true, IsUnwritable: false },
         NodeUnreachableException unreachable => unreachable.Kind == UnreachableKind.Broken,

@@ -1,3 +1,4 @@
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -5,7 +6,7 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Client.Writing;
 
-/// <summary>What all nodes of one upload have in common.</summary>
+/// <summary>The state that all nodes of one upload share.</summary>
 internal sealed class UploadJob(
     VerifiedBlobMetadata metadata, BlobPersistence persistence, Epoch epoch, BlobUploaderOptions options, TimeProvider time) : IDisposable
 {
@@ -13,6 +14,9 @@ internal sealed class UploadJob(
 
     /// <summary>BCS of the metadata, as nodes take them.</summary>
     public ReadOnlyMemory<byte> MetadataBody { get; } = BcsFormat.ToBytes(metadata.Metadata);
+
+    /// <summary>The metadata as the first entry of a bundle.</summary>
+    public byte[] MetadataEntry => field ??= SliverBundle.MetadataEntry(MetadataBody.Span);
 
     public BlobPersistence Persistence => persistence;
 
@@ -23,7 +27,7 @@ internal sealed class UploadJob(
 
     public TimeProvider Time => time;
 
-    /// <summary>Slivers on their way to all nodes.</summary>
+    /// <summary>Requests with slivers on their way to all nodes.</summary>
     public SemaphoreSlim Transfers { get; } = new(options.TransfersInAll);
 
     public Backoff NewBackoff() => new(options.FirstPause, options.LongestPause, time);

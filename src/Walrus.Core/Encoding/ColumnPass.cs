@@ -9,6 +9,10 @@ namespace Walrus.Core.Encoding;
 /// </summary>
 internal sealed class ColumnPass
 {
+    // With short symbols one run could take hundreds of columns. Fewer keep their digests in the cache and leave units for every thread.
+    private const int MinUnits = 15;
+    private const int MinRunColumns = 32;
+
     private readonly BlobMatrix _matrix;
     private readonly ParityColumns? _parity;
     private readonly ColumnHashes? _hashes;
@@ -48,7 +52,7 @@ internal sealed class ColumnPass
             Units, options, () => new ColumnWorker(new ExpandedRows(_matrix, _parity, slab), _hashes, _output, _packing, slab, _columns), progress);
 
     private static LinePacking PackingOf(BlobMatrix matrix, int columns) =>
-        WithWholeBlocks(new LinePacking(matrix.SymbolSize, Math.Max(columns, RowForest.BlockColumns)));
+        WithWholeBlocks(new LinePacking(matrix.SymbolSize, Math.Max(Math.Min(columns, Math.Max(MinRunColumns, columns / MinUnits)), RowForest.BlockColumns)));
 
     // Either several whole blocks of the row trees make a run, or several runs of about the same size make a block.
     private static LinePacking WithWholeBlocks(LinePacking packing)

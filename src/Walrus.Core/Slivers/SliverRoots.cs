@@ -10,6 +10,9 @@ namespace Walrus.Core.Slivers;
 /// <summary>Merkle roots of many slivers of one axis at once: expanded together, so that short symbols waste nothing.</summary>
 internal sealed unsafe class SliverRoots : IUnitWorker, IDisposable
 {
+    // Enough to fill the vectors with the shortest symbols; more would push their digests out of the cache and leave threads without work.
+    private const int MaxLines = 32;
+
     private readonly ISliverLines _slivers;
     private readonly Bytes32[] _roots;
     private readonly int _symbolSize;
@@ -39,7 +42,7 @@ internal sealed unsafe class SliverRoots : IUnitWorker, IDisposable
         if (count == 0)
             return roots;
         CodeShape shape = CodeShape.ForSliver(parameters, axis);
-        LinePacking packing = new(symbolSize, count);
+        LinePacking packing = new(symbolSize, Math.Min(count, MaxLines));
         int units = (count + packing.Lines - 1) / packing.Lines;
         ParallelWork.Run(units, options, () => new SliverRoots(shape, symbolSize, packing, slivers, roots));
         return roots;

@@ -20,14 +20,21 @@ internal sealed class ConfirmationHandlers(IStorageNode node, StorageNodeApiOpti
         TimeSpan asked = context.Milliseconds("wait_millis") ?? options.ConfirmationWait;
         TimeSpan wait = wants ? TimeSpan.FromTicks(Math.Min(asked.Ticks, options.ConfirmationWait.Ticks)) : TimeSpan.Zero;
         SignedMessage signed = await WaitingAsync(wait, granted => node.ConfirmAsync(blob, persistence, granted, context.RequestAborted));
-        await context.SuccessAsync(StatusCodes.Status200OK, writer =>
+        await WriteAsync(context, StatusCodes.Status200OK, signed);
+    }
+
+    /// <summary>Answers with an object that holds the confirmation, if there is one.</summary>
+    public static Task WriteAsync(HttpContext context, int code, SignedMessage? signed) => context.SuccessAsync(code, writer =>
+    {
+        writer.WriteStartObject();
+        if (signed is not null)
         {
-            writer.WriteStartObject();
             writer.WritePropertyName("signed"u8);
             JsonSerializer.Serialize(writer, signed);
-            writer.WriteEndObject();
-        });
-    }
+        }
+
+        writer.WriteEndObject();
+    });
 
     private async ValueTask<SignedMessage> WaitingAsync(TimeSpan wait, Func<TimeSpan, ValueTask<SignedMessage>> confirm)
     {

@@ -50,6 +50,13 @@ public static class StorageNodeEndpoints
         Map("/v1/blobs/{blob_id}/inconsistencyProof/{sliver_type}", Asking, inconsistencies.JudgeAsync);
         Map("/v1/migrate/sync_shard", Asking, migration.SyncShardAsync);
         Map("/v1/health", Reading, status.HealthAsync);
+        if (node is IBundleNode bundling)
+        {
+            BundleHandlers bundles = new(bundling, bodies);
+            Map("/v1/blobs/{blob_id}/slivers/bundle", Reading, bundles.GetAsync);
+            Map("/v1/blobs/{blob_id}/slivers/bundle", Writing, bundles.PutAsync);
+        }
+
         return routes;
     }
 }

@@ -62,6 +62,53 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
+    /// <summary>A <see cref="SliverBundle"/> of those slivers that are held, or null when none is. Its memory counts until it is disposed.</summary>
+    /// <exception cref="StorageNodeRefusalException">SliverCountExceedsLimit; Unavailable: too many answers are on their way.</exception>
+    public async ValueTask<IMemoryOwner<byte>?> ReadBundleAsync(IEnumerable<SliverKey> keys, CancellationToken cancellationToken)
+    {
+        List<SliverKey> held = [];
+        long length = 0;
+        foreach (SliverKey key in keys)
+        {
+            if (node.Store.FindSliverLength(key) is not { } sliver)
+                continue;
+            held.Add(key);
+            length += SliverBundle.TagLength + sliver;
+        }
+
+        if (length > SliverBundle.MaxBytes)
+            throw new StorageNodeRefusalException(StorageNodeReason.SliverCountExceedsLimit, $"these slivers take {length} bytes; a bundle has at most {SliverBundle.MaxBytes}");
+        // The store's buffers and the answer exist side by side.
+        MemoryLease lease = await LeaseAsync(2 * length, cancellationToken);
+        PooledBytes? bundle = null;
+        try
+        {
+            bundle = await JoinAsync(held, (int)length, cancellationToken);
+            return bundle is null ? null : new LeasedBytes(bundle.Memory, bundle, lease);
+        }
+        finally
+        {
+            if (bundle is null)
+                lease.Dispose();
+        }
+    }
+
+    private async ValueTask<PooledBytes?> JoinAsync(List<SliverKey> keys, int capacity, CancellationToken cancellationToken)
+    {
+        using StoredSlivers slivers = await node.Store.ReadSliversAsync(keys, cancellationToken);
+        using PooledBytes bundle = PooledBytes.Rent(capacity);
+        int length = 0;
+        for (int i = 0; i < keys.Count; i++)
+        {
+            if (slivers.TryGet(i, out ReadOnlyMemory<byte> sliver))
+                length += SliverBundle.WriteEntry(keys[i].Axis, sliver.Span, bundle.Memory.Span[length..]);
+            else if (slivers.Damaged.Count > 0)
+                await QueueAsync(keys[i].Blob, keys[i].Shard);
+        }
+
+        return length == 0 ? null : bundle.Shorten(length);
+    }
+
     /// <summary>Builds an answer of at most so many bytes; they count until it is disposed.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: too many answers are on their way.</exception>
     public async ValueTask<IMemoryOwner<byte>> AnswerAsync(long bytesMax, Func<ValueTask<byte[]>> build, CancellationToken cancellation)

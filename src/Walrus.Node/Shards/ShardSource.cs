@@ -34,7 +34,7 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
         if (request.SliverCount > ShardSyncFormat.MaxSlivers)
             throw Refuse(StorageNodeReason.SliverCountExceedsLimit, $"the request asks for {request.SliverCount} slivers; at most {ShardSyncFormat.MaxSlivers} are allowed");
         if (request.Epoch > committees.Current.Epoch)
-            await StorageNodeService.CatchUpAsync(replica, cancellation);
+            await BlobRegistrations.CatchUpAsync(replica, cancellation);
         CommitteeSnapshot committee = committees.Current;
         if (request.Epoch != committee.Epoch)
             throw WrongEpoch(request.Epoch, committee.Epoch);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 
 namespace Walrus.Client.Tests.Network;
@@ -13,6 +14,12 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
 
     /// <summary>Requests that wait for ever.</summary>
     public int Hanging => _hanging;
+
+    /// <summary>Lets hanging requests through to the node.</summary>
+    public TaskCompletionSource Release { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The paths of all requests for slivers, single or bundled.</summary>
+    public ConcurrentQueue<string> SliverRequests { get; } = new();
 
     public int Requests => _requests;
 
@@ -35,8 +42,14 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
 
     private async Task<HttpResponseMessage> AnswerAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        string path = request.RequestUri!.AbsolutePath;
+        bool isBundle = path.EndsWith("/bundle", StringComparison.Ordinal);
+        if (path.Contains("/slivers/", StringComparison.Ordinal))
+            SliverRequests.Enqueue(path);
         switch (Fault)
         {
+            case NodeFault.NoBundles when isBundle:
+                return new HttpResponseMessage(HttpStatusCode.NotFound);
             case NodeFault.Refuse:
                 throw new HttpRequestException(HttpRequestError.ConnectionError, "connection refused");
             case NodeFault.Hang:
@@ -44,6 +57,7 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
                 break;
             case NodeFault.Fail:
                 return new HttpResponseMessage(HttpStatusCode.InternalServerError);
+            case NodeFault.ResetBundles when isBundle:
             case NodeFault.BreakUploads when request.Method == HttpMethod.Put:
                 throw new HttpRequestException(HttpRequestError.ResponseEnded, "connection reset");
             case NodeFault.Swap:
@@ -52,7 +66,7 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
         }
 
         HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
-        return response.IsSuccessStatusCode && request.Method == HttpMethod.Get ? await DamageAsync(response, cancellationToken) : response;
+        return response.IsSuccessStatusCode && (request.Method == HttpMethod.Get || isBundle) ? await DamageAsync(response, cancellationToken) : response;
     }
 
     private async Task HangAsync(CancellationToken cancellation)
@@ -60,7 +74,7 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
         Interlocked.Increment(ref _hanging);
         try
         {
-            await new TaskCompletionSource().Task.WaitAsync(cancellation);
+            await Release.Task.WaitAsync(cancellation);
         }
         finally
         {
@@ -71,7 +85,8 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
     /// <summary>Asks the node for the other sliver of the pair.</summary>
     private static string SwapPath(string path) =>
         path.EndsWith("/primary", StringComparison.Ordinal) ? path[..^"primary".Length] + "secondary"
-        : path.EndsWith("/secondary", StringComparison.Ordinal) ? path[..^"secondary".Length] + "primary" : path;
+        : path.EndsWith("/secondary", StringComparison.Ordinal) ? path[..^"secondary".Length] + "primary"
+        : path.Replace("type=primary", "type=secondary", StringComparison.Ordinal);
 
     private async Task<HttpResponseMessage> DamageAsync(HttpResponseMessage response, CancellationToken cancellation)
     {

@@ -13,12 +13,13 @@ using Walrus.Core.Recovery;
 using Walrus.Core.Signatures;
 using Walrus.Core.Slivers;
 using Walrus.Node;
+using Walrus.Node.Http;
 using Walrus.Node.Migration;
 
 namespace Walrus.Client.Tests.Network;
 
 /// <summary>A correct storage node that keeps everything in memory and regards every blob as registered, unless told otherwise.</summary>
-internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key) : IStorageNode
+internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key) : IBundleNode
 {
     private readonly ConcurrentDictionary<BlobId, VerifiedBlobMetadata> _metadata = new();
     private readonly ConcurrentDictionary<(BlobId, SliverPairIndex, Axis), byte[]> _slivers = new();
@@ -106,6 +107,24 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
 
         bool added = _slivers.TryAdd((blob, pair, axis), sliver.ToArray());
         return ValueTask.FromResult(added ? StoreOutcome.Stored : StoreOutcome.AlreadyStored);
+    }
+
+    public async ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
+    {
+        SliverBundle bundle = SliverBundle.Parse(body, parameters);
+        if (!bundle.Metadata.IsEmpty)
+            await PutMetadataAsync(blob, bundle.Metadata, cancellationToken);
+        foreach ((Sliver sliver, ReadOnlyMemory<byte> bcs) in bundle.Slivers)
+            await PutSliverAsync(blob, parameters.PairOf(sliver.Index, sliver.Axis), sliver.Axis, bcs, cancellationToken);
+        return StoreOutcome.Stored;
+    }
+
+    public ValueTask<IMemoryOwner<byte>> GetBundleAsync(BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken)
+    {
+        byte[] body = [.. pairs.Select(pair => _slivers.GetValueOrDefault((blob, pair, axis))).OfType<byte[]>().SelectMany(sliver => (byte[])[(byte)axis, .. sliver])];
+        return body.Length > 0
+            ? ValueTask.FromResult<IMemoryOwner<byte>>(PooledBytes.Copy(body))
+            : throw new StorageNodeRefusalException(StorageNodeReason.SliverNotFound, "no slivers");
     }
 
     public ValueTask<StoredStatus> SliverStatusAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation)

@@ -28,4 +28,10 @@ internal enum NodeFault
 
     /// <summary>Uploads break off.</summary>
     BreakUploads,
+
+    /// <summary>The node has only the official routes.</summary>
+    NoBundles,
+
+    /// <summary>The same, and it resets the connection instead of reading a body that it has no route for.</summary>
+    ResetBundles,
 }

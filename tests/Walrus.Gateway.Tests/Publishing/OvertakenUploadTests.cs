@@ -109,7 +109,7 @@ public sealed class OvertakenUploadTests
         };
     }
 
-    private static bool IsConfirmation(HttpRequestMessage request) => request.RequestUri!.AbsolutePath.Contains("/confirmation/", StringComparison.Ordinal);
+    private static bool IsConfirmation(HttpRequestMessage request) => request.RequestUri!.PathAndQuery.Contains("confirm", StringComparison.Ordinal);
 
     private static async Task AssertStoredOnceAsync(WalrusNetwork network, TestPublisher publisher, uint certifiedIn)
     {

@@ -1,0 +1,75 @@
+using Walrus.Client.Buffers;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+
+namespace Walrus.Client.StorageNodes;
+
+/// <summary>
+/// The routes of one node that carry a <see cref="SliverBundle"/>. They are not part of the official API: a node that lacks them is
+/// remembered for a while, and callers use the official routes instead. Safe for concurrent use.
+/// </summary>
+internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions options, TimeProvider time)
+{
+    /// <summary>The time after which a node without the routes is tried again: it may have been upgraded.</summary>
+    public static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+
+    private const long Never = long.MinValue;
+
+    private long _declinedAt = Never;
+    private volatile bool _hasServed;
+
+    /// <summary>False while the node is known to lack the routes.</summary>
+    public bool IsOffered => Volatile.Read(ref _declinedAt) is var at && (at == Never || time.GetElapsedTime(at) >= RetryAfter);
+
+    /// <summary>Stores a bundle, given in pieces; false when the node lacks the route.</summary>
+    public Task<bool> TryPutAsync(BlobId blob, ReadOnlyMemory<byte>[] body, CancellationToken cancellationToken) => TryAsync(
+        () => channel.SendAsync(
+            HttpMethod.Put, PathOf(blob), new UploadContent(body), options.TransferTimeout, static (_, _) => Task.FromResult(true), cancellationToken),
+        hasBody: true);
+
+    /// <summary>Stores a bundle that completes the node's share, and returns its unchecked confirmation; null when the node lacks the route.</summary>
+    public Task<SignedMessage?> TryPutAndConfirmAsync(BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)
+    {
+        string path = $"{PathOf(blob)}?confirm={persistence.DeletableObject?.ToString() ?? "permanent"}";
+        // This is an upload's first request: a silent node must be noticed about as early as by a request without slivers.
+        double fill = (double)body.Sum(static piece => piece.Length) / SliverBundle.MaxBytes;
+        return TryAsync(
+            () => channel.SendAsync(
+                HttpMethod.Put, path, new UploadContent(body), options.RequestTimeout + options.TransferTimeout * fill,
+                (response, token) => channel.ReadJsonBodyAsync(response, StorageNodeClient.ReadConfirmation, token), cancellationToken),
+            hasBody: true);
+    }
+
+    /// <summary>A bundle of at most <paramref name="limit"/> bytes with those of the slivers that the node holds; null when it lacks the route.</summary>
+    public Task<PooledBytes?> TryGetAsync(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, int limit, CancellationToken cancellationToken) => TryAsync(
+        () => channel.GetBytesAsync($"{PathOf(blob)}?type={axis.WireName()}&pairs={string.Join(',', pairs)}", limit, options.TransferTimeout, cancellationToken),
+        hasBody: false);
+
+    private static string PathOf(BlobId blob) => $"v1/blobs/{blob}/slivers/bundle";
+
+    private async Task<T?> TryAsync<T>(Func<Task<T>> request, bool hasBody)
+    {
+        if (!IsOffered)
+            return default;
+        try
+        {
+            T answer = await request().ConfigureAwait(false);
+            _hasServed = true;
+            return answer;
+        }
+        catch (StorageNodeException failure) when (MeansNoRoute(failure, hasBody))
+        {
+            Volatile.Write(ref _declinedAt, time.GetTimestamp());
+            return default;
+        }
+    }
+
+    private bool MeansNoRoute(StorageNodeException failure, bool hasBody) => failure switch
+    {
+        // From a router, or from a proxy that limits paths or bodies: the node's own refusals name a reason.
+        StorageNodeRefusedException { Reason: StorageNodeReason.Other, HttpStatus: 400 or 403 or 404 or 405 or 413 or 414 or 501 } => true,
+        // A server that refuses a request without reading its body may reset the connection before its answer is read.
+        NodeUnreachableException { Kind: UnreachableKind.Broken } => hasBody && !_hasServed,
+        _ => false,
+    };
+}

@@ -1,0 +1,106 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text.Json;
+using Walrus.Client.Buffers;
+using Walrus.Client.Http;
+
+namespace Walrus.Client.StorageNodes;
+
+/// <summary>Requests to one node: each has a time limit and a bounded answer, and fails with a <see cref="StorageNodeException"/>.</summary>
+internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
+{
+    public Task<PooledBytes> GetBytesAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellation) =>
+        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadBytesAsync(RequireOk(response), limit, token), cancellation);
+
+    public Task<T> GetJsonAsync<T>(string path, TimeSpan timeout, Func<JsonElement, T> read, CancellationToken cancellation) =>
+        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadJsonAsync(response, read, token), cancellation);
+
+    public Task<StoreOutcome> PutBytesAsync(string path, ReadOnlyMemory<byte> body, TimeSpan timeout, CancellationToken cancellation) =>
+        SendAsync(HttpMethod.Put, path, new UploadContent(body), timeout, (response, _) => Task.FromResult(OutcomeOf(response)), cancellation);
+
+    private StoreOutcome OutcomeOf(HttpResponseMessage response) => response.StatusCode switch
+    {
+        HttpStatusCode.Created => StoreOutcome.Stored,
+        HttpStatusCode.OK => StoreOutcome.AlreadyStored,
+        HttpStatusCode.Accepted => StoreOutcome.Buffered,
+        _ => throw new InvalidNodeAnswerException(url, $"HTTP {(int)response.StatusCode} is not an answer to a PUT."),
+    };
+
+    public async Task<T> SendAsync<T>(
+        HttpMethod method, string path, UploadContent? content, TimeSpan timeout,
+        Func<HttpResponseMessage, CancellationToken, Task<T>> read, CancellationToken cancellation,
+        Action<HttpRequestHeaders>? addHeaders = null)
+    {
+        using CancellationTokenSource deadline = new(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
+        try
+        {
+            // Not disposed: that would dispose the content, which ends with CloseAsync below.
+            HttpRequestMessage request = Request(method, path, content);
+            addHeaders?.Invoke(request.Headers);
+            using HttpResponseMessage response = await http
+                .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token).ConfigureAwait(false);
+            if (!response.IsSuccessStatusCode)
+                throw await RefusalAsync(response, either.Token).ConfigureAwait(false);
+            return await read(response, either.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (TransportFailure.Of(e, cancellation, deadline.Token) is { } kind)
+        {
+            string message = kind == UnreachableKind.TimedOut ? $"{method} {path} was not answered within {timeout.TotalSeconds:0.###} s." : e.Message;
+            throw new NodeUnreachableException(url, kind, message, e);
+        }
+        finally
+        {
+            if (content is not null)
+                await content.CloseAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static HttpRequestMessage Request(HttpMethod method, string path, UploadContent? content) => new(method, path)
+    {
+        Content = content,
+        // Cleartext listeners speak HTTP/1.1 only.
+        Version = HttpVersion.Version11,
+        VersionPolicy = HttpVersionPolicy.RequestVersionOrLower,
+    };
+
+    private async Task<StorageNodeException> RefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
+    {
+        int status = (int)response.StatusCode;
+        if (status < 400)
+            return new InvalidNodeAnswerException(url, $"HTTP {status} is not an answer of this API.");
+        using PooledBytes? body = await BoundedBody.ReadAsync(response.Content, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false);
+        ErrorEnvelope? envelope = null;
+        if (body is not null)
+            ErrorEnvelope.TryParse(body.Memory, status, out envelope);
+        return new StorageNodeRefusedException(url, status, envelope);
+    }
+
+    private HttpResponseMessage RequireOk(HttpResponseMessage response) => response.StatusCode == HttpStatusCode.OK
+        ? response
+        : throw new InvalidNodeAnswerException(url, $"HTTP {(int)response.StatusCode} is not an answer to a GET.");
+
+    private async Task<PooledBytes> ReadBytesAsync(HttpResponseMessage response, int limit, CancellationToken cancellation) =>
+        await BoundedBody.ReadAsync(response.Content, limit, cancellation).ConfigureAwait(false)
+            ?? throw new InvalidNodeAnswerException(url, $"The answer exceeds {limit} bytes.");
+
+    /// <summary>The data of an answer with status 200.</summary>
+    public Task<T> ReadJsonAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellation) =>
+        ReadJsonBodyAsync(RequireOk(response), read, cancellation);
+
+    /// <summary>The data of any successful answer.</summary>
+    public async Task<T> ReadJsonBodyAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellation)
+    {
+        using PooledBytes body = await ReadBytesAsync(response, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false);
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(body.Memory);
+            return read(document.RootElement.Member("success").Member("data"));
+        }
+        catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
+        {
+            // InvalidOperationException: text in JSON that is not UTF-8.
+            throw new InvalidNodeAnswerException(url, $"The answer is not the JSON of this API: {e.Message}", e);
+        }
+    }
+}

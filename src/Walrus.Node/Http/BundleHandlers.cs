@@ -1,0 +1,66 @@
+using System.Buffers;
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+
+namespace Walrus.Node.Http;
+
+/// <summary>A storage node that also takes and serves a <see cref="SliverBundle"/>. Other nodes get the official routes only.</summary>
+internal interface IBundleNode : IStorageNode
+{
+    /// <summary>Verifies the entries that the node lacks, and stores them only if all are valid.</summary>
+    /// <exception cref="StorageNodeRefusalException">As for metadata and single slivers; InvalidSliver when the body does not decode.</exception>
+    ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, CancellationToken cancellationToken);
+
+    /// <summary>A bundle with those of the slivers that the node holds, in the order of the pairs.</summary>
+    /// <exception cref="StorageNodeRefusalException">SliverNotFound when it holds none; ForbiddenBlob, IndexOutOfRange, SliverCountExceedsLimit.</exception>
+    ValueTask<IMemoryOwner<byte>> GetBundleAsync(BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken);
+}
+
+/// <summary>Several slivers of a blob in one request.</summary>
+internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
+{
+    public async Task GetAsync(HttpContext context)
+    {
+        BlobId blob = context.Blob();
+        Axis axis = context.AxisOf("type") ?? throw Malformed("type is missing");
+        await context.BcsAsync(await node.GetBundleAsync(blob, axis, Pairs(context), context.RequestAborted));
+    }
+
+    public async Task PutAsync(HttpContext context)
+    {
+        BlobId blob = context.Blob();
+        BlobPersistence? confirm = Persistence(context);
+        StoreOutcome outcome = await bodies.UseAsync(context, SliverBundle.MaxBytes, body => node.PutBundleAsync(blob, body, context.RequestAborted));
+        SignedMessage? signed = confirm is { } persistence ? await node.ConfirmAsync(blob, persistence, TimeSpan.Zero, context.RequestAborted) : null;
+        await ConfirmationHandlers.WriteAsync(context, outcome == StoreOutcome.Stored ? StatusCodes.Status201Created : StatusCodes.Status200OK, signed);
+    }
+
+    private static BlobPersistence? Persistence(HttpContext context) => context.Request.Query["confirm"] switch
+    {
+        [] => null,
+        ["permanent"] => BlobPersistence.Permanent,
+        [var text] when ObjectId.TryParse(text, out ObjectId deletable) => BlobPersistence.Deletable(deletable),
+        _ => throw Malformed("confirm is neither permanent nor the id of one object"),
+    };
+
+    private static SliverPairIndex[] Pairs(HttpContext context)
+    {
+        string[] texts = context.Request.Query["pairs"].ToString().Split(',');
+        if (texts.Length > SliverBundle.MaxSliversPerRead)
+        {
+            throw new StorageNodeRefusalException(
+                StorageNodeReason.SliverCountExceedsLimit, $"{texts.Length} slivers exceed the limit of {SliverBundle.MaxSliversPerRead} for one request");
+        }
+
+        return [.. texts.Select(Pair).Distinct()];
+    }
+
+    private static SliverPairIndex Pair(string text) => ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort pair)
+        ? new SliverPairIndex(pair)
+        : throw Malformed("pairs is not a comma-separated list of 16-bit numbers");
+
+    private static RefusalException Malformed(string cause) => RefusalException.Malformed($"Failed to deserialize query string: {cause}");
+}

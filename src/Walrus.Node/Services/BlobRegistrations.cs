@@ -1,0 +1,78 @@
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Ledger;
+using Walrus.Node.Pending;
+
+namespace Walrus.Node.Services;
+
+/// <summary>Tells a node's writers and readers whether the ledger lets it hold a blob.</summary>
+internal sealed class BlobRegistrations(LedgerReplica replica, PendingUploads pending, TimeProvider time)
+{
+    /// <exception cref="StorageNodeRefusalException">NotRegistered, InvalidBlob.</exception>
+    public async ValueTask RequireRegisteredAsync(BlobId blob, CancellationToken cancellation)
+    {
+        if (await IsRegisteredAsync(blob, cancellation))
+            return;
+        throw replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null)
+            ? new StorageNodeRefusalException(StorageNodeReason.InvalidBlob, $"blob {blob} was found to be inconsistent")
+            : new StorageNodeRefusalException(StorageNodeReason.NotRegistered, $"blob {blob} is not registered");
+    }
+
+    /// <summary>Whether the blob is live, for readers.</summary>
+    /// <exception cref="StorageNodeRefusalException">ForbiddenBlob: it was denied network-wide.</exception>
+    public async ValueTask<bool> IsServedAsync(BlobId blob, CancellationToken cancellation)
+    {
+        if (await IsRegisteredAsync(blob, cancellation) || replica.Read(machine => machine.IsShown(blob)))
+            return true;
+        return replica.Read(machine => machine.FindBlob(blob)?.Denied is null)
+            ? false
+            : throw new StorageNodeRefusalException(StorageNodeReason.ForbiddenBlob, $"blob {blob} is blocked");
+    }
+
+    /// <summary>Whether the blob is live on the ledger; before "no" the replica catches up once (interfaces 7.3).</summary>
+    public async ValueTask<bool> IsRegisteredAsync(BlobId blob, CancellationToken cancellation)
+    {
+        if (!replica.Read(machine => machine.IsRegistered(blob)))
+        {
+            await CatchUpAsync(replica, cancellation);
+            if (!replica.Read(machine => machine.IsRegistered(blob)))
+                return false;
+        }
+
+        // Before a client is told what the store holds.
+        await pending.StoreAsync(blob);
+        return true;
+    }
+
+    /// <summary>Before any "no" that rests on the ledger.</summary>
+    /// <exception cref="StorageNodeRefusalException">Unavailable: what the ledger says is unknown yet.</exception>
+    public static async ValueTask CatchUpAsync(LedgerReplica replica, CancellationToken cancellation)
+    {
+        try
+        {
+            await replica.RequireCaughtUpAsync(cancellation);
+        }
+        catch (LedgerBehindException behind)
+        {
+            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, behind.Message);
+        }
+    }
+
+    /// <summary>Completes when the blob is registered or the time is up.</summary>
+    public async Task WaitForRegistrationAsync(BlobId blob, TimeSpan wait, CancellationToken cancellation)
+    {
+        using CancellationTokenSource deadline = new(wait, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellation);
+        try
+        {
+            for (Task moved = replica.NextMove(); !replica.Read(machine => machine.IsRegistered(blob)); moved = replica.NextMove())
+                await moved.WaitAsync(either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            // Waited long enough: the answer is the one that there is now.
+            return;
+        }
+    }
+}

@@ -1,0 +1,266 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Committees;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
+using Walrus.Core.Bcs;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
+using Walrus.Core.Slivers;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Node.Pending;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Node.Services;
+
+/// <summary>
+/// The way of uploads into a node's store, singly, in bundles, or after waiting for their registration (HTTP API 7.1, 7.2). The node signs
+/// for what its store holds, so nothing passes unverified: metadata must hash to the blob id, and slivers to the metadata.
+/// </summary>
+internal sealed partial class SliverIntake
+{
+    private readonly LocalNode _node;
+    private readonly LedgerReplica _replica;
+    private readonly CommitteeDirectory _committees;
+    private readonly MetadataCache _metadata;
+    private readonly BoundedWork _work;
+    private readonly ILogger _logger;
+    private readonly RedStuffParameters _parameters;
+
+    public SliverIntake(
+        LocalNode node, LedgerReplica replica, CommitteeDirectory committees, MetadataCache metadata, BoundedWork work,
+        PendingUploadOptions pending, TimeProvider time, ILogger logger)
+    {
+        (_node, _replica, _committees, _metadata, _work, _logger) = (node, replica, committees, metadata, work, logger);
+        _parameters = committees.Current.Parameters;
+        Pending = new PendingUploads(pending, StorePendingAsync);
+        Registrations = new BlobRegistrations(replica, Pending, time);
+    }
+
+    /// <summary>Uploads that came before the registration of their blob.</summary>
+    public PendingUploads Pending { get; }
+
+    public BlobRegistrations Registrations { get; }
+
+    public async ValueTask<StoreOutcome> PutMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
+    {
+        await Registrations.RequireRegisteredAsync(blob, cancellationToken);
+        if (_node.Store.ContainsMetadata(blob))
+            return StoreOutcome.AlreadyStored;
+        await _work.RunAsync(() => VerifyMetadata(blob, metadata), cancellationToken);
+        return await CompleteAsync(blob, await _node.Store.PutMetadataAsync(blob, metadata, cancellationToken), cancellationToken);
+    }
+
+    public async ValueTask<StoreOutcome> PutSliverAsync(SliverKey key, ReadOnlyMemory<byte> sliver, CancellationToken cancellationToken)
+    {
+        RequireAssigned(key.Shard);
+        await Registrations.RequireRegisteredAsync(key.Blob, cancellationToken);
+        if (_node.Store.ContainsSliver(key))
+            return StoreOutcome.AlreadyStored;
+        VerifiedBlobMetadata metadata = await _metadata.FindAsync(key.Blob, cancellationToken) ?? throw MetadataMissing(key.Blob);
+        // In one go, so that the store's checksum is taken of bytes that the processor has just read.
+        ValueTask<bool> put = await _work.RunAsync(
+            () =>
+            {
+                Verify([ParseSliver(key, sliver)], metadata);
+                return _node.Store.PutSliverAsync(key, sliver, cancellationToken);
+            },
+            cancellationToken);
+        return await CompleteAsync(key.Blob, await put, cancellationToken);
+    }
+
+    public async ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
+    {
+        SliverBundle bundle = ParseBundle(body);
+        await Registrations.RequireRegisteredAsync(blob, cancellationToken);
+        (List<Sliver> slivers, List<SliverPayload> payloads) = Lacking(blob, bundle);
+        VerifiedBlobMetadata? known = await _metadata.FindAsync(blob, cancellationToken);
+        if (known is null && bundle.Metadata.IsEmpty)
+            throw MetadataMissing(blob);
+        if (known is not null && slivers.Count == 0)
+            return StoreOutcome.AlreadyStored;
+        ValueTask<int> put = await _work.RunAsync(
+            () =>
+            {
+                Verify(slivers, known ?? VerifyMetadata(blob, bundle.Metadata));
+                return _node.Store.PutSliversAsync(blob, known is null ? bundle.Metadata : default, payloads, cancellationToken);
+            },
+            cancellationToken);
+        return await CompleteAsync(blob, await put > 0, cancellationToken);
+    }
+
+    public async ValueTask<StoreOutcome> PutPendingMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
+    {
+        if (!await MayWaitAsync(blob, cancellationToken))
+            return await PutMetadataAsync(blob, metadata, cancellationToken);
+        if (Pending.Find(blob) is null && Pending.TryAdd(await _work.RunAsync(() => VerifyMetadata(blob, metadata), cancellationToken), metadata.Span))
+            FollowAsync(blob).Ignore();
+        return StoreOutcome.Buffered;
+    }
+
+    public async ValueTask<StoreOutcome> PutPendingSliverAsync(SliverKey key, ReadOnlyMemory<byte> sliver, CancellationToken cancellationToken)
+    {
+        RequireAssigned(key.Shard);
+        PendingBlob? pending = Pending.Find(key.Blob);
+        if (!await MayWaitAsync(key.Blob, cancellationToken))
+            return await PutSliverAsync(key, sliver, cancellationToken);
+        VerifiedBlobMetadata metadata = pending?.Metadata ?? throw MetadataMissing(key.Blob);
+        Pending.RequireLength(sliver.Length);
+        await _work.RunAsync(() => Verify([ParseSliver(key, sliver)], metadata), cancellationToken);
+        // The registration, or the end of the waiting, may have come in between.
+        return Pending.TryAdd(key, sliver.Span) ? StoreOutcome.Buffered : await PutSliverAsync(key, sliver, cancellationToken);
+    }
+
+    /// <exception cref="StorageNodeRefusalException">ShardNotAssigned.</exception>
+    public void RequireAssigned(ShardIndex shard) => RequireAssigned(shard, _committees.Current);
+
+    private void RequireAssigned(ShardIndex shard, CommitteeSnapshot committee)
+    {
+        if (!TakesWrites(shard, committee))
+            throw Refuse(StorageNodeReason.ShardNotAssigned, $"shard {shard} is not assigned to this node");
+    }
+
+    private bool TakesWrites(ShardIndex shard, CommitteeSnapshot committee) => committee.HolderOf(shard).Name == _node.Name;
+
+    /// <summary>The slivers of a bundle that the store lacks, for the verifier and for the store.</summary>
+    private (List<Sliver> Slivers, List<SliverPayload> Payloads) Lacking(BlobId blob, SliverBundle bundle)
+    {
+        CommitteeSnapshot committee = _committees.Current;
+        HashSet<SliverKey> held = [.. _node.Store.ListSlivers(blob)];
+        List<Sliver> slivers = new(bundle.Slivers.Count);
+        List<SliverPayload> payloads = new(bundle.Slivers.Count);
+        foreach ((Sliver sliver, ReadOnlyMemory<byte> bcs) in bundle.Slivers)
+        {
+            ShardIndex shard = _parameters.ShardOf(_parameters.PairOf(sliver.Index, sliver.Axis), blob);
+            RequireAssigned(shard, committee);
+            if (held.Contains(new SliverKey(blob, shard, sliver.Axis)))
+                continue;
+            slivers.Add(sliver);
+            payloads.Add(new SliverPayload(shard, sliver.Axis, bcs));
+        }
+
+        return (slivers, payloads);
+    }
+
+    /// <summary>After a write: if the blob has ended during it, nothing stays behind and the request is refused.</summary>
+    private async ValueTask<StoreOutcome> CompleteAsync(BlobId blob, bool isNew, CancellationToken cancellationToken)
+    {
+        if (await _node.DropIfEndedAsync(_replica, blob))
+            await Registrations.RequireRegisteredAsync(blob, cancellationToken);
+        return isNew ? StoreOutcome.Stored : StoreOutcome.AlreadyStored;
+    }
+
+    /// <summary>Whether the blob can still be registered, and the node waits for that.</summary>
+    private async ValueTask<bool> MayWaitAsync(BlobId blob, CancellationToken cancellation) =>
+        Pending.Retention > TimeSpan.Zero
+        && !await Registrations.IsRegisteredAsync(blob, cancellation)
+        && !_replica.Read(machine => machine.FindBlob(blob) is { IsClosed: true });
+
+    /// <summary>Stores the blob when it is registered, unless a request has done so by then, or gives it up.</summary>
+    private async Task FollowAsync(BlobId blob)
+    {
+        try
+        {
+            await Registrations.WaitForRegistrationAsync(blob, Pending.Retention, CancellationToken.None);
+            if (_replica.Read(machine => machine.IsRegistered(blob)))
+                await Pending.StoreAsync(blob);
+        }
+        catch (Exception failure)
+        {
+            Log.PendingLost(_logger, blob, failure);
+        }
+        finally
+        {
+            Pending.GiveUp(blob);
+        }
+    }
+
+    private async Task StorePendingAsync(PendingBlob pending)
+    {
+        BlobId blob = pending.Metadata.BlobId;
+        // A shard may have gone to another node during the wait.
+        SliverPayload[] slivers = [.. pending.Slivers
+            .Where(sliver => TakesWrites(sliver.Key.Shard, _committees.Current))
+            .Select(static sliver => new SliverPayload(sliver.Key.Shard, sliver.Key.Axis, sliver.Value))];
+        await _node.Store.PutSliversAsync(blob, pending.MetadataBytes, slivers);
+        await _node.DropIfEndedAsync(_replica, blob);
+    }
+
+    private VerifiedBlobMetadata VerifyMetadata(BlobId blob, ReadOnlyMemory<byte> metadata)
+    {
+        try
+        {
+            return VerifiedBlobMetadata.Verify(blob, ParseMetadata(metadata.Span), _parameters);
+        }
+        catch (InvalidMetadataException invalid)
+        {
+            throw Refuse(StorageNodeReason.InvalidMetadata, invalid.Message);
+        }
+    }
+
+    private void Verify(List<Sliver> slivers, VerifiedBlobMetadata metadata)
+    {
+        SliverFault[] faults = SliverVerifier.Check(slivers, metadata, new EncodingOptions { MaxDegreeOfParallelism = _work.AvailableThreads });
+        if (Array.FindIndex(faults, static fault => fault != SliverFault.None) is var wrong and >= 0)
+            throw Refuse(StorageNodeReason.InvalidSliver, new InvalidSliverException(faults[wrong], slivers[wrong].Axis, slivers[wrong].Index, metadata.BlobId).Message);
+    }
+
+    private static BlobMetadata ParseMetadata(ReadOnlySpan<byte> metadata)
+    {
+        try
+        {
+            return BcsFormat.FromBytes<BlobMetadata>(metadata);
+        }
+        catch (BcsException malformed)
+        {
+            throw IsOtherEncoding(metadata)
+                ? Refuse(StorageNodeReason.UnsupportedEncodingType, $"encoding type {metadata[1]} is not supported: the network uses RS2 ({(byte)EncodingType.RS2})")
+                : Refuse(StorageNodeReason.InvalidContentType, $"the body is not blob metadata in BCS: {malformed.Message}");
+        }
+    }
+
+    /// <summary>Whether metadata do not decode because they name another encoding, in the byte after the version.</summary>
+    private static bool IsOtherEncoding(ReadOnlySpan<byte> metadata) =>
+        metadata.Length > 1 && metadata[0] == 0 && metadata[1] != (byte)EncodingType.RS2;
+
+    private Sliver ParseSliver(SliverKey key, ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            Sliver sliver = Sliver.FromBytes(bytes, key.Axis);
+            SliverPairIndex pair = _parameters.PairOf(key.Shard, key.Blob);
+            SliverIndex expected = _parameters.SliverOf(pair, key.Axis);
+            return sliver.Index == expected ? sliver : throw Refuse(
+                StorageNodeReason.SliverIndexMismatch, $"the sliver has index {sliver.Index}; the {key.Axis.WireName()} sliver of pair {pair} has index {expected}");
+        }
+        catch (BcsException malformed)
+        {
+            throw Refuse(StorageNodeReason.InvalidSliver, $"the body is not a sliver in BCS: {malformed.Message}");
+        }
+    }
+
+    private SliverBundle ParseBundle(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return body.IsEmpty ? throw new BcsException("It is empty.") : SliverBundle.Parse(body, _parameters);
+        }
+        catch (BcsException malformed)
+        {
+            throw Refuse(StorageNodeReason.InvalidSliver, $"the body is not a bundle of slivers: {malformed.Message}");
+        }
+    }
+
+    private static StorageNodeRefusalException MetadataMissing(BlobId blob) =>
+        Refuse(StorageNodeReason.MetadataNotFound, $"the metadata of blob {blob} must be stored before its slivers");
+
+    private static StorageNodeRefusalException Refuse(StorageNodeReason reason, string message) => new(reason, message);
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Warning, "What came of blob {Blob} before its registration could not be stored. It is recovered from other nodes once the blob is certified.")]
+        public static partial void PendingLost(ILogger logger, BlobId blob, Exception failure);
+    }
+}

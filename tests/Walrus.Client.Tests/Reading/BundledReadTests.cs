@@ -1,0 +1,91 @@
+using Walrus.Client.Reading;
+using Walrus.Client.Tests.Network;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Client.Tests.Reading;
+
+/// <summary>Blobs of 34 rows, of which each node holds three or four.</summary>
+public sealed class BundledReadTests : ReadingNetwork
+{
+    private const int Length = 200_001;
+
+    protected override int Shards => 100;
+
+    [Theory]
+    [InlineData(ConsistencyCheck.Default)]
+    [InlineData(ConsistencyCheck.Strict)]
+    public async Task A_read_takes_one_request_a_node(ConsistencyCheck check)
+    {
+        EncodedBlob blob = Stored(Length);
+        Assert.Equal(blob.Bytes, await ReadAsync(blob, check: check));
+        Assert.All(Network.Ways, static way => Assert.Single(way.SliverRequests));
+    }
+
+    [Fact]
+    public async Task Windows_of_any_width_fetch_each_sliver_once()
+    {
+        EncodedBlob blob = Stored(Length);
+        foreach (int width in (int[])[1, 3, 22, 33, 34])
+        {
+            BlobReader reader = new(Network.Clients, Memory, Network.Work, Network.Time, new() { WindowSlivers = width });
+            await using BlobRead read = await reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test);
+            using MemoryStream bytes = new();
+            await read.CopyToAsync(bytes, Test);
+            Assert.Equal(blob.Bytes, bytes.ToArray());
+            Assert.Equal(34 * blob.Sliver(default, Axis.Primary).Length, read.Served.Bytes.Values.Sum());
+        }
+    }
+
+    [Fact]
+    public async Task Nodes_without_bundles_are_asked_for_one_once_and_not_blamed()
+    {
+        EncodedBlob blob = Stored(Length);
+        Network.Break(NodeFault.NoBundles, Enumerable.Range(0, 10));
+        Assert.Equal(blob.Bytes, await ReadAsync(blob));
+        Assert.Equal(blob.Bytes, await ReadAsync(blob));
+        Assert.Equal(10 + 2 * 34, Network.Ways.Sum(static way => way.SliverRequests.Count));
+        Assert.Empty(Observed);
+    }
+
+    [Theory]
+    [InlineData((int)NodeFault.Lie, NodeObservationKind.Wrong)]
+    [InlineData((int)NodeFault.Swap, NodeObservationKind.Wrong)]
+    [InlineData((int)NodeFault.Endless, NodeObservationKind.Wrong)]
+    [InlineData((int)NodeFault.Truncate, NodeObservationKind.Unreachable)]
+    [InlineData((int)NodeFault.ResetBundles, NodeObservationKind.Unreachable)]
+    public async Task A_bad_bundle_is_read_around_and_its_node_named(int fault, NodeObservationKind kind)
+    {
+        EncodedBlob blob = Stored(Length);
+        Network.Break((NodeFault)fault, 4);
+        Assert.Equal(blob.Bytes, await ReadAsync(blob));
+        Assert.Equal([("node-4", kind)], Observed.Select(static seen => (seen.Node.Name, seen.Kind)).Distinct());
+    }
+
+    [Fact]
+    public async Task A_silent_node_is_read_around()
+    {
+        EncodedBlob blob = Stored(Length);
+        Network.Break(NodeFault.Hang, 4);
+        Assert.Equal(blob.Bytes, await Network.PumpAsync(ReadAsync(blob)));
+    }
+
+    [Fact]
+    public async Task A_sliver_that_a_bundle_lacks_is_named()
+    {
+        EncodedBlob blob = Stored(Length);
+        Network.Nodes[HolderOf(blob, 12)].Drop(blob.Id, new SliverPairIndex(12), Axis.Primary);
+        Assert.Equal(blob.Bytes, await ReadAsync(blob));
+        Assert.Equal([(NodeObservationKind.Missing, 12)], Observed.Select(static seen => (seen.Kind, (int)seen.Pair!.Value.Value)));
+    }
+
+    [Fact]
+    public async Task Good_slivers_of_bad_bundles_serve_when_there_are_no_others()
+    {
+        EncodedBlob blob = Stored(Length), other = Stored(Length, seed: 2);
+        Network.Break(NodeFault.Refuse, Enumerable.Range(4, 6).Select(row => HolderOf(blob, row)));
+        for (int row = 0; row < 4; row++)
+            Network.Nodes[HolderOf(blob, row)].Add(blob.Id, new SliverPairIndex(row), Axis.Primary, other.Sliver(new SliverPairIndex(row), Axis.Primary));
+        Assert.Equal(blob.Bytes, await ReadAsync(blob, check: ConsistencyCheck.Strict));
+    }
+}

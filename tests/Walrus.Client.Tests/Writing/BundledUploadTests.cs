@@ -1,0 +1,145 @@
+using Walrus.Client.Buffers;
+using Walrus.Client.StorageNodes;
+using Walrus.Client.Tests.Network;
+using Walrus.Client.Writing;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+
+namespace Walrus.Client.Tests.Writing;
+
+/// <summary>Uploads as a gateway makes them, to four nodes with four shards each: any three are a quorum. The clock moves only when told to.</summary>
+public sealed class BundledUploadTests : IAsyncLifetime
+{
+    private const int SliversPerNode = 8;
+    private static readonly BlobUploaderOptions InBackground = new() { BackgroundTimeout = TimeSpan.FromSeconds(5) };
+
+    private MemoryNetwork _network = null!;
+    private MemoryBudget _memory = null!;
+    private int _seed;
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        _network = await MemoryNetwork.StartAsync(nodes: 4, shards: 16);
+        _memory = new MemoryBudget(64 << 20, _network.Time);
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    [Fact]
+    public async Task A_small_blob_takes_one_request_a_node()
+    {
+        Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader())));
+        Assert.All(_network.Ways, static way => Assert.Equal(1, way.Requests));
+    }
+
+    [Fact]
+    public async Task A_large_blob_takes_several_bundles_or_single_slivers()
+    {
+        _network.Break(NodeFault.NoBundles, 3);
+        Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader(), length: 2_200_000)));
+        Assert.InRange(_network.Ways[0].SliverRequests.Count, 2, SliversPerNode / 2);
+        Assert.All(_network.Nodes, static node => Assert.Equal(SliversPerNode, node.SliversPut));
+    }
+
+    [Theory]
+    [InlineData((int)NodeFault.NoBundles)]
+    [InlineData((int)NodeFault.ResetBundles)]
+    public async Task A_node_without_bundles_gets_single_slivers_until_it_is_upgraded(int fault)
+    {
+        _network.Break((NodeFault)fault, 1);
+        Assert.Equal(1 + SliversPerNode, await CountRequestsAsync());
+        Assert.Equal(SliversPerNode, await CountRequestsAsync());
+        _network.Break(NodeFault.None, 1);
+        _network.Time.Advance(BundleClient.RetryAfter);
+        Assert.Equal(1, await CountRequestsAsync());
+
+        async Task<int> CountRequestsAsync()
+        {
+            _network.Ways[1].SliverRequests.Clear();
+            Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader())));
+            return _network.Ways[1].SliverRequests.Count;
+        }
+    }
+
+    [Theory]
+    [InlineData((int)NodeFault.Refuse)]
+    [InlineData((int)NodeFault.Hang)]
+    [InlineData((int)NodeFault.Fail)]
+    [InlineData((int)NodeFault.BreakUploads)]
+    [InlineData((int)NodeFault.Truncate)]
+    [InlineData((int)NodeFault.Endless)]
+    [InlineData((int)NodeFault.Lie)]
+    public async Task A_failing_node_costs_no_time_and_its_memory_comes_back(int fault)
+    {
+        _network.Break((NodeFault)fault, 2);
+        UploadResult result = await UploadAsync(Uploader(InBackground));
+        Assert.Equal<ushort>([0, 1, 3], result.Certificate.Signers);
+        _network.Time.Advance(InBackground.BackgroundTimeout);
+        await AllMemoryAsync();
+    }
+
+    [Fact]
+    public async Task Nodes_that_are_behind_the_ledger_are_given_time()
+    {
+        _network.Nodes[0].StayUnregistered(attempts: 2);
+        _network.Nodes[1].ConfirmationsBehind = 1;
+        _network.Break(NodeFault.Refuse, 2);
+        Assert.Equal<ushort>([0, 1, 3], (await _network.PumpAsync(UploadAsync(Uploader()))).Certificate.Signers);
+    }
+
+    [Fact]
+    public async Task A_slow_node_is_served_after_the_caller_has_left()
+    {
+        _network.Break(NodeFault.Hang, 2);
+        UploadResult result = await UploadAsync(Uploader(InBackground));
+        Assert.Equal([0, 1, 3], Holders(result));
+        _network.Ways[2].Release.SetResult();
+        await AllMemoryAsync();
+        Assert.Equal([0, 1, 2, 3], Holders(result));
+    }
+
+    [Fact]
+    public async Task The_background_takes_at_most_a_quarter_of_the_memory()
+    {
+        _memory = new MemoryBudget(400_000, _network.Time);
+        _network.Break(NodeFault.Hang, 2);
+        BlobUploader uploader = Uploader(InBackground with { MinGrace = TimeSpan.Zero });
+        for (int upload = 0; upload < 3; upload++)
+            await UploadAsync(uploader);
+        Assert.InRange(_memory.TotalBytes - _memory.FreeBytes, 1, _memory.TotalBytes / 4);
+    }
+
+    [Fact]
+    public async Task The_background_gives_way_to_an_upload_that_needs_its_memory()
+    {
+        _memory = new MemoryBudget(400_000, _network.Time);
+        _network.Break(NodeFault.Hang, 2);
+        BlobUploader uploader = Uploader(InBackground);
+        await UploadAsync(uploader);
+        _network.Break(NodeFault.None, 2);
+        Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(uploader, length: 90_000)));
+        await AllMemoryAsync();
+    }
+
+    private BlobUploader Uploader(BlobUploaderOptions? options = null) => new(_network.Clients, _memory, _network.Work, _network.Time, options);
+
+    private async Task<UploadResult> UploadAsync(BlobUploader uploader, int length = 20_000)
+    {
+        using var caller = CancellationTokenSource.CreateLinkedTokenSource(Test);
+        using PreparedBlob blob = await uploader.PrepareAsync(_network.Parameters, new MemoryBlobSource(EncodedBlob.Pattern(length, ++_seed)), Test);
+        UploadResult result = await uploader.UploadAsync(blob, _network.Committee, BlobPersistence.Permanent, uploader.Deadline, caller.Token);
+        await caller.CancelAsync();
+        return result;
+    }
+
+    private async Task AllMemoryAsync() => (await _memory.TakeAsync(_memory.TotalBytes, Timeout.InfiniteTimeSpan, Test)).Dispose();
+
+    private IEnumerable<int> Holders(UploadResult result)
+    {
+        (BlobId blob, _) = ProtocolMessage.Parse<StorageConfirmation>(result.Certificate.SerializedMessage.Span).Body;
+        return _network.Nodes.Where(node => node.HoldsAll(blob)).Select(static node => node.Index);
+    }
+}

@@ -1,0 +1,39 @@
+using Walrus.Client.Writing;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Publishing;
+using Walrus.Testing;
+
+namespace Walrus.Gateway.Tests.Publishing;
+
+/// <summary>The gateway answers at the certificate. The answer must hold whatever becomes of the rest of the upload.</summary>
+public sealed class EarlyAnswerTests
+{
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_blob_survives_the_end_of_the_gateway_and_of_f_signers_right_after_the_answer()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 16, Silos = 1, Seed = 560 });
+        WalrusTestNode late = network.Nodes[3];
+        TaskCompletionSource<HttpResponseMessage?> inFlight = new();
+        TestPublisher gateway = new(
+            network,
+            request => request.RequestUri!.Host == $"{late.Name}.test" ? inFlight.Task : Task.FromResult<HttpResponseMessage?>(null),
+            new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) });
+        byte[] bytes = GatewayFixture.Bytes(56, 30_000);
+        BlobId blob = Assert.IsType<StoreOutcome.NewlyCreated>(await gateway.StoreAsync(bytes)).Blob.BlobId;
+
+        // From here on nothing leaves this gateway; the reads go through the network's own.
+        inFlight.SetException(new HttpRequestException(HttpRequestError.ConnectionError, "The gateway has ended."));
+        await network.Nodes[0].StopAsync();
+        Assert.Equal(bytes, await network.Client.ReadAsync(blob));
+
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(Test);
+        limit.CancelAfter(TimeSpan.FromMinutes(1));
+        using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(50));
+        while (late.Store.ListSlivers(blob).Count < 2 * late.Weight)
+            await poll.WaitForNextTickAsync(limit.Token);
+        await network.Nodes[1].StopAsync();
+        Assert.Equal(bytes, await network.Client.ReadAsync(blob));
+    }
+}

@@ -1,0 +1,128 @@
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Node.Tests.Support;
+
+namespace Walrus.Node.Tests.Http;
+
+/// <summary>Several slivers in one request. The bodies are built here from the documented format.</summary>
+[Collection(NodeCollection.Name)]
+public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
+{
+    private readonly NodeApi _api = fixture.Api(fixture.Member);
+
+    public void Dispose() => _api.Dispose();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task One_request_stores_and_confirms(bool deletable)
+    {
+        TestBlob blob = fixture.NewBlob();
+        ObjectId registered = await fixture.RegisterAsync(blob, deletable);
+        string path = $"{Path(blob)}?confirm={(deletable ? registered : "permanent")}";
+        NodeAnswer first = await _api.PutAsync(path, Whole(blob)), again = await _api.PutAsync(path, Whole(blob));
+        Assert.Equal((201, 200, first.Data), (first.Code, again.Code, again.Data));
+        StorageConfirmation confirmation = new(blob.Id, new BlobPersistence(deletable ? registered : null));
+        SignedMessage expected = SignedMessage.Sign(fixture.LocalOf(fixture.Member).ProtocolKey, fixture.Committee.Epoch, confirmation);
+        Assert.Equal(expected.Signature.ToArray(), first.Signed.Signature.ToArray());
+        foreach (SliverPairIndex pair in Pairs(blob))
+            Assert.Equal(blob.SliverBytes(pair, Axis.Secondary), (await _api.GetAsync(NodeApi.Sliver(blob.Id, pair, Axis.Secondary))).Body);
+    }
+
+    [Fact]
+    public async Task Only_a_complete_share_is_confirmed()
+    {
+        TestBlob blob = fixture.NewBlob();
+        (await _api.PutAsync(Path(blob), Whole(blob))).AssertRefused(400, "NOT_REGISTERED");
+        await fixture.RegisterAsync(blob);
+        Assert.Equal("{}", (await _api.PutAsync(Path(blob), Metadata(blob))).Data);
+        (await _api.PutAsync($"{Path(blob)}?confirm=permanent", Entries(blob, Axis.Primary, Pairs(blob)))).AssertRefused(400, "MISSING_SLIVERS");
+        Assert.Equal(201, (await _api.PutAsync($"{Path(blob)}?confirm=permanent", Entries(blob, Axis.Secondary, Pairs(blob)))).Code);
+    }
+
+    [Fact]
+    public async Task A_wrong_bundle_is_refused_and_nothing_of_it_is_kept()
+    {
+        TestBlob blob = fixture.NewBlob();
+        await fixture.RegisterAsync(blob);
+        byte[] good = Whole(blob), primaries = Entries(blob, Axis.Primary, Pairs(blob));
+        (byte[] Body, string Reason, string Cause)[] cases =
+        [
+            ([], "INVALID_SLIVER", "empty"),
+            ([2, 0], "INVALID_SLIVER", "empty"),
+            (good[..^1], "INVALID_SLIVER", "truncated"),
+            ([.. good, 0, 0xff, 0xff, 0xff, 0xff, 0x07], "INVALID_SLIVER", "truncated"),
+            ([.. good, .. Metadata(blob)], "INVALID_SLIVER", "not an axis"),
+            ([.. good, .. primaries], "INVALID_SLIVER", "twice"),
+            ([.. good[..^1], 0xff], "INVALID_SLIVER", "out of range"),
+            ([.. good[..^5], (byte)~good[^5], .. good[^4..]], "INVALID_SLIVER", "do not match"),
+            ([.. Metadata(blob), .. Entries(fixture.NewBlob(100), Axis.Primary, Pairs(blob))], "INVALID_SLIVER", "length is wrong"),
+            ([.. good, .. Entries(blob, Axis.Primary, fixture.PairOf(fixture.Stranger, blob))], "SHARD_NOT_ASSIGNED", "not assigned"),
+            ([.. Metadata(fixture.Old), .. Entries(fixture.Old, Axis.Primary, Pairs(blob))], "INVALID_METADATA", "belongs to blob"),
+            (primaries, "METADATA_NOT_FOUND", "before its slivers"),
+        ];
+        foreach ((byte[] body, string reason, string cause) in cases)
+        {
+            NodeAnswer answer = await _api.PutAsync($"{Path(blob)}?confirm=permanent", body);
+            answer.AssertRefused(400, reason);
+            Assert.Contains(cause, answer.Text, StringComparison.Ordinal);
+        }
+
+        Assert.Empty(fixture.NodeOf(fixture.Member).Store.ListSlivers(blob.Id));
+        Assert.False(fixture.NodeOf(fixture.Member).Store.ContainsMetadata(blob.Id));
+    }
+
+    [Fact]
+    public async Task A_read_returns_the_held_slivers_in_the_order_asked_for()
+    {
+        TestBlob blob = fixture.Old;
+        SliverPairIndex[] pairs = Pairs(blob);
+        NodeAnswer answer = await ReadAsync(blob, pairs[1], fixture.PairOf(fixture.Stranger, blob), pairs[0], pairs[1]);
+        Assert.Equal(Entries(blob, Axis.Primary, pairs[1], pairs[0]), answer.Body);
+    }
+
+    [Fact]
+    public async Task Reads_are_refused_with_their_reason()
+    {
+        (await ReadAsync(fixture.Old, fixture.PairOf(fixture.Stranger, fixture.Old))).AssertRefused(404, "SLIVER_NOT_FOUND");
+        (await ReadAsync(fixture.Ended, Pairs(fixture.Ended))).AssertRefused(404, "SLIVER_NOT_FOUND");
+        (await ReadAsync(fixture.Denied, Pairs(fixture.Denied))).AssertRefused(451, "FORBIDDEN_BLOB");
+        (await ReadAsync(fixture.Old, new SliverPairIndex(fixture.Parameters.Shards))).AssertRefused(400, "INDEX_OUT_OF_RANGE");
+        (await ReadAsync(fixture.Old, new SliverPairIndex[513])).AssertRefused(400, "SLIVER_COUNT_EXCEEDS_LIMIT");
+    }
+
+    [Theory]
+    [InlineData("GET", "pairs=1", "type is missing")]
+    [InlineData("GET", "type=primary", "pairs is not a comma-separated list of 16-bit numbers")]
+    [InlineData("GET", "type=primary&pairs=1,65536", "pairs is not a comma-separated list of 16-bit numbers")]
+    [InlineData("PUT", "confirm=true", "confirm is neither permanent nor the id of one object")]
+    public async Task A_malformed_query_is_refused(string method, string query, string cause) =>
+        (await _api.SendAsync(new HttpMethod(method), $"{Path(fixture.Old)}?{query}")).AssertPlainText(400, $"Failed to deserialize query string: {cause}");
+
+    [Fact]
+    public async Task A_body_beyond_the_limit_is_refused()
+    {
+        NodeAnswer answer = await _api.SendAsync(HttpMethod.Put, Path(fixture.Old), new ByteArrayContent(new byte[(4 << 20) + 1]), headers: ("Expect", "100-continue"));
+        answer.AssertPlainText(413, "the request body exceeds the limit of 4194304 bytes");
+    }
+
+    private static string Path(TestBlob blob) => $"/v1/blobs/{blob.Id}/slivers/bundle";
+
+    private Task<NodeAnswer> ReadAsync(TestBlob blob, params SliverPairIndex[] pairs) => _api.GetAsync($"{Path(blob)}?type=primary&pairs={string.Join(',', pairs)}");
+
+    private SliverPairIndex[] Pairs(TestBlob blob) => [.. fixture.Committee.PairsOf(fixture.Member, blob.Id)];
+
+    private byte[] Whole(TestBlob blob) => [.. Metadata(blob), .. Entries(blob, Axis.Primary, Pairs(blob)), .. Entries(blob, Axis.Secondary, Pairs(blob))];
+
+    private static byte[] Entries(TestBlob blob, Axis axis, params SliverPairIndex[] pairs) =>
+        [.. pairs.SelectMany(pair => blob.SliverBytes(pair, axis).Prepend(axis == Axis.Primary ? (byte)0 : (byte)1))];
+
+    private static byte[] Metadata(TestBlob blob)
+    {
+        BcsWriter writer = new();
+        writer.U8(2);
+        writer.Bytes(blob.MetadataBytes);
+        return writer.ToArray();
+    }
+}
