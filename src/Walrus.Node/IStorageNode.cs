@@ -9,7 +9,7 @@ using Walrus.Node.Migration;
 namespace Walrus.Node;
 
 /// <summary>
-/// What a storage node does behind its HTTP API (HTTP API 7). Bodies are the BCS bytes of the wire.
+/// The operations of a storage node behind its HTTP API (HTTP API 7). Bodies are the BCS bytes of the wire.
 /// Every operation refuses by throwing <see cref="StorageNodeRefusalException"/>. Pair indices are below the number of
 /// shards: the API refuses others with <see cref="StorageNodeReason.IndexOutOfRange"/>. Byte ranges passed in are valid until the returned task
 /// has completed; memory handed out belongs to the caller and has the exact length of the body.
@@ -70,7 +70,7 @@ public interface IStorageNode
     /// <exception cref="StorageNodeRefusalException">NotRegistered (also: the object is of another blob or kind), MissingSlivers.</exception>
     ValueTask<SignedMessage> ConfirmAsync(BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation);
 
-    /// <summary>What the node's view of the ledger says of the blob.</summary>
+    /// <summary>The status of the blob in the node's view of the ledger.</summary>
     ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation);
 
     /// <summary>Recovery symbols with their proofs: BCS vector of GeneralRecoverySymbol; those of the asked ones that the node has.</summary>
@@ -98,7 +98,7 @@ public interface IStorageNode
     /// </exception>
     ValueTask<ShardAnswer> SyncShardAsync(SignedMessage request, BlsPublicKey sender, CancellationToken cancellation);
 
-    /// <summary>What the node says of itself.</summary>
+    /// <summary>The node's report on its own health.</summary>
     /// <param name="detailed">Whether to list the shards one by one.</param>
     /// <param name="cancellation">Gives up.</param>
     ValueTask<NodeHealth> HealthAsync(bool detailed, CancellationToken cancellation);

@@ -78,7 +78,7 @@ public sealed class CommitteeSnapshot
         return member.Shards.Select(shard => Parameters.PairOf(shard, blob));
     }
 
-    /// <summary>Position of a node in certificates, or null when it is no member.</summary>
+    /// <summary>Position of a node in certificates, or null when it is not a member.</summary>
     public int? IndexOf(ObjectId node) => _indexOfNode.TryGetValue(node, out int index) ? index : null;
 
     /// <summary>The member that this node is, or null.</summary>

@@ -20,7 +20,7 @@ internal sealed class ColumnFetcher(
     /// <summary>Bytes of a column.</summary>
     public int ColumnBytes => metadata.SliverLength(Axis.Secondary);
 
-    /// <summary>What the nodes served so far.</summary>
+    /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served => fetcher.Served;
 
     /// <summary>So many columns from <paramref name="first"/> on.</summary>
@@ -50,7 +50,7 @@ internal sealed class ColumnFetcher(
     private async ValueTask FetchAsync(
         ColumnBatch batch, SliverIndex first, SliverIndex[] group, ConcurrentQueue<SliverIndex> missing, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource late = new(fetcher.PatienceFor(group[0], Axis.Secondary), time);
+        using CancellationTokenSource late = new(fetcher.SlowAfter(group[0], Axis.Secondary), time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         foreach ((SliverIndex column, Task<FetchedSliver> fetch) in group.Zip(fetcher.FetchGroup(group, Axis.Secondary, stop.Token)))
         {

@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 namespace Walrus.Client.Quilts;
 
 /// <summary>
-/// What browsers need to know of a file, by its name: gateways forbid them to guess, so that a page without types has no styles and no scripts.
+/// The media type of a file, by its name: gateways forbid browsers to guess, so that a page without types has no styles and no scripts.
 /// </summary>
 public static class FileTypes
 {

@@ -33,7 +33,7 @@ public sealed class QuiltFileRead : IDisposable
     /// <summary>Name of the file in the quilt.</summary>
     public string Identifier => _head.Identifier;
 
-    /// <summary>What else is said of it.</summary>
+    /// <summary>The file's tags.</summary>
     public QuiltTags Tags => _head.Tags;
 
     /// <summary>Bytes that will be copied.</summary>
@@ -42,7 +42,7 @@ public sealed class QuiltFileRead : IDisposable
     /// <summary>Bytes handed to the destination so far, those of a write under way included.</summary>
     public long HandedOut { get; private set; }
 
-    /// <summary>What the nodes served this read.</summary>
+    /// <summary>The bytes that each node served for this read.</summary>
     public ServedTally Served => _fetcher.Served;
 
     /// <summary>Reads only this part of the file. To be called before anything is copied; the first bytes of the part are here when the task completes.</summary>

@@ -4,6 +4,8 @@ using Walrus.Client.Reading;
 using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
+using Walrus.Core.Buffers;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Quilts;
 
@@ -28,12 +30,12 @@ public sealed class QuiltFiles(
     private const int CachedIndexes = 128;
     private const int LargestCachedIndex = 256 << 10;
 
-    private readonly QuiltIndexCache _indexes = new(CachedIndexes);
+    private readonly LruCache<BlobId, QuiltIndex> _indexes = new(CachedIndexes);
     private readonly BlobReaderOptions _options = options ?? new BlobReaderOptions();
-    private readonly NodeStanding _standing = new(options ?? new BlobReaderOptions(), time, observer);
+    private readonly NodeReputation _reputation = new(options ?? new BlobReaderOptions(), time, observer);
 
     /// <summary>The file of this name, or null; the index of a quilt that was used before is not read again.</summary>
-    /// <exception cref="InvalidQuiltException">The blob is no quilt.</exception>
+    /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
     public async Task<QuiltPatch?> FindAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, string identifier, CancellationToken cancellation)
@@ -43,8 +45,8 @@ public sealed class QuiltFiles(
         return index.Find(identifier);
     }
 
-    /// <summary>What is in a quilt.</summary>
-    /// <exception cref="InvalidQuiltException">The blob is no quilt.</exception>
+    /// <summary>Lists the files of a quilt.</summary>
+    /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
     public async Task<QuiltListing> ReadIndexAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, CancellationToken cancellation)
@@ -91,7 +93,7 @@ public sealed class QuiltFiles(
             ColumnBatch first = await fetcher.FetchAsync(columns.Start, width, cancellation).ConfigureAwait(false);
             try
             {
-                // A long name or long tags may go on in further columns.
+                // A long name or long tags may continue in further columns.
                 if (width == window || reader.HasHead(columns, first.Slivers))
                     return new QuiltFileRead(fetcher, columns, reader.ReadHead(columns, first.Slivers), first, window);
                 first.Dispose();
@@ -107,11 +109,11 @@ public sealed class QuiltFiles(
     private QuiltListing Keep(VerifiedBlobMetadata metadata, ColumnFetcher fetcher, int columns, QuiltIndex index)
     {
         if ((long)columns * fetcher.ColumnBytes <= LargestCachedIndex)
-            _indexes.Add(metadata.BlobId, index);
+            _indexes.GetOrAdd(metadata.BlobId, index);
         return new QuiltListing(index, fetcher.Served);
     }
 
     private ColumnFetcher FetcherFor(VerifiedBlobMetadata metadata, CommitteeSnapshot committee) => new(
-        metadata, committee, new SliverFetcher(metadata, committee, clients, work, _standing),
+        metadata, committee, new SliverFetcher(metadata, committee, clients, work, _reputation),
         recoverer, memory, _options, time);
 }

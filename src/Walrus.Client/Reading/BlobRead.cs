@@ -4,6 +4,7 @@ using Walrus.Client.Work;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
+using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Reading;
 
@@ -46,7 +47,7 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>The blob's metadata.</summary>
     public VerifiedBlobMetadata Metadata { get; }
 
-    /// <summary>What is read.</summary>
+    /// <summary>The part of the blob that is read.</summary>
     public ByteRange Range { get; }
 
     /// <summary>Bytes that will be copied.</summary>
@@ -55,7 +56,7 @@ public sealed class BlobRead : IAsyncDisposable
     /// <summary>Bytes handed to the destination so far, those of a write under way included.</summary>
     public long HandedOut { get; private set; }
 
-    /// <summary>What the nodes served this read.</summary>
+    /// <summary>The bytes that each node served for this read.</summary>
     public ServedTally Served => _fetcher.Served;
 
     /// <summary>Copies the bytes.</summary>
@@ -184,5 +185,35 @@ public sealed class BlobRead : IAsyncDisposable
         BlobRebuild rebuild = new(Metadata, _fetcher, _work, _options, _time);
         // Parts are not checked when they come from their own slivers; what is computed from others always is.
         _rebuilt = await rebuild.RunAsync(held, _check ?? ConsistencyCheck.Default, cancellation).ConfigureAwait(false);
+    }
+}
+
+/// <summary>
+/// The part of the default consistency check that streaming needs (data plane 10.3): the sender verified every sliver it
+/// passes on, so what remains is that everything behind the blob's end is zero.
+/// </summary>
+internal static class PaddingCheck
+{
+    /// <summary>Requires that the systematic slivers from <paramref name="firstRow"/> on are those of zeros; none is fetched for it.</summary>
+    /// <exception cref="InconsistentBlobException">One is not.</exception>
+    public static void RequireZeroRows(VerifiedBlobMetadata metadata, int firstRow)
+    {
+        if (firstRow >= metadata.Parameters.PrimarySymbols)
+            return;
+        Sliver zeros = new(Axis.Primary, new SliverIndex(firstRow), metadata.SymbolSize, new byte[metadata.SliverLength(Axis.Primary)]);
+        Bytes32 root = metadata.RootOf(zeros.Index, Axis.Primary);
+        bool allSame = Enumerable.Range(firstRow, metadata.Parameters.PrimarySymbols - firstRow)
+            .All(row => metadata.RootOf(new SliverIndex(row), Axis.Primary) == root);
+        if (!allSame || SliverVerifier.Check([zeros], metadata)[0] != SliverFault.None)
+            throw new InconsistentBlobException(metadata.BlobId);
+    }
+
+    /// <summary>Requires that the sliver that holds the blob's end has zeros behind it.</summary>
+    /// <exception cref="InconsistentBlobException">It has not.</exception>
+    public static void RequireZeroTail(VerifiedBlobMetadata metadata, Sliver last)
+    {
+        int used = (int)(metadata.UnencodedLength - (long)last.Index.Value * last.Data.Length);
+        if (last.Data.Span[used..].ContainsAnyExcept((byte)0))
+            throw new InconsistentBlobException(metadata.BlobId);
     }
 }

@@ -2,6 +2,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
+using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -19,10 +20,10 @@ public sealed class BlobReader
     private readonly BoundedWork _work;
     private readonly BlobReaderOptions _options;
     private readonly TimeProvider _time;
-    private readonly NodeStanding _standing;
+    private readonly NodeReputation _reputation;
     private readonly MetadataReader _metadata;
     private readonly RollCall _rollCall;
-    private readonly MetadataCache _cache;
+    private readonly LruCache<BlobId, VerifiedBlobMetadata> _cache;
 
     /// <summary>A reader.</summary>
     /// <param name="clients">The nodes.</param>
@@ -40,10 +41,10 @@ public sealed class BlobReader
         _work = work;
         _time = time;
         _options = options ?? new BlobReaderOptions();
-        _standing = new NodeStanding(_options, time, observer);
-        _metadata = new MetadataReader(clients, _standing, time);
-        _rollCall = new RollCall(clients, _standing, _options, time);
-        _cache = new MetadataCache(_options.CachedMetadata);
+        _reputation = new NodeReputation(_options, time, observer);
+        _metadata = new MetadataReader(clients, _reputation, time);
+        _rollCall = new RollCall(clients, _reputation, _options, time);
+        _cache = new LruCache<BlobId, VerifiedBlobMetadata>(_options.CachedMetadata);
     }
 
     /// <summary>The metadata of a blob, from any node that has them, verified.</summary>
@@ -54,8 +55,8 @@ public sealed class BlobReader
         if (_cache.Find(blob) is { } known)
             return known;
         VerifiedBlobMetadata metadata = await _metadata.ReadAsync(blob, committee, cancellation).ConfigureAwait(false);
-        _cache.Add(metadata);
-        return metadata;
+        // They follow from the blob id, so they never become stale.
+        return _cache.GetOrAdd(blob, metadata);
     }
 
     /// <summary>Starts to read a blob, or a part of it; see the other overload.</summary>
@@ -91,7 +92,7 @@ public sealed class BlobReader
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Offset, nameof(range));
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Length, nameof(range));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(wanted.Length, metadata.UnencodedLength - wanted.Offset, nameof(range));
-        SliverFetcher fetcher = new(metadata, committee, _clients, _work, _standing);
+        SliverFetcher fetcher = new(metadata, committee, _clients, _work, _reputation);
         BlobRead read = new(metadata, fetcher, _memory, _work, _options, _time, wanted, range is null ? check : null);
         Task rollCall = _rollCall.RequireEnoughAsync(metadata, committee, cancellation);
         try

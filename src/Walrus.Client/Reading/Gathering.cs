@@ -16,7 +16,7 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
     private readonly List<T> _answers = [];
     private readonly HashSet<Task<T>> _running = [];
 
-    /// <summary>What the candidates that failed failed with.</summary>
+    /// <summary>The errors of the candidates that failed.</summary>
     public List<StorageNodeException> Failures { get; } = [];
 
     /// <summary>Starts requests that precede the candidates, for at most as many answers as are needed.</summary>

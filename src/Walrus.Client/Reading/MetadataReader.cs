@@ -10,12 +10,12 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Reading;
 
 /// <summary>Gets the metadata of a blob from any node that has them, checked against the blob id.</summary>
-internal sealed class MetadataReader(StorageNodeClients clients, NodeStanding standing, TimeProvider time)
+internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation reputation, TimeProvider time)
 {
     /// <exception cref="BlobUnavailableException">No node gave metadata that verify.</exception>
     public async Task<VerifiedBlobMetadata> ReadAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellation)
     {
-        Gathering<VerifiedBlobMetadata> gathering = new(needed: 1, parallel: 1, standing.Patience(bytes: 0), time, discard: static _ => { });
+        Gathering<VerifiedBlobMetadata> gathering = new(needed: 1, parallel: 1, reputation.SlowAfter(bytes: 0), time, discard: static _ => { });
         IEnumerable<Func<CancellationToken, Task<VerifiedBlobMetadata>>> candidates = InOrder(blob, committee)
             .Select(node => (Func<CancellationToken, Task<VerifiedBlobMetadata>>)(token => ReadAsync(blob, node, committee.Parameters, token)));
         IReadOnlyList<VerifiedBlobMetadata>? answers = await gathering.RunAsync(candidates, cancellation).ConfigureAwait(false);
@@ -29,13 +29,13 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeStanding st
         IEnumerable<CommitteeMember> members = committee.Members.Skip(first).Concat(committee.Members.Take(first));
         if (committee.Fallback is { } fallback)
             members = members.Concat(fallback.Members.Where(member => committee.IndexOf(member.NodeId) is null));
-        return members.OrderBy(standing.IsSuspect);
+        return members.OrderBy(reputation.IsSuspect);
     }
 
     private async Task<VerifiedBlobMetadata> ReadAsync(
         BlobId blob, CommitteeMember node, RedStuffParameters parameters, CancellationToken cancellation)
     {
-        using NodeStanding.Watch watch = standing.Begin(node, bytes: 0);
+        using NodeReputation.Watch watch = reputation.Begin(node, bytes: 0);
         try
         {
             using PooledBytes body = await clients.For(node.Url).GetMetadataAsync(blob, cancellation).ConfigureAwait(false);
@@ -45,7 +45,7 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeStanding st
         }
         catch (StorageNodeException e)
         {
-            standing.Failed(node, blob, pair: null, axis: null, e);
+            reputation.Failed(node, blob, pair: null, axis: null, e);
             throw;
         }
     }

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>What a reader noticed about a node.</summary>
+/// <summary>The ways in which a node can fail a reader.</summary>
 public enum NodeObservationKind
 {
     /// <summary>It could not be reached, or failed inside.</summary>

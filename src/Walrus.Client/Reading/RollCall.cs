@@ -7,10 +7,10 @@ namespace Walrus.Client.Reading;
 
 /// <summary>
 /// Finds out, before the first byte of a read, whether the nodes that answer hold enough shards to rebuild the blob whole.
-/// Below that a lucky first sliver would begin an answer that the next one cannot go on with. It asks while the first slivers
+/// Below that a lucky first sliver would begin an answer that the next one cannot continue. It asks while the first slivers
 /// are on their way: just enough nodes first, others for every blob, and all of them as soon as one of those is late.
 /// </summary>
-internal sealed class RollCall(StorageNodeClients clients, NodeStanding standing, BlobReaderOptions options, TimeProvider time)
+internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputation, BlobReaderOptions options, TimeProvider time)
 {
     /// <summary>Completes when nodes with at least k1 shards answer.</summary>
     /// <exception cref="BlobUnavailableException">Fewer answer.</exception>
@@ -51,7 +51,7 @@ internal sealed class RollCall(StorageNodeClients clients, NodeStanding standing
     private IEnumerable<CommitteeMember> InOrder(VerifiedBlobMetadata metadata, CommitteeSnapshot committee)
     {
         int first = metadata.BlobId.RotationOffset(committee.Members.Length);
-        return committee.Members.Skip(first).Concat(committee.Members.Take(first)).OrderBy(standing.IsSuspect);
+        return committee.Members.Skip(first).Concat(committee.Members.Take(first)).OrderBy(reputation.IsSuspect);
     }
 
     /// <summary>The node's shards when it answers, else none.</summary>
@@ -70,7 +70,7 @@ internal sealed class RollCall(StorageNodeClients clients, NodeStanding standing
         }
         catch (Exception) when (cancellation.IsCancellationRequested)
         {
-            // Too late, or no longer needed: however the request ended when it was cut off, it is no answer.
+            // Too late, or no longer needed: however the request ended when it was cut off, it does not count as an answer.
             return 0;
         }
     }

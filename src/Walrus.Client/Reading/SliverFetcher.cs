@@ -25,10 +25,10 @@ internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDispos
 
 /// <summary>Gets slivers of one blob from the nodes that hold them; none leaves here unverified.</summary>
 internal sealed class SliverFetcher(
-    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeStanding standing)
+    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation)
 {
-    // A node that was slow a moment ago gets this part of the usual patience.
-    private const int SuspectPatienceDivisor = 8;
+    // A node that was slow a moment ago gets this part of the usual timeout.
+    private const int SuspectTimeoutDivisor = 8;
 
     // A fraction of a reader's window, so that one bundle is verified while the next is on its way.
     private const int BundleBytes = 1 << 20;
@@ -36,7 +36,7 @@ internal sealed class SliverFetcher(
     private readonly SliverVerificationQueue _verification = new(metadata, work);
     private readonly ConcurrentDictionary<(SliverIndex, Axis), bool> _failed = new();
 
-    /// <summary>What the nodes served so far.</summary>
+    /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served { get; } = new();
 
     private RedStuffParameters Parameters => metadata.Parameters;
@@ -45,13 +45,13 @@ internal sealed class SliverFetcher(
 
     /// <summary>Whether this sliver could not be had before, or the node that holds it failed a moment ago.</summary>
     public bool IsSuspect(SliverIndex index, Axis axis) =>
-        _failed.ContainsKey((index, axis)) || standing.IsSuspect(HolderOf(index, axis));
+        _failed.ContainsKey((index, axis)) || reputation.IsSuspect(HolderOf(index, axis));
 
     /// <summary>Time after which the answer for this sliver is slow.</summary>
-    public TimeSpan PatienceFor(SliverIndex index, Axis axis) => Patience(axis) / (IsSuspect(index, axis) ? SuspectPatienceDivisor : 1);
+    public TimeSpan SlowAfter(SliverIndex index, Axis axis) => SlowAfter(axis) / (IsSuspect(index, axis) ? SuspectTimeoutDivisor : 1);
 
     /// <summary>Time after which an answer with a sliver of this axis is slow.</summary>
-    public TimeSpan Patience(Axis axis) => standing.Patience(metadata.SliverLength(axis));
+    public TimeSpan SlowAfter(Axis axis) => reputation.SlowAfter(metadata.SliverLength(axis));
 
     /// <summary>The number of slivers of this axis that one request carries at most.</summary>
     public int SliversPerRequest(Axis axis) => Math.Clamp(BundleBytes / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
@@ -68,7 +68,7 @@ internal sealed class SliverFetcher(
     public Task<FetchedSliver>[] FetchGroup(SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
     {
         CommitteeMember holder = HolderOf(group[0], axis);
-        if (committee.Fallback is null && !standing.IsWorthTrying(holder))
+        if (committee.Fallback is null && !reputation.IsWorthTrying(holder))
         {
             NodeUnreachableException skipped = new(holder.Url, UnreachableKind.Refused, "It could not be reached a moment ago.");
             return [.. Enumerable.Repeat(Task.FromException<FetchedSliver>(skipped), group.Length)];
@@ -111,7 +111,7 @@ internal sealed class SliverFetcher(
 
     private async Task<FetchedSliver> FetchAsync(CommitteeMember node, SliverPairIndex pair, Axis axis, CancellationToken cancellation)
     {
-        using NodeStanding.Watch watch = standing.Begin(node, metadata.SliverLength(axis));
+        using NodeReputation.Watch watch = reputation.Begin(node, metadata.SliverLength(axis));
         try
         {
             PooledBytes body = await clients.For(node.Url)
@@ -123,7 +123,7 @@ internal sealed class SliverFetcher(
         }
         catch (StorageNodeException e)
         {
-            standing.Failed(node, Blob, pair, axis, e);
+            reputation.Failed(node, Blob, pair, axis, e);
             throw;
         }
     }
@@ -153,7 +153,7 @@ internal sealed class SliverFetcher(
         FetchedSliver?[] fetched = new FetchedSliver?[group.Length];
         int limit = group.Length * EntryLength(axis);
         SliverIndex blamed = group[0];
-        using NodeStanding.Watch watch = standing.Begin(node, metadata.SliverLength(axis));
+        using NodeReputation.Watch watch = reputation.Begin(node, metadata.SliverLength(axis));
         try
         {
             IEnumerable<SliverPairIndex> pairs = group.Select(index => Parameters.PairOf(index, axis));
@@ -179,7 +179,7 @@ internal sealed class SliverFetcher(
         }
         catch (StorageNodeException e)
         {
-            standing.Failed(node, Blob, Parameters.PairOf(blamed, axis), axis, e);
+            reputation.Failed(node, Blob, Parameters.PairOf(blamed, axis), axis, e);
             throw;
         }
     }

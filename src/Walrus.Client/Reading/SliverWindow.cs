@@ -45,7 +45,7 @@ internal sealed class SliverWindow : IAsyncDisposable
     {
         Fetch[] underWay = UnderWay();
         Task all = Task.WhenAll(underWay.Select(fetch => fetch.Sliver));
-        await WaitAsync(all, underWay.Min(fetch => _fetcher.PatienceFor(fetch.Index, Axis.Primary)), cancellation).ConfigureAwait(false);
+        await WaitAsync(all, underWay.Min(fetch => _fetcher.SlowAfter(fetch.Index, Axis.Primary)), cancellation).ConfigureAwait(false);
         return all.IsCompletedSuccessfully;
     }
 
@@ -55,7 +55,7 @@ internal sealed class SliverWindow : IAsyncDisposable
         Fetch head = _ahead.Peek();
         cancellation.ThrowIfCancellationRequested();
         if (!head.Sliver.IsCompleted)
-            await WaitAsync(head.Sliver, _fetcher.PatienceFor(head.Index, Axis.Primary), cancellation).ConfigureAwait(false);
+            await WaitAsync(head.Sliver, _fetcher.SlowAfter(head.Index, Axis.Primary), cancellation).ConfigureAwait(false);
         // Others on the way may come yet, and serve as well in rebuilding the blob.
         if (head.Sliver.IsCompleted && !head.Sliver.IsCompletedSuccessfully)
             await SettleAsync(cancellation).ConfigureAwait(false);
@@ -93,10 +93,10 @@ internal sealed class SliverWindow : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task WaitAsync(Task task, TimeSpan patience, CancellationToken cancellation)
+    private async Task WaitAsync(Task task, TimeSpan timeout, CancellationToken cancellation)
     {
         // How it ended is asked afterwards.
-        await task.WaitAsync(patience, _time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await task.WaitAsync(timeout, _time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
     }
 

@@ -6,7 +6,7 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Recovery;
 
 /// <summary>
-/// What getting slivers has cost in bytes read from other nodes, and what it should have cost: by symbols those that were lost, by transfer
+/// The actual and the ideal cost of getting slivers, in bytes read from other nodes: by symbols those that were lost, by transfer
 /// those of shards that moved. Also on the meter <c>Walrus</c>. Safe for concurrent use.
 /// </summary>
 public sealed class RecoveryTally

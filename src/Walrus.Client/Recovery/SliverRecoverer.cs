@@ -17,7 +17,7 @@ public sealed class SliverRecoverer
     private readonly StorageNodeClients _clients;
     private readonly BoundedWork _work;
     private readonly TimeProvider _time;
-    private readonly NodeStanding _standing;
+    private readonly NodeReputation _reputation;
 
     /// <summary>A recoverer.</summary>
     /// <param name="clients">The nodes.</param>
@@ -33,11 +33,11 @@ public sealed class SliverRecoverer
         _clients = clients;
         _work = work;
         _time = time;
-        _standing = new NodeStanding(options ?? new BlobReaderOptions(), time, observer);
+        _reputation = new NodeReputation(options ?? new BlobReaderOptions(), time, observer);
         Tally = tally;
     }
 
-    /// <summary>What it has cost so far.</summary>
+    /// <summary>The cost of recovery so far.</summary>
     public RecoveryTally Tally { get; }
 
     /// <summary>The sliver, verified.</summary>
@@ -51,8 +51,8 @@ public sealed class SliverRecoverer
     {
         ArgumentNullException.ThrowIfNull(lost);
         ArgumentNullException.ThrowIfNull(committee);
-        SymbolFetcher fetcher = new(lost, _clients, _work, _standing, Tally);
-        SymbolGathering gathering = new(lost, fetcher, lost.Sources(committee, self, _standing.IsSuspect), _standing.Patience(bytes: 0), _time);
+        SymbolFetcher fetcher = new(lost, _clients, _work, _reputation, Tally);
+        SymbolGathering gathering = new(lost, fetcher, lost.Sources(committee, self, _reputation.IsSuspect), _reputation.SlowAfter(bytes: 0), _time);
         IReadOnlyCollection<GeneralRecoverySymbol> symbols = await gathering.RunAsync(cancellation).ConfigureAwait(false)
             ?? throw new BlobUnavailableException(
                 lost.Metadata.BlobId, $"{gathering.Count} of {lost.Needed} symbols of {lost.Axis} sliver {lost.Index} can be had", gathering.Failures);

@@ -11,14 +11,14 @@ using Walrus.Core.Recovery;
 namespace Walrus.Client.Recovery;
 
 /// <summary>Gets symbols of one lost sliver from single nodes; none leaves here unverified, and wrong ones are blamed on their node.</summary>
-internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients, BoundedWork work, NodeStanding standing, RecoveryTally tally)
+internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients, BoundedWork work, NodeReputation reputation, RecoveryTally tally)
 {
     /// <summary>The symbols that the node has of those asked for, by their source.</summary>
     /// <exception cref="StorageNodeException">The node failed, has none, or gave something wrong.</exception>
     public async Task<IReadOnlyList<GeneralRecoverySymbol>> FetchAsync(CommitteeMember node, IReadOnlyList<SliverIndex> sources, CancellationToken cancellation)
     {
         int bytes = (int)Math.Min(int.MaxValue, sources.Count * RecoveryCost.OfSymbol(lost.Metadata));
-        using NodeStanding.Watch watch = standing.Begin(node, bytes);
+        using NodeReputation.Watch watch = reputation.Begin(node, bytes);
         try
         {
             // Proofs along the other axis: if the sliver turns out to be inconsistent, they show it (data plane 11.2).
@@ -32,7 +32,7 @@ internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients,
         }
         catch (StorageNodeException e)
         {
-            standing.Failed(node, lost.Metadata.BlobId, pair: null, lost.Axis, e);
+            reputation.Failed(node, lost.Metadata.BlobId, pair: null, lost.Axis, e);
             throw;
         }
     }

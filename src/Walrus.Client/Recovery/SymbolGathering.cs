@@ -18,7 +18,7 @@ internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IE
     private readonly LinkedList<SymbolSource> _waiting = new(sources);
     private readonly List<Request> _running = [];
 
-    /// <summary>What the nodes that failed failed with.</summary>
+    /// <summary>The errors of the nodes that failed.</summary>
     public List<StorageNodeException> Failures { get; } = [];
 
     /// <summary>How many symbols are here.</summary>

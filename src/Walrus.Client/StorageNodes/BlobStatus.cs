@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>What a node's view of the ledger says of a blob (HTTP API 7.4).</summary>
+/// <summary>The status of a blob in a node's view of the ledger (HTTP API 7.4).</summary>
 public abstract record BlobStatus
 {
     private BlobStatus() { }

@@ -2,7 +2,7 @@ using Walrus.Client.Buffers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Reads bodies whose length somebody else decides, up to a limit and never further.</summary>
+/// <summary>Reads bodies whose length the sender decides, up to a limit and never further.</summary>
 internal static class BoundedBody
 {
     private const int FirstBuffer = 16 * 1024;

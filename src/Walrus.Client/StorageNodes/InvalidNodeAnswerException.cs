@@ -6,6 +6,6 @@ namespace Walrus.Client.StorageNodes;
 /// </summary>
 public sealed class InvalidNodeAnswerException : StorageNodeException
 {
-    /// <summary>What is wrong with the answer.</summary>
+    /// <summary>With a message that names the defect of the answer.</summary>
     public InvalidNodeAnswerException(Uri node, string message, Exception? inner = null) : base(node, message, inner) { }
 }

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>What a storage node says of itself (HTTP API 7.7).</summary>
+/// <summary>A storage node's report on its own health (HTTP API 7.7).</summary>
 /// <param name="Uptime">Time since the node's start.</param>
 /// <param name="Epoch">The node's current epoch.</param>
 /// <param name="PublicKey">BLS public key, 48 bytes.</param>
@@ -47,7 +47,7 @@ public sealed record ShardStatusDetail(ImmutableArray<ShardHealth> Owned, Immuta
 /// <param name="Status">What the node does with it.</param>
 public readonly record struct ShardHealth(ShardIndex Shard, ShardHealthStatus Status);
 
-/// <summary>What a node does with a shard; in JSON in camelCase.</summary>
+/// <summary>The state of a shard at a node; in JSON in camelCase.</summary>
 public enum ShardHealthStatus
 {
     /// <summary>Not known.</summary>

@@ -8,7 +8,7 @@ namespace Walrus.Client.StorageNodes;
 /// </summary>
 public sealed class NodeInOtherEpochException : StorageNodeException
 {
-    /// <summary>What the node speaks for, and what it was asked for.</summary>
+    /// <summary>With the epoch that the node signed for and the one that was expected.</summary>
     public NodeInOtherEpochException(Uri node, Epoch spoken, Epoch asked) : base(node, $"It signs for epoch {spoken}, not for {asked}.") =>
         (Spoken, Asked) = (spoken, asked);
 

@@ -20,6 +20,6 @@ public sealed class NodeUnreachableException : StorageNodeException
     public NodeUnreachableException(Uri node, UnreachableKind kind, string message, Exception? inner = null)
         : base(node, message, inner) => Kind = kind;
 
-    /// <summary>How it failed.</summary>
+    /// <summary>The kind of failure.</summary>
     public UnreachableKind Kind { get; }
 }

@@ -17,7 +17,7 @@ public static class ShardSyncFormat
 
     private const byte Version1 = 0;
 
-    /// <summary>What comes before the first sliver.</summary>
+    /// <summary>The bytes before the first sliver.</summary>
     public static byte[] Head(int count)
     {
         BcsWriter writer = new();
@@ -26,7 +26,7 @@ public static class ShardSyncFormat
         return writer.ToArray();
     }
 
-    /// <summary>What comes before each sliver's own bytes.</summary>
+    /// <summary>The prefix of each sliver's own bytes.</summary>
     public static byte[] EntryHead(BlobId blob, Axis axis)
     {
         BcsWriter writer = new();

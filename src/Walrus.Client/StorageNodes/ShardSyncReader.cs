@@ -27,7 +27,7 @@ internal sealed class ShardSyncReader(Stream answer, int sliverLimit) : IAsyncDi
         for (int i = 0; i < count; i++)
             yield return await SliverAsync(cancellation).ConfigureAwait(false);
         if (await _bytes.ReadAsync(_one, cancellation).ConfigureAwait(false) != 0)
-            throw new BcsException("The answer goes on after its last sliver.");
+            throw new BcsException("The answer continues after its last sliver.");
     }
 
     /// <summary>Closes the answer.</summary>

@@ -110,17 +110,17 @@ public sealed class StorageNodeClient
     internal static SignedMessage ReadConfirmation(JsonElement data) =>
         SignedMessage.FromJson(data.Member("signed"));
 
-    /// <summary>What the node's view of the ledger says of the blob.</summary>
+    /// <summary>The status of the blob in the node's view of the ledger.</summary>
     public Task<BlobStatus> GetBlobStatusAsync(BlobId blob, CancellationToken cancellation) =>
         _channel.GetJsonAsync($"v1/blobs/{blob}/status", _options.RequestTimeout, BlobStatusJson.Read, cancellation);
 
-    /// <summary>What the node says of itself.</summary>
+    /// <summary>The node's report on its own health.</summary>
     /// <param name="detailed">Whether to list its shards one by one.</param>
     /// <param name="cancellation">Gives up.</param>
     public Task<NodeHealth> GetHealthAsync(bool detailed, CancellationToken cancellation) =>
         _channel.GetJsonAsync(detailed ? "v1/health?detailed=true" : "v1/health", _options.RequestTimeout, NodeHealthJson.Read, cancellation);
 
-    /// <summary>What the clock of the node's machine says, to the second; null if the node does not tell.</summary>
+    /// <summary>The time on the node's machine, to the second; null if the node does not tell.</summary>
     public Task<DateTimeOffset?> GetTimeAsync(CancellationToken cancellation) => _channel.SendAsync(
         HttpMethod.Get, "v1/health", content: null, _options.RequestTimeout, static (response, _) => Task.FromResult(response.Headers.Date), cancellation);
 
@@ -173,7 +173,7 @@ public sealed class StorageNodeClient
     /// <param name="sender">Key of the node that signed it.</param>
     /// <param name="take">Is given each sliver, unverified and in ascending order of the blobs; it owns and disposes it.</param>
     /// <param name="cancellation">Gives up.</param>
-    /// <returns>How many slivers came. Go on behind the last blob; only 0 is the end.</returns>
+    /// <returns>How many slivers came. Continue after the last blob; only 0 is the end.</returns>
     /// <exception cref="StorageNodeRefusedException">RequestUnauthorized, InvalidEpoch, ShardNotAssigned, Unavailable, ….</exception>
     public Task<int> SyncShardAsync(
         SignedMessage request, BlsPublicKey sender, Func<SyncedSliver, CancellationToken, ValueTask> take, CancellationToken cancellation)
@@ -184,7 +184,7 @@ public sealed class StorageNodeClient
         return _channel.SendAsync(
             HttpMethod.Post, "v1/migrate/sync_shard", new UploadContent(BcsFormat.ToBytes(request)), _options.SyncTimeout,
             (response, token) => TakeAllAsync(response, take, token), cancellation,
-            // The bare key is no scheme, and base64 has characters that a scheme may not have.
+            // The bare key is not a scheme, and base64 has characters that a scheme may not have.
             headers => headers.TryAddWithoutValidation("Authorization", key));
     }
 
@@ -221,7 +221,7 @@ public sealed class StorageNodeClient
         }
     }
 
-    /// <summary>What a shard of the node answered in the current epoch's storage challenge; not verified (proof of storage 4).</summary>
+    /// <summary>The answers of a shard of the node in the current epoch's storage challenge; not verified (proof of storage 4).</summary>
     /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not answer.</exception>
     public async Task<ShardAnswers> GetChallengeAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
     {
@@ -230,7 +230,7 @@ public sealed class StorageNodeClient
         return new ShardAnswers(shard, [.. Enumerable.Range(0, _parameters.Shards).Select(i => new Bytes32(answers.Memory.Span.Slice(i * Bytes32.Length, Bytes32.Length)))]);
     }
 
-    /// <summary>What the answer of one shard of the node with another was computed from; not verified.</summary>
+    /// <summary>The values that the answer of one shard of the node with another was computed from; not verified.</summary>
     /// <param name="epoch">The current epoch.</param>
     /// <param name="shard">The node's shard.</param>
     /// <param name="other">The other.</param>

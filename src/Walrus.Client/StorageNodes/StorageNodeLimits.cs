@@ -10,7 +10,7 @@ public static class StorageNodeLimits
     /// <summary>Bodies on routes that do not carry slivers.</summary>
     public const int OtherBody = 2 * 1024 * 1024;
 
-    /// <summary>What a sliver's body may have beside its data; its BCS needs at most 9.</summary>
+    /// <summary>Bytes that a sliver's body may have besides its data; its BCS needs at most 9.</summary>
     public const int SliverOverhead = 128;
 
     /// <summary>Largest body of a sliver of any blob that the network can hold.</summary>
@@ -27,7 +27,7 @@ public static class StorageNodeLimits
         return parameters.SliverLength(axis, blobSize) + SliverOverhead;
     }
 
-    /// <summary>What a symbol may have beside its data: axis, indices, length and the longest proof.</summary>
+    /// <summary>Bytes that a symbol may have besides its data: axis, indices, length and the longest proof.</summary>
     public const int SymbolOverhead = 16 + (Bytes32.Length + 1) * MerkleProof.MaxPathLength;
 
     /// <summary>Largest answer with this many symbols of this size; and always as much as other routes have.</summary>

@@ -132,7 +132,7 @@ public static class StorageNodeReasons
     private static readonly Dictionary<string, StorageNodeReason> ByName = Rows.ToDictionary(row => row.Value.Name, row => row.Key);
 
     /// <summary>
-    /// What a node answers whose store takes no writes. To clients that know nothing of the cause, which stands in the metadata, the node
+    /// The answer of a node whose store takes no writes. To clients that know nothing of the cause, which stands in the metadata, the node
     /// is unavailable.
     /// </summary>
     public static ErrorEnvelope Unwritable { get; } =

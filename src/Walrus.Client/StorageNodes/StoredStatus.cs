@@ -13,7 +13,7 @@ public enum StoredStatus
     Stored,
 }
 
-/// <summary>What became of metadata or a sliver that was put (HTTP API 7.1, 7.2).</summary>
+/// <summary>The result of storing metadata or a sliver (HTTP API 7.1, 7.2).</summary>
 public enum StoreOutcome
 {
     /// <summary>201: durable now.</summary>

@@ -29,7 +29,7 @@ public sealed class SliverVerificationQueue(VerifiedBlobMetadata metadata, Bound
             _isRunning = true;
         }
 
-        // Not awaited: it goes on for those who come later, and its failures reach each through their entry.
+        // Not awaited: it continues for later callers, and its failures reach each through their entry.
         if (isFirst)
             _ = WorkOffAsync();
         SliverFault fault = await entry.Fault.Task.ConfigureAwait(false);

@@ -50,7 +50,7 @@ public sealed class BlobUploader(
         ArgumentNullException.ThrowIfNull(parameters);
         ArgumentNullException.ThrowIfNull(source);
         BlobEncoder encoder = new(parameters) { MaxParity = _options.ParityBytes };
-        SliverBatch? slivers = TryMakeRoom(parameters, source.Length);
+        SliverBatch? slivers = await TryMakeRoomAsync(parameters, source.Length, cancellation).ConfigureAwait(false);
         try
         {
             return new PreparedBlob(await work.RunAsync(Encode, cancellation).ConfigureAwait(false), source, slivers);
@@ -146,10 +146,10 @@ public sealed class BlobUploader(
     }
 
     /// <summary>Room for all slivers of a blob; null if they are too many to keep.</summary>
-    private SliverBatch? TryMakeRoom(RedStuffParameters parameters, long blobSize)
+    private async ValueTask<SliverBatch?> TryMakeRoomAsync(RedStuffParameters parameters, long blobSize, CancellationToken cancellationToken)
     {
         long bytes = SliverBatch.BytesPerPair(parameters, blobSize) * parameters.Shards;
-        return bytes <= _options.OnePassBytes && memory.TryTake(bytes) is { } lease
+        return bytes <= _options.OnePassBytes && await memory.TryTakeAsync(bytes, _options.MemoryWait, cancellationToken).ConfigureAwait(false) is { } lease
             ? new SliverBatch(parameters, blobSize, [.. Enumerable.Range(0, parameters.Shards).Select(static pair => new SliverPairIndex(pair))], lease)
             : null;
     }

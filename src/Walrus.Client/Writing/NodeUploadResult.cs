@@ -15,7 +15,7 @@ public enum NodeUploadState
     Unfinished,
 }
 
-/// <summary>What became of an upload at one node.</summary>
+/// <summary>The result of an upload at one node.</summary>
 /// <param name="Member">The node.</param>
 /// <param name="State">How far it got.</param>
 /// <param name="Failure">The last failure, if any.</param>

@@ -84,10 +84,10 @@ internal sealed class UploadQuorum : IDisposable
 
     public void Dispose() => _recovery.Dispose();
 
-    /// <summary>The upload cannot go on, through no fault of any node.</summary>
+    /// <summary>The upload cannot continue, through no fault of any node.</summary>
     public void Break(Exception failure) => Decide(() => _certified.TrySetException(failure));
 
-    /// <summary>What became of each node so far.</summary>
+    /// <summary>The state of each node so far.</summary>
     public ImmutableArray<NodeUploadResult> Results()
     {
         lock (_gate)

@@ -35,7 +35,7 @@ internal sealed class ColumnPass
         _packing = PackingOf(matrix, _columns);
     }
 
-    /// <summary>Steps that can be done at the same time; none, if nobody wants what this pass finds.</summary>
+    /// <summary>Steps that can be done at the same time; none, if the results of this pass are not needed.</summary>
     public int Units => IsNeeded ? (_columns + ColumnWorker.UnitColumns(_packing) - 1) / ColumnWorker.UnitColumns(_packing) : 0;
 
     private bool IsNeeded => _hashes is not null || _output.EndOfWanted(Axis.Primary, _matrix.Rows) > _matrix.Rows;

@@ -23,7 +23,7 @@ internal sealed class RowPass
         _packing = new LinePacking(matrix.SymbolSize, matrix.Rows);
     }
 
-    /// <summary>Steps that can be done at the same time; none, if nobody wants what this pass finds.</summary>
+    /// <summary>Steps that can be done at the same time; none, if the results of this pass are not needed.</summary>
     public int Units => IsNeeded ? (_matrix.Rows + _packing.Lines - 1) / _packing.Lines : 0;
 
     private bool IsNeeded =>

@@ -6,7 +6,7 @@ namespace Walrus.Core.Encoding;
 /// <summary>The wanted slivers of a blob on their way to the sink, addressed by their place on their axis.</summary>
 internal sealed class SliverOutput
 {
-    // Of fewer bytes, the second-level cache would keep a good part for whoever reads the slivers next.
+    // Of fewer bytes, the second-level cache would keep a good part for the next reader of the slivers.
     private const long MinStreamed = 4 << 20;
 
     private readonly RedStuffParameters _parameters;
@@ -50,7 +50,7 @@ internal sealed class SliverOutput
     /// <summary>Whether the wanted slivers lie in memory and can be read there: a secondary one, once all rows were written, is a column.</summary>
     public bool IsMemory => _memory is not null;
 
-    /// <summary>Whether somebody wants sliver <paramref name="index"/>.</summary>
+    /// <summary>Whether the sink wants sliver <paramref name="index"/>.</summary>
     public bool Wants(Axis axis, int index) => _wantedPairs is null ? _sink is not null : _wantedPairs[Pair(axis, index)];
 
     /// <summary>The end of the wanted slivers on <paramref name="axis"/> from <paramref name="first"/> on: one behind the last, or <paramref name="first"/>.</summary>

@@ -17,7 +17,7 @@ public static class SliverVerifier
     }
 
     /// <summary>
-    /// What is wrong with each of several slivers of either axis. Short slivers cost much less together than one by one.
+    /// The fault, if any, of each of several slivers of either axis. Short slivers cost much less together than one by one.
     /// </summary>
     public static SliverFault[] Check(IReadOnlyList<Sliver> slivers, VerifiedBlobMetadata metadata, EncodingOptions? options = null)
     {
@@ -29,7 +29,7 @@ public static class SliverVerifier
         return faults;
     }
 
-    /// <summary>What is wrong with a sliver apart from its data.</summary>
+    /// <summary>Checks everything about a sliver but its data.</summary>
     internal static SliverFault CheckShape(Sliver sliver, VerifiedBlobMetadata metadata)
     {
         if (sliver.Index.Value >= metadata.Parameters.Shards)

@@ -6,7 +6,7 @@ namespace Walrus.Hosting.Transport;
 
 /// <summary>
 /// Keeps connections from taking the last files that this process may open: without any, stores fail and the runtime ends the process. When there
-/// is no room, the oldest connection makes way for a new one: at once if it is idle, else after its request. One for all listeners of a process.
+/// is not enough room, the oldest connection makes way for a new one: at once if it is idle, else after its request. One for all listeners of a process.
 /// </summary>
 /// <param name="limit">Files that the process may have open.</param>
 /// <param name="countOpen">Counts those that it has.</param>

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Walrus.Hosting.Transport;
 
-/// <summary>What the listeners of all roles have in common: cleartext HTTP/1.1, and connections that leave files for the rest of the process.</summary>
+/// <summary>Settings shared by the listeners of all roles: cleartext HTTP/1.1, and connections that leave files for the rest of the process.</summary>
 internal static class SocketListener
 {
     // Load balancers keep an idle connection for up to 10 minutes. If the server closed it first, a request could meet the end.

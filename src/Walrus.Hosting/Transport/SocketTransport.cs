@@ -28,7 +28,7 @@ public sealed class SocketTransport : INodeTransport, IDisposable
         web.ConfigureKestrel(kestrel =>
         {
             kestrel.ListenOnSocket(node.Endpoint);
-            // Behind https is somebody else, who ends it.
+            // An https address belongs to a proxy that terminates TLS.
             if (node.Node.Url.Scheme == Uri.UriSchemeHttp)
                 kestrel.Listen(new MemoryEndPoint($"{node.Node.Url.IdnHost}:{node.Node.Url.Port}"), static listener => listener.Protocols = HttpProtocols.Http1);
         });

@@ -39,7 +39,7 @@ internal static class Calls
     public static Operation Send(string method, string path, string id, string summary, Parameter[] parameters, params Answer[] own) =>
         Call(method, path, id, summary, parameters, [.. own, TooLarge, TooManyBodies]) with { Body = [Content.Bytes] };
 
-    /// <summary>What is asked for, in BCS.</summary>
+    /// <summary>A successful answer in BCS.</summary>
     public static Answer Bytes(string description) => new(200, description, Content.Bytes);
 
     /// <summary>JSON in the envelope of successes (HTTP API 7).</summary>

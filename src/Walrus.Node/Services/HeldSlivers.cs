@@ -10,7 +10,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Services;
 
 /// <summary>
-/// What the node's store holds, for reading: what turns out to be damaged is queued for repair and then simply not held; answers on
+/// Reads from the node's store: a damaged entry is queued for repair and counts as not held; answers on
 /// their way to clients take no more memory than there is for them.
 /// </summary>
 internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFactory grains, TimeProvider time) : ISliverSource

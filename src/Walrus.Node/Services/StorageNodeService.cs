@@ -14,6 +14,8 @@ using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Blobs;
 using Walrus.Node.Http;
 using Walrus.Node.Migration;
 using Walrus.Node.Pending;
@@ -243,4 +245,26 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
     }
 
     private static StorageNodeRefusalException Refuse(StorageNodeReason reason, string message) => new(reason, message);
+}
+
+/// <summary>The ledger's status of a blob, in the terms of HTTP API 7.4.</summary>
+internal static class BlobStatusView
+{
+    public static BlobStatus Of(LedgerMachine machine, BlobId blob)
+    {
+        BlobInfo? info = machine.FindBlob(blob);
+        if (info?.Invalid is { } invalid)
+            return new BlobStatus.Invalid(Id(invalid.Event));
+        if (info is null || !info.IsRegistered(machine.Epoch))
+            return new BlobStatus.Nonexistent();
+        // Blobs in storage pools count among the deletable ones, whatever they are (control plane 5.6).
+        DeletableCounts deletable = new(
+            (uint)(info.DeletableTotal + info.PooledTotal), (uint)(info.DeletableCertified + info.PooledCertified));
+        // A certified permanent object says more than one that is only registered, even if that ends later.
+        if ((info.PermanentCertified ?? info.PermanentTotal) is { } permanent && permanent.End > machine.Epoch)
+            return new BlobStatus.Permanent(permanent.End, info.PermanentCertified is not null, Id(permanent.Event), deletable, info.InitialCertifiedEpoch);
+        return new BlobStatus.Deletable(info.InitialCertifiedEpoch, deletable);
+    }
+
+    private static Client.StorageNodes.EventId Id(Walrus.Ledger.Events.EventId id) => new(id.TransactionDigest.ToString(), id.EventIndex);
 }

@@ -139,6 +139,24 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
+    public async Task Nodes_that_refuse_connections_are_not_waited_for()
+    {
+        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(74, 500), isDeletable: true);
+        WalrusTestNode[] stopped = [.. fixture.Network.Nodes.Take(3)];
+        await Task.WhenAll(stopped.Select(static node => node.StopAsync()));
+        try
+        {
+            // Shorter than any wait for a node.
+            using HttpResponseMessage answer = await RelayAsync(blob.Contents, blob.Query).WaitAsync(TimeSpan.FromSeconds(9), Test);
+            Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+        }
+        finally
+        {
+            await Task.WhenAll(stopped.Select(static node => node.StartAsync()));
+        }
+    }
+
+    [Fact]
     public async Task Beyond_the_uploads_at_a_time_the_answer_is_429()
     {
         RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(72, 500), isDeletable: true);

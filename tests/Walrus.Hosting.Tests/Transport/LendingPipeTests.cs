@@ -9,7 +9,7 @@ namespace Walrus.Hosting.Tests.Transport;
 
 public sealed class LendingPipeTests
 {
-    private const int Large = LendingPipe.MostCopiedBytes + 1;
+    private const int Large = LendingPipe.MaxCopiedBytes + 1;
 
     private readonly LendingPipe _pipe = new();
 

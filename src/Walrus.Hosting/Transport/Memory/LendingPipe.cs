@@ -5,16 +5,16 @@ using System.Net.Sockets;
 namespace Walrus.Hosting.Transport.Memory;
 
 /// <summary>
-/// What one end of a connection sends and the other reads, without a copy of what is large: the reader sees it where it lies, in the
+/// One direction of a connection. A large write is not copied: the reader sees it where it lies, in the
 /// writer's memory, and the write ends when the reader has let go of it. What is small is copied, and its write ends at once.
 /// One writer and one reader at a time; the end of either ends the other's calls.
 /// </summary>
 internal sealed class LendingPipe : PipeReader
 {
     /// <summary>Longer writes are lent. A copy of so little costs less than it takes to wake each other.</summary>
-    public const int MostCopiedBytes = 32 << 10;
+    public const int MaxCopiedBytes = 32 << 10;
 
-    private const int MostCopies = 16;
+    private const int MaxCopies = 16;
 
     private readonly Lock _gate = new();
     private LentPiece? _first;
@@ -32,7 +32,7 @@ internal sealed class LendingPipe : PipeReader
     private Exception? _reason;
     private TaskCompletionSource<ReadResult>? _waiting;
 
-    /// <summary>Sends bytes. When it ends, however it does, nobody reads the memory any more.</summary>
+    /// <summary>Sends bytes. When it ends, however it does, the memory is no longer read.</summary>
     /// <exception cref="IOException">The connection is closed.</exception>
     /// <exception cref="OperationCanceledException">So is the connection, as part of the bytes may have been read.</exception>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
@@ -137,7 +137,7 @@ internal sealed class LendingPipe : PipeReader
                 throw Broken();
             if (bytes.IsEmpty)
                 return null;
-            bool isCopied = bytes.Length <= MostCopiedBytes && _copies < MostCopies;
+            bool isCopied = bytes.Length <= MaxCopiedBytes && _copies < MaxCopies;
             piece = isCopied ? LentPiece.CopyOf(bytes, _written) : LentPiece.Of(bytes, _written);
             _copies += isCopied ? 1 : 0;
             _written = piece.End;
@@ -149,7 +149,7 @@ internal sealed class LendingPipe : PipeReader
         return piece.Returned;
     }
 
-    /// <summary>Gives whoever waits what there is to be had.</summary>
+    /// <summary>Completes a pending read, if there is something to return.</summary>
     private void Wake()
     {
         TaskCompletionSource<ReadResult>? waiting;

@@ -23,7 +23,7 @@ internal sealed class LentPiece : ReadOnlySequenceSegment<byte>
     /// <summary>Behind the last byte, counted from the first that was ever sent.</summary>
     public long End => RunningIndex + Memory.Length;
 
-    /// <summary>What was sent next.</summary>
+    /// <summary>The piece that was sent next.</summary>
     public LentPiece? Following => (LentPiece?)Next;
 
     /// <summary>Bytes in the writer's memory.</summary>
@@ -41,7 +41,7 @@ internal sealed class LentPiece : ReadOnlySequenceSegment<byte>
     /// <summary>Puts another behind it.</summary>
     public void Append(LentPiece following) => Next = following;
 
-    /// <summary>Nobody reads it any more.</summary>
+    /// <summary>Releases the piece once it is no longer read.</summary>
     public void GiveBack(Exception? failure)
     {
         _copy?.Dispose();

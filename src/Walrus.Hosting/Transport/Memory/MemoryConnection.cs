@@ -11,13 +11,13 @@ namespace Walrus.Hosting.Transport.Memory;
 /// </summary>
 internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFeature
 {
-    private const int MostUnreadBytes = 1 << 20;
+    private const int MaxUnreadBytes = 1 << 20;
     private const int BlockBytes = 64 << 10;
 
     /// <summary>Of the way to the client. Neither end ever runs on the other's thread.</summary>
     private static readonly PipeOptions Options = new(
         ConnectionMemory.OfProcess, PipeScheduler.ThreadPool, PipeScheduler.ThreadPool,
-        MostUnreadBytes, MostUnreadBytes / 2, BlockBytes, useSynchronizationContext: false);
+        MaxUnreadBytes, MaxUnreadBytes / 2, BlockBytes, useSynchronizationContext: false);
 
     private static long s_last;
 

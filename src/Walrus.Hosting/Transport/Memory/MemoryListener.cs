@@ -10,9 +10,9 @@ namespace Walrus.Hosting.Transport.Memory;
 /// <param name="closing">It listens no more.</param>
 internal sealed class MemoryListener(MemoryEndPoint place, Action<MemoryListener> closing) : IConnectionListener
 {
-    private const int MostWaiting = 128;
+    private const int MaxWaiting = 128;
 
-    private readonly Channel<MemoryConnection> _waiting = Channel.CreateBounded<MemoryConnection>(MostWaiting);
+    private readonly Channel<MemoryConnection> _waiting = Channel.CreateBounded<MemoryConnection>(MaxWaiting);
 
     /// <summary>Where it listens.</summary>
     public MemoryEndPoint EndPoint => place;
@@ -38,7 +38,7 @@ internal sealed class MemoryListener(MemoryEndPoint place, Action<MemoryListener
         return null;
     }
 
-    /// <summary>Refuses from now on, and breaks what nobody has accepted.</summary>
+    /// <summary>Refuses from now on, and aborts the connections that were not accepted.</summary>
     public async ValueTask UnbindAsync(CancellationToken cancellationToken = default)
     {
         closing(this);

@@ -13,7 +13,7 @@ internal sealed class MemoryListeners : IConnectionListenerFactory, IConnectionL
     public bool CanBind(EndPoint endpoint) => endpoint is MemoryEndPoint;
 
     /// <inheritdoc/>
-    /// <exception cref="AddressInUseException">Somebody listens there.</exception>
+    /// <exception cref="AddressInUseException">Another listener has that address.</exception>
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         MemoryEndPoint place = (MemoryEndPoint)endpoint;

@@ -6,13 +6,13 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Reading;
 
 /// <summary>Remembers for a while which nodes failed or were slow, so that the next read does not wait for them first.</summary>
-internal sealed class NodeStanding(BlobReaderOptions options, TimeProvider time, INodeObserver? observer)
+internal sealed class NodeReputation(BlobReaderOptions options, TimeProvider time, INodeObserver? observer)
 {
     private readonly ConcurrentDictionary<Uri, long> _failedAt = new();
     private readonly ConcurrentDictionary<Uri, long> _unreachableAt = new();
 
     /// <summary>Time after which an answer of so many bytes is slow.</summary>
-    public TimeSpan Patience(int bytes) => options.SlowAfter + TimeSpan.FromSeconds((double)bytes / options.SlowTransfer);
+    public TimeSpan SlowAfter(int bytes) => options.SlowAfter + TimeSpan.FromSeconds((double)bytes / options.SlowTransfer);
 
     public bool IsSuspect(CommitteeMember node) =>
         _failedAt.TryGetValue(node.Url, out long at) && time.GetElapsedTime(at) < options.Suspicion;
@@ -29,7 +29,7 @@ internal sealed class NodeStanding(BlobReaderOptions options, TimeProvider time,
     }
 
     /// <summary>A request begins; when the watch is disposed late and without success, the node was slow.</summary>
-    public Watch Begin(CommitteeMember node, int bytes) => new(this, node, Patience(bytes));
+    public Watch Begin(CommitteeMember node, int bytes) => new(this, node, SlowAfter(bytes));
 
     public void Failed(CommitteeMember node, BlobId blob, SliverPairIndex? pair, Axis? axis, StorageNodeException cause)
     {
@@ -55,20 +55,20 @@ internal sealed class NodeStanding(BlobReaderOptions options, TimeProvider time,
     };
 
     /// <summary>The time one request takes.</summary>
-    public readonly struct Watch(NodeStanding standing, CommitteeMember node, TimeSpan patience) : IDisposable
+    public readonly struct Watch(NodeReputation reputation, CommitteeMember node, TimeSpan timeout) : IDisposable
     {
-        private readonly long _start = standing.Time.GetTimestamp();
+        private readonly long _start = reputation.Time.GetTimestamp();
 
         public void Succeeded()
         {
-            standing._failedAt.TryRemove(node.Url, out _);
-            standing._unreachableAt.TryRemove(node.Url, out _);
+            reputation._failedAt.TryRemove(node.Url, out _);
+            reputation._unreachableAt.TryRemove(node.Url, out _);
         }
 
         public void Dispose()
         {
-            if (standing.Time.GetElapsedTime(_start) >= patience)
-                standing.Suspect(node);
+            if (reputation.Time.GetElapsedTime(_start) >= timeout)
+                reputation.Suspect(node);
         }
     }
 
