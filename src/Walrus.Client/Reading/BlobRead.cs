@@ -16,6 +16,7 @@ public sealed class BlobRead : IAsyncDisposable
 {
     private const int PieceBytes = 1 << 20;
     private const int JoinedBytes = 64 << 10;
+    private const int MaxUnjoinedSlivers = 8;
     private readonly SliverFetcher _fetcher;
     private readonly MemoryBudget _memory;
     private readonly BoundedWork _work;
@@ -133,7 +134,7 @@ public sealed class BlobRead : IAsyncDisposable
             int start = (int)(_position % _rowBytes);
             int count = (int)Math.Min(_rowBytes - start, Range.End - _position);
             ReadOnlyMemory<byte> bytes = fetched.Sliver.Data.Slice(start, count);
-            if (2 * _rowBytes <= JoinedBytes && _window.IsNextReady)
+            if (2 * _rowBytes <= JoinedBytes && Length > MaxUnjoinedSlivers * _rowBytes && _window.IsNextReady)
                 await WriteJoinedAsync(destination, bytes, _window, cancellation).ConfigureAwait(false);
             else
                 await WriteAsync(destination, bytes, cancellation).ConfigureAwait(false);
