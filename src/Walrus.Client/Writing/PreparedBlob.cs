@@ -9,10 +9,8 @@ namespace Walrus.Client.Writing;
 /// </summary>
 public sealed class PreparedBlob : IDisposable
 {
-    private SliverBatch? _slivers;
-
     internal PreparedBlob(VerifiedBlobMetadata metadata, IBlobSource source, SliverBatch? slivers = null) =>
-        (Metadata, Source, _slivers) = (metadata, source, slivers);
+        (Metadata, Source, Slivers) = (metadata, source, slivers);
 
     /// <summary>The blob's metadata.</summary>
     public VerifiedBlobMetadata Metadata { get; }
@@ -21,11 +19,8 @@ public sealed class PreparedBlob : IDisposable
     internal IBlobSource Source { get; }
 
     /// <summary>All slivers; null when every upload encodes them.</summary>
-    internal SliverBatch? Slivers => _slivers;
-
-    /// <summary>Frees the slivers and keeps metadata and source, so that a later upload encodes again. Not while an upload runs.</summary>
-    public void ReleaseSlivers() => Interlocked.Exchange(ref _slivers, null)?.Dispose();
+    internal SliverBatch? Slivers { get; }
 
     /// <inheritdoc/>
-    public void Dispose() => ReleaseSlivers();
+    public void Dispose() => Slivers?.Dispose();
 }

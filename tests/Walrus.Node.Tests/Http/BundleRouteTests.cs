@@ -1,6 +1,11 @@
+using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Gateway.Development;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Time;
+using Walrus.Node.Http;
 using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
@@ -105,6 +110,36 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     {
         NodeAnswer answer = await _api.SendAsync(HttpMethod.Put, Path(fixture.Old), new ByteArrayContent(new byte[(4 << 20) + 1]), headers: ("Expect", "100-continue"));
         answer.AssertPlainText(413, "the request body exceeds the limit of 4194304 bytes");
+    }
+
+    [Fact]
+    public async Task A_storage_challenge_pauses_reads()
+    {
+        FakeTimeProvider time = new();
+        long pauseMs = (long)fixture.Network.Ledger.Read(static machine => machine.ChallengeSchedule!.PauseMs(0));
+        ReadPause pause = new(fixture.Network.Ledger, new NetworkClock(time, DateTimeOffset.FromUnixTimeMilliseconds(pauseMs + 1)));
+        await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), pause: pause);
+        Task read = ((IBundleNode)node.Service).GetBundleAsync(fixture.Old.Id, Axis.Primary, Pairs(fixture.Old), TestContext.Current.CancellationToken).AsTask();
+        time.Advance(TimeSpan.FromSeconds(10));
+        Assert.Contains("paused", (await Assert.ThrowsAsync<StorageNodeRefusalException>(() => read)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Injected_faults_apply()
+    {
+        TestBlob blob = fixture.Old;
+        try
+        {
+            await fixture.NodeOf(fixture.Member).InjectAsync(new NodeFault(NodeFaultKind.Lie));
+            byte[] told = (await ReadAsync(blob, Pairs(blob))).Body;
+            Assert.Single(told.Zip(Entries(blob, Axis.Primary, Pairs(blob))), static bytes => bytes.First != bytes.Second);
+            await fixture.NodeOf(fixture.Member).InjectAsync(new NodeFault(NodeFaultKind.RefuseWrites));
+            (await _api.PutAsync(Path(blob), Whole(blob))).AssertRefused(503, "UNAVAILABLE");
+        }
+        finally
+        {
+            await fixture.NodeOf(fixture.Member).InjectAsync(new NodeFault(NodeFaultKind.None));
+        }
     }
 
     private static string Path(TestBlob blob) => $"/v1/blobs/{blob.Id}/slivers/bundle";

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -45,7 +46,7 @@ internal sealed class ServedNode : IAsyncDisposable
     public NodeApi Api { get; }
 
     public static async Task<ServedNode> StartAsync(
-        WalrusTestNode original, StorageNodeApiOptions? options = null, TimeProvider? time = null, PendingUploadOptions? pending = null)
+        WalrusTestNode original, StorageNodeApiOptions? options = null, TimeProvider? time = null, PendingUploadOptions? pending = null, ReadPause? pause = null)
     {
         IServiceProvider services = original.Services;
         LocalNode local = services.GetRequiredService<LocalNodes>().Get(original.Name);
@@ -65,7 +66,7 @@ internal sealed class ServedNode : IAsyncDisposable
         StorageNodeService service = new(
             node, services.GetRequiredService<LedgerReplica>(), services.GetRequiredService<CommitteeDirectory>(), grains,
             services.GetRequiredService<NodeHealers>().For(local), services.GetRequiredService<BoundedWork>(), time ?? TimeProvider.System,
-            pending: pending, logger: loggers.CreateLogger<StorageNodeService>());
+            pause, pending, logger: loggers.CreateLogger<StorageNodeService>());
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         SocketTransport transport = new();
         transport.Configure(builder.WebHost, new HostedNode(node, new IPEndPoint(IPAddress.Loopback, 0)));
