@@ -6,6 +6,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Watching;
 using Walrus.Client.Work;
 using Walrus.Core;
+using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -29,6 +30,9 @@ public sealed class BlobUploader(
     StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time, BlobUploaderOptions? options = null, IAggregateVerifier? verifier = null,
     IMeterFactory? meters = null)
 {
+    private const int RememberedBlobs = 1024;
+
+    private readonly LruCache<BlobId, ConfirmationCertificate> _certified = new(RememberedBlobs);
     private readonly BlobUploaderOptions _options = options ?? new BlobUploaderOptions();
     private readonly BackgroundUploads _background = new(memory.TotalBytes / 4);
     private readonly Histogram<double>? _quorumTime = meters?.CreateDuration("walrus.quorum.duration", "Time from the start of an upload until a quorum has confirmed the blob.");
@@ -104,12 +108,15 @@ public sealed class BlobUploader(
         long start = time.GetTimestamp();
         UploadJob job = new(metadata, persistence, committee.Epoch, _options, time);
         UploadQuorum quorum = new(committee, metadata.BlobId, persistence, _options.RecoveryWait, verifier, time);
-        RunningUpload upload = new(job, quorum, blob.Slivers, token => new SharedEncoding(job, blob, memory, _background, work, committee.Members.Length, token));
+        // The nodes probably still hold a blob that was uploaded lately, so they are asked before slivers are sent.
+        SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
+        RunningUpload upload = new(job, quorum, atOnce, token => new SharedEncoding(job, blob, memory, _background, work, committee.Members.Length, token));
         bool isInBackground = false;
         try
         {
             upload.Start(committee, clients);
             ConfirmationCertificate certificate = await quorum.Certified.WaitAsync(stop.Token).ConfigureAwait(false);
+            _certified.GetOrAdd(metadata.BlobId, certificate);
             TimeSpan quorumTime = time.GetElapsedTime(start);
             _quorumTime?.Record(quorumTime.TotalSeconds);
             isInBackground = TryMoveToBackground(upload, blob);
@@ -167,11 +174,11 @@ internal sealed class RunningUpload : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly UploadJob _job;
     private readonly UploadQuorum _quorum;
-    private readonly SliverBatch? _slivers;
+    private readonly SliverBatch? _atOnce;
     private readonly SharedEncoding _encoding;
 
-    public RunningUpload(UploadJob job, UploadQuorum quorum, SliverBatch? slivers, Func<CancellationToken, SharedEncoding> createEncoding) =>
-        (_job, _quorum, _slivers, _encoding) = (job, quorum, slivers, createEncoding(_stop.Token));
+    public RunningUpload(UploadJob job, UploadQuorum quorum, SliverBatch? atOnce, Func<CancellationToken, SharedEncoding> createEncoding) =>
+        (_job, _quorum, _atOnce, _encoding) = (job, quorum, atOnce, createEncoding(_stop.Token));
 
     /// <summary>Completes when no node is being served any longer; never fails.</summary>
     public Task Finished { get; private set; } = Task.CompletedTask;
@@ -227,7 +234,7 @@ internal sealed class RunningUpload : IAsyncDisposable
         try
         {
             // A retry goes step by step: that shows early that the node is back, and sends only what it lacks.
-            SignedMessage? confirmation = isFirst && _slivers is not null ? await node.TrySendAtOnceAsync(_slivers, stop).ConfigureAwait(false) : null;
+            SignedMessage? confirmation = isFirst && _atOnce is not null ? await node.TrySendAtOnceAsync(_atOnce, stop).ConfigureAwait(false) : null;
             _quorum.Confirm(member, confirmation ?? await SendInStepsAsync(member, node, stop).ConfigureAwait(false));
             return true;
         }
@@ -241,15 +248,15 @@ internal sealed class RunningUpload : IAsyncDisposable
 
     private async Task<SignedMessage> SendInStepsAsync(int member, NodeUpload node, CancellationToken stop)
     {
-        IReadOnlyList<SliverPairIndex> lacking = await node.PrepareAsync(stop).ConfigureAwait(false);
+        SignedMessage? confirmation = await node.PrepareAsync(stop).ConfigureAwait(false);
         _quorum.Resume(member);
-        if (lacking.Count > 0)
+        if (confirmation is null && node.LackingPairs is { Length: > 0 } lacking)
         {
             await foreach (SliverBatch batch in _encoding.BatchesAsync(member, lacking, stop).ConfigureAwait(false))
                 await node.SendAsync(batch, stop).ConfigureAwait(false);
         }
 
         _encoding.StopWaitingFor(member);
-        return await node.ConfirmAsync(stop).ConfigureAwait(false);
+        return confirmation ?? await node.ConfirmAsync(stop).ConfigureAwait(false);
     }
 }

@@ -25,6 +25,9 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     /// <summary>Name of the node.</summary>
     public string Name => name;
 
+    /// <summary>The pairs that the node needs slivers of, after <see cref="PrepareAsync"/>.</summary>
+    public SliverPairIndex[] LackingPairs => [.. _lacking.Select(static slot => slot.Pair).Distinct()];
+
     private BlobId Blob => job.Metadata.BlobId;
 
     /// <summary>Does the whole upload in one request and returns the confirmation; null when it is too large or the node cannot do that.</summary>
@@ -39,13 +42,23 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             await client.Bundles.TryPutAndConfirmAsync(Blob, body, job.Persistence, token).ConfigureAwait(false) is { } signed ? RequireEpoch(signed) : null;
     }
 
-    /// <summary>Sends the metadata and finds out which pairs the node needs slivers of.</summary>
-    public async Task<IReadOnlyList<SliverPairIndex>> PrepareAsync(CancellationToken cancellationToken)
+    /// <summary>Sends the metadata and finds out which slivers the node lacks. Returns its confirmation if it lacks none.</summary>
+    public async Task<SignedMessage?> PrepareAsync(CancellationToken cancellationToken)
     {
         StoreOutcome outcome = await OnceRegisteredAsync(token => client.PutMetadataAsync(Blob, job.MetadataBody, token), cancellationToken).ConfigureAwait(false);
+        _lacking = _share;
         // New metadata mean that there can be no slivers yet.
-        _lacking = outcome == StoreOutcome.AlreadyStored ? await FindLackingAsync(cancellationToken).ConfigureAwait(false) : _share;
-        return [.. _lacking.Select(static slot => slot.Pair).Distinct()];
+        if (outcome != StoreOutcome.AlreadyStored)
+            return null;
+        try
+        {
+            return await ConfirmAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (StorageNodeRefusedException refused) when (refused.Reason == StorageNodeReason.MissingSlivers)
+        {
+            _lacking = await FindLackingAsync(cancellationToken).ConfigureAwait(false);
+            return null;
+        }
     }
 
     /// <summary>Sends the slivers of a batch that the node lacks.</summary>

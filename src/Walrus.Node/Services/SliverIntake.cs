@@ -55,7 +55,7 @@ internal sealed partial class SliverIntake
 
     public async ValueTask<StoreOutcome> PutSliverAsync(SliverKey key, ReadOnlyMemory<byte> sliver, CancellationToken cancellationToken)
     {
-        RequireAssigned(key.Shard);
+        RequireWritable(key.Shard, _committees.Current);
         await Registrations.RequireRegisteredAsync(key.Blob, cancellationToken);
         if (_node.Store.ContainsSliver(key))
             return StoreOutcome.AlreadyStored;
@@ -102,7 +102,7 @@ internal sealed partial class SliverIntake
 
     public async ValueTask<StoreOutcome> PutPendingSliverAsync(SliverKey key, ReadOnlyMemory<byte> sliver, CancellationToken cancellationToken)
     {
-        RequireAssigned(key.Shard);
+        RequireWritable(key.Shard, _committees.Current);
         PendingBlob? pending = Pending.Find(key.Blob);
         if (!await MayWaitAsync(key.Blob, cancellationToken))
             return await PutSliverAsync(key, sliver, cancellationToken);
@@ -113,16 +113,13 @@ internal sealed partial class SliverIntake
         return Pending.TryAdd(key, sliver.Span) ? StoreOutcome.Buffered : await PutSliverAsync(key, sliver, cancellationToken);
     }
 
-    /// <exception cref="StorageNodeRefusalException">ShardNotAssigned.</exception>
-    public void RequireAssigned(ShardIndex shard) => RequireAssigned(shard, _committees.Current);
+    public static StorageNodeRefusalException NotAssigned(ShardIndex shard) => Refuse(StorageNodeReason.ShardNotAssigned, $"shard {shard} is not assigned to this node");
 
-    private void RequireAssigned(ShardIndex shard, CommitteeSnapshot committee)
+    private void RequireWritable(ShardIndex shard, CommitteeSnapshot committee)
     {
-        if (!TakesWrites(shard, committee))
-            throw Refuse(StorageNodeReason.ShardNotAssigned, $"shard {shard} is not assigned to this node");
+        if (!_node.Shards.TakesWrites(shard, committee))
+            throw NotAssigned(shard);
     }
-
-    private bool TakesWrites(ShardIndex shard, CommitteeSnapshot committee) => committee.HolderOf(shard).Name == _node.Name;
 
     /// <summary>The slivers of a bundle that the store lacks, for the verifier and for the store.</summary>
     private (List<Sliver> Slivers, List<SliverPayload> Payloads) Lacking(BlobId blob, SliverBundle bundle)
@@ -134,7 +131,7 @@ internal sealed partial class SliverIntake
         foreach ((Sliver sliver, ReadOnlyMemory<byte> bcs) in bundle.Slivers)
         {
             ShardIndex shard = _parameters.ShardOf(_parameters.PairOf(sliver.Index, sliver.Axis), blob);
-            RequireAssigned(shard, committee);
+            RequireWritable(shard, committee);
             if (held.Contains(new SliverKey(blob, shard, sliver.Axis)))
                 continue;
             slivers.Add(sliver);
@@ -182,7 +179,7 @@ internal sealed partial class SliverIntake
         BlobId blob = pending.Metadata.BlobId;
         // A shard may have gone to another node during the wait.
         SliverPayload[] slivers = [.. pending.Slivers
-            .Where(sliver => TakesWrites(sliver.Key.Shard, _committees.Current))
+            .Where(sliver => _node.Shards.TakesWrites(sliver.Key.Shard, _committees.Current))
             .Select(static sliver => new SliverPayload(sliver.Key.Shard, sliver.Key.Axis, sliver.Value))];
         await _node.Store.PutSliversAsync(blob, pending.MetadataBytes, slivers);
         await _node.DropIfEndedAsync(_replica, blob);

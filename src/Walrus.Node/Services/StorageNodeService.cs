@@ -35,6 +35,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
 
     private readonly LocalNode _node;
     private readonly LedgerReplica _replica;
+    private readonly CommitteeDirectory _committees;
     private readonly IGrainFactory _grains;
     private readonly HeldSlivers _held;
     private readonly MetadataCache _metadata;
@@ -52,7 +53,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
         ReadPause? pause = null, PendingUploadOptions? pending = null, ILogger<StorageNodeService>? logger = null)
     {
         _pause = pause ?? new ReadPause(replica, new NetworkClock(time));
-        (_node, _replica, _grains) = (node, replica, grains);
+        (_node, _replica, _committees, _grains) = (node, replica, committees, grains);
         Parameters = committees.Current.Parameters;
         _held = new HeldSlivers(node, healer, grains, time);
         _metadata = new MetadataCache(_held, Parameters);
@@ -231,8 +232,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
     /// <summary>Slivers that are held are served, even when their shard has moved on: the new owner may not have it yet (control plane 5.1).</summary>
     private SliverKey HeldOrAssigned(SliverKey key)
     {
-        if (!_node.Store.ContainsSliver(key))
-            _intake.RequireAssigned(key.Shard);
+        if (!_node.Store.ContainsSliver(key) && _committees.Current.HolderOf(key.Shard).Name != _node.Name)
+            throw SliverIntake.NotAssigned(key.Shard);
         return key;
     }
 

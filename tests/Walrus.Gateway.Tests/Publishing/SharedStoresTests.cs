@@ -52,7 +52,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         Assert.Equal(3, created.Select(static one => one.Blob.Id).Distinct().Count());
         Assert.Equal([3u, 4u, 4u], created.Select(static one => one.Blob.Storage.End.Value - one.Blob.Storage.Start.Value));
         Assert.All(uploads.Counts, static sliver => Assert.Equal(1, sliver.Value));
-        Assert.Equal(20, uploads.Counts.Count);
+        Assert.Equal(fixture.Network.Nodes.Count, uploads.Counts.Count);
     }
 
     [Fact]
