@@ -7,6 +7,7 @@ using Walrus.Grains.Challenges;
 using Walrus.Grains.Time;
 using Walrus.Node.Http;
 using Walrus.Node.Tests.Support;
+using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Http;
 
@@ -115,11 +116,13 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     [Fact]
     public async Task A_storage_challenge_pauses_reads()
     {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 1, Seed = 84 });
+        BlobId blob = (await network.Client.StoreAsync(TestBlob.BytesOf(84, 100), epochs: 5)).BlobId;
+        DateTimeOffset start = DateTimeOffset.FromUnixTimeMilliseconds((long)network.Ledger.Read(static machine => machine.ChallengeSchedule!.PauseMs(0)));
+        await network.Clock.AdvanceAsync(start.AddMinutes(-1) - network.Clock.Read().Now, TestContext.Current.CancellationToken);
         FakeTimeProvider time = new();
-        long pauseMs = (long)fixture.Network.Ledger.Read(static machine => machine.ChallengeSchedule!.PauseMs(0));
-        ReadPause pause = new(fixture.Network.Ledger, new NetworkClock(time, DateTimeOffset.FromUnixTimeMilliseconds(pauseMs + 1)));
-        await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), pause: pause);
-        Task read = ((IBundleNode)node.Service).GetBundleAsync(fixture.Old.Id, Axis.Primary, Pairs(fixture.Old), TestContext.Current.CancellationToken).AsTask();
+        await using ServedNode node = await ServedNode.StartAsync(network.Nodes[0], pause: new ReadPause(network.Ledger, new NetworkClock(time, start)));
+        Task read = ((IBundleNode)node.Service).GetBundleAsync(blob, Axis.Primary, [new SliverPairIndex(0)], TestContext.Current.CancellationToken).AsTask();
         time.Advance(TimeSpan.FromSeconds(10));
         Assert.Contains("paused", (await Assert.ThrowsAsync<StorageNodeRefusalException>(() => read)).Message, StringComparison.Ordinal);
     }
