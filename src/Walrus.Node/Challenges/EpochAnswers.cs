@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Walrus.Client.Work;
 using Walrus.Core.Challenges;
-using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
@@ -11,7 +10,6 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Slivers;
 using Walrus.Ledger.Challenges;
-using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Challenges;
 
