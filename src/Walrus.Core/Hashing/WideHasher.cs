@@ -11,7 +11,11 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
 {
-    private static int MaxGroups => TLanes.GainsFromPairs ? 2 : 1;
+    private static int MaxGroups
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => TLanes.GainsFromPairs ? 2 : 1;
+    }
 
     /// <inheritdoc/>
     public override string Name => name;

@@ -42,13 +42,23 @@ public static class SliverVerifier
     private static void CheckRoots(
         Axis axis, IReadOnlyList<Sliver> slivers, SliverFault[] faults, VerifiedBlobMetadata metadata, EncodingOptions options)
     {
-        int[] sound = [.. Enumerable.Range(0, slivers.Count).Where(i => slivers[i].Axis == axis && faults[i] == SliverFault.None)];
-        Bytes32[] roots = SliverRoots.Compute(
-            metadata.Parameters, axis, metadata.SymbolSize, sound.Length, new SliverLines([.. sound.Select(i => slivers[i])]), options);
-        for (int i = 0; i < sound.Length; i++)
+        List<Sliver> distinct = [];
+        List<(int Sliver, int Root)> checks = [];
+        for (int i = 0; i < slivers.Count; i++)
         {
-            if (roots[i] != metadata.RootOf(slivers[sound[i]].Index, axis))
-                faults[sound[i]] = SliverFault.RootMismatch;
+            if (slivers[i].Axis != axis || faults[i] != SliverFault.None)
+                continue;
+            // A root depends on the data alone, and a small blob has long runs of slivers that are all padding.
+            if (distinct.Count == 0 || !slivers[i].Data.Span.SequenceEqual(distinct[^1].Data.Span))
+                distinct.Add(slivers[i]);
+            checks.Add((i, distinct.Count - 1));
+        }
+
+        Bytes32[] roots = SliverRoots.Compute(metadata.Parameters, axis, metadata.SymbolSize, distinct.Count, new SliverLines([.. distinct]), options);
+        foreach ((int sliver, int root) in checks)
+        {
+            if (roots[root] != metadata.RootOf(slivers[sliver].Index, axis))
+                faults[sliver] = SliverFault.RootMismatch;
         }
     }
 }

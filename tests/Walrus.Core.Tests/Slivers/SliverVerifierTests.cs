@@ -28,6 +28,13 @@ public sealed class SliverVerifierTests
     }
 
     [Fact]
+    public void The_data_of_a_good_sliver_do_not_pass_for_the_next_one()
+    {
+        Sliver good = Blob.Sliver(Axis.Primary, 0), copy = new(Axis.Primary, new SliverIndex(1), good.SymbolSize, good.Data);
+        Assert.Equal([SliverFault.None, SliverFault.RootMismatch, SliverFault.None], SliverVerifier.Check([good, copy, Blob.Sliver(Axis.Primary, 2)], Blob.Metadata));
+    }
+
+    [Fact]
     public void A_changed_bit_is_found_wherever_it_is() =>
         Gen.Select(Gen.Enum<Axis>(), Gen.Int[0, 9], Gen.Int[0, 10_000], Gen.Int[0, 7]).Sample((axis, index, place, bit) =>
         {
