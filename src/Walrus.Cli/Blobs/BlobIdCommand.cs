@@ -2,8 +2,10 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Ledger;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -94,5 +96,28 @@ internal static class LocalGateway
         {
             return false;
         }
+    }
+}
+
+/// <summary>Asks a gateway for the shards of its network. A class of its own, so that nothing of HTTP is loaded before it is wanted.</summary>
+internal static class NetworkShards
+{
+    /// <exception cref="CommandFailedException">The gateway does not answer.</exception>
+    public static RedStuffParameters Fetch(Uri url, CommandConsole console)
+    {
+        RedStuffParameters? parameters = null;
+        Gateway.Run(async cancellation =>
+        {
+            using Gateway gateway = new(url, console.Network);
+            try
+            {
+                parameters = Gateway.ParametersOf(await gateway.Ledger.GetInfoAsync(cancellation));
+            }
+            catch (LedgerApiException failed)
+            {
+                throw new CommandFailedException(failed.Message, "To compute the id without a gateway, use --n-shards.");
+            }
+        });
+        return parameters!;
     }
 }

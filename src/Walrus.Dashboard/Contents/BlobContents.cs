@@ -14,7 +14,7 @@ namespace Walrus.Dashboard.Contents;
 
 /// <summary>
 /// Reads blobs for people who look into them, verified as for any reader. Bounded: a page shows the beginning of a blob, and files of quilts
-/// that are not too large. Where reading costs something it reads nothing, for viewers pay nobody.
+/// that are not too large. If reads have a price it reads nothing, because viewers do not pay.
 /// </summary>
 public sealed class BlobContents(LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ReadPause pause)
 {
@@ -24,7 +24,7 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
     /// <summary>Bytes of the largest quilt that is looked into.</summary>
     public const int LargestQuilt = 16 << 20;
 
-    /// <summary>What is in a blob, as far as a page can show it.</summary>
+    /// <summary>The content of a blob, as far as a page can show it.</summary>
     public async Task<BlobInsight> LookAsync(BlobId blob, CancellationToken cancellation)
     {
         try

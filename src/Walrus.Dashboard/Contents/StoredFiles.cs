@@ -71,7 +71,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
     {
         if (_files.TryGetValue(quilt, out ImmutableArray<string> known))
             return known;
-        // Viewers pay nobody.
+        // Viewers do not pay.
         if (replica.Read(static machine => machine.Prices.Read) > 0)
             return [];
         if (_files.Count >= MaxRemembered)

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Dashboard.Contents;
 
-/// <summary>What the gateway answered to an upload.</summary>
+/// <summary>The gateway's response to an upload.</summary>
 /// <param name="Blob">The blob that is stored now; null when it is not.</param>
 /// <param name="WasKnown">Whether the network had it already.</param>
 /// <param name="Trouble">Why it is not stored, in the gateway's words.</param>

@@ -4,7 +4,7 @@ using Walrus.Ledger.Errors;
 namespace Walrus.Cli.Network;
 
 /// <summary>Says why the ledger refused a transaction, and what its user can do.</summary>
-internal static class LedgerRefusal
+internal static class LedgerFailure
 {
     private const string OtherObject = "`walrus list-blobs` and `walrus list-staked-wal` show what the account owns, `walrus info committee` shows the storage nodes. For another account, use --wallet.";
 

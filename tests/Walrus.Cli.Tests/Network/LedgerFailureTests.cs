@@ -4,7 +4,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Cli.Tests.Network;
 
-public sealed class LedgerRefusalTests
+public sealed class LedgerFailureTests
 {
     [Theory]
     [InlineData(Reason.EInsufficientBalance, "does not have enough WAL", "--wallet")]
@@ -16,7 +16,7 @@ public sealed class LedgerRefusalTests
     [InlineData("EReasonOfTomorrow", "does not allow this", "try again later")]
     public void A_reason_comes_with_its_meaning_and_a_way_out(string reason, string meaning, string next)
     {
-        CommandFailedException failed = LedgerRefusal.Explain(new TransactionAbortedException(reason));
+        CommandFailedException failed = LedgerFailure.Explain(new TransactionAbortedException(reason));
         Assert.Contains(meaning, failed.Message, StringComparison.Ordinal);
         Assert.EndsWith($"({reason}).", failed.Message, StringComparison.Ordinal);
         Assert.Contains(next, failed.Next, StringComparison.Ordinal);
