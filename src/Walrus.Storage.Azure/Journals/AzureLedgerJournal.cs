@@ -6,7 +6,7 @@ namespace Walrus.Storage.Journals;
 /// <summary>
 /// A journal in append blobs: segments of checksummed records chained one to the next. There is no lock; every append names the
 /// length that the segment must have, so that of two writers one is told that the other was here, and a segment is sealed before
-/// the next is started. The bytes are described in <c>docs/storage-format.md</c>.
+/// the next is started. The bytes are described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class AzureLedgerJournal : ILedgerJournal
 {

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Slivers;
 /// <summary>
 /// A sliver store in a folder: every payload once, in self-describing, checksummed records of append-only segment files, and an
 /// index of them in RocksDB, of which the segments are the write-ahead log. The bytes are described in
-/// <c>docs/storage-format.md</c>.
+/// <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class EmbeddedSliverStore : ISliverStore, IBitRot
 {

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Checkpoints;
 
 /// <summary>
 /// Signatures in a folder: a file for each hand-over, and two that take the newest checkpoints in turn, so that a torn write costs the
-/// newer one at most. The bytes are described in <c>docs/storage-format.md</c>.
+/// newer one at most. The bytes are described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class LocalCheckpointStore : ICheckpointStore
 {

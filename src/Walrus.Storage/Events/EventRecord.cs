@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace Walrus.Storage.Events;
 
-/// <summary>How a run lies in a segment: <c>magic, length u32, first u64, height u64, count u32, checksum u32 ‖ bytes</c> (<c>docs/storage-format.md</c>).</summary>
+/// <summary>
+/// How a run lies in a segment: <c>magic, length u32, first u64, height u64, count u32, checksum u32 ‖ bytes</c>
+/// (<c>docs/reference/storage-format.md</c>).
+/// </summary>
 internal readonly record struct EventRecord(int Length, ulong First, ulong Height, uint Count, uint Sum)
 {
     public const int HeaderLength = 32;

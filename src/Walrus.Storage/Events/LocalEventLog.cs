@@ -6,7 +6,7 @@ namespace Walrus.Storage.Events;
 
 /// <summary>
 /// A log of events in a folder: segment files, of which only the last can be torn, because each is synced before the next begins. The bytes
-/// are described in <c>docs/storage-format.md</c>.
+/// are described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class LocalEventLog : ILedgerEventLog
 {

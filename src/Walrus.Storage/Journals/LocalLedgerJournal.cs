@@ -7,7 +7,7 @@ namespace Walrus.Storage.Journals;
 /// <summary>
 /// A journal in a folder: segment files of checksummed records chained one to the next, a lock file, and a file that names the
 /// durable head. One instance serves all writers and readers of a process; further instances can read while it grows.
-/// The bytes are described in <c>docs/storage-format.md</c>.
+/// The bytes are described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 public sealed class LocalLedgerJournal : ILedgerJournal
 {

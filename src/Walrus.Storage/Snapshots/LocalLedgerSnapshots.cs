@@ -132,7 +132,8 @@ public sealed class SnapshotDamagedException(string path, string what) : Storage
 
 /// <summary>
 /// How a snapshot lies in its file: a magic with the version, then frames of <c>length u32 ‖ checksum u32 ‖ bytes</c>, then one of
-/// length 2^32 - 1 whose bytes are the number of frames before it, u64 (<c>docs/storage-format.md</c>). Checksums continue from the number of the frame.
+/// length 2^32 - 1 whose bytes are the number of frames before it, u64 (<c>docs/reference/storage-format.md</c>). Checksums continue from
+/// the number of the frame.
 /// </summary>
 internal static class SnapshotFile
 {

@@ -3,7 +3,9 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Storage.Tests.Journals;
 
-/// <summary>The bytes of version 2, as <c>docs/storage-format.md</c> gives them. A change here needs a new version there.</summary>
+/// <summary>
+/// The bytes of version 2, as <c>docs/reference/storage-format.md</c> gives them. A change here needs a new version there.
+/// </summary>
 public sealed class JournalFormatTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

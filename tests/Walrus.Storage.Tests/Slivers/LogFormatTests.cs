@@ -4,7 +4,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>The bytes of version 3, as <c>docs/storage-format.md</c> gives them. A change here needs a new version there.</summary>
+/// <summary>
+/// The bytes of version 3, as <c>docs/reference/storage-format.md</c> gives them. A change here needs a new version there.
+/// </summary>
 public sealed class LogFormatTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
