@@ -64,7 +64,6 @@ public static class GatewayApi
             : ActivatorUtilities.CreateInstance<Aggregator>(services, quilts, blocked);
         ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
         AggregatorEndpoints.Map(routes, aggregator, payments, guard, options.Reading);
-        new ReadChannelEndpoint(payments).Map(routes);
     }
 
     private static void MapPublisher(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, IMeterFactory meters, Blocklist? blocked)

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 
 namespace Walrus.Http;
 
@@ -33,6 +34,10 @@ internal static class Answers
 
     public static Task JsonAsync(this HttpContext http, Action<Utf8JsonWriter> write, int code = StatusCodes.Status200OK) =>
         http.SendAsync(code, WalrusJson.MediaType, WalrusJson.ToUtf8(write));
+
+    /// <summary>Sends a record that <see cref="ApiJson"/> knows.</summary>
+    public static Task RecordAsync(this HttpContext http, object body, int code = StatusCodes.Status200OK) =>
+        http.JsonAsync(json => ApiJson.Write(json, body), code);
 
     /// <summary>Sends JSON in the wrapper that storage nodes use.</summary>
     public static Task SuccessAsync(this HttpContext http, int code, Action<Utf8JsonWriter> writeData) =>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Availability;
 
@@ -38,7 +39,7 @@ public static class BlobEnds
     public static async Task<BlobEnd?> FindPastEndAsync(this LedgerClient ledger, BlobId blob, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(ledger);
-        LedgerEventPage oldest = await ledger.GetJsonAsync($"{Events}?limit=1", LedgerAnswerReader.Events, cancellation).ConfigureAwait(false);
+        LedgerEventPage oldest = await ledger.GetJsonAsync($"{Events}?limit=1", EventPageBody.Read, cancellation).ConfigureAwait(false);
         ulong first = oldest.Events is [var kept, ..] ? kept.Position : oldest.Next;
         BlobStory story = new(blob);
         for (ulong next = Math.Max(first, oldest.End - Math.Min(oldest.End, MostEvents)); next < oldest.End;)
@@ -65,7 +66,7 @@ public static class BlobEnds
         /// <summary>Reads a page of events; returns where the next begins.</summary>
         public ulong Add(JsonElement page)
         {
-            LedgerEventPage events = LedgerAnswerReader.Events(page);
+            LedgerEventPage events = EventPageBody.Read(page);
             foreach (LedgerEventAnswer item in events.Events)
             {
                 int before = _ends.Count;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
@@ -14,6 +15,6 @@ public static class LedgerBlobs
         ArgumentNullException.ThrowIfNull(ledger);
         LedgerObjectAnswer found = await ledger.GetObjectAsync(id, cancellation).ConfigureAwait(false);
         JsonElement blob = found.Fields.TryMember("blob", out JsonElement held) ? held : found.Fields;
-        return found.Type is "blob" or "sharedBlob" ? LedgerBlobReader.Read(blob) : null;
+        return found.Type is "blob" or "sharedBlob" ? ApiJson.Read<BlobObjectBody>(blob).ToBlob() : null;
     }
 }

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text.Json;
 using Walrus.Client.Buffers;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core;
 using Walrus.Core.Bcs;
@@ -28,19 +29,20 @@ public sealed class LedgerClient(HttpClient http)
     /// <summary>Where the network stands.</summary>
     /// <exception cref="LedgerApiException">It cannot be reached, or refuses. So with every method here.</exception>
     public Task<LedgerInfo> GetInfoAsync(CancellationToken cancellation = default) =>
-        GetJsonAsync("/v1/ledger/info", LedgerAnswerReader.Info, cancellation);
+        GetJsonAsync("/v1/ledger/info", static json => ApiJson.Read<LedgerInfoBody>(json).ToInfo(), cancellation);
 
     /// <summary>An account and a page of what it owns.</summary>
     public Task<LedgerAccount> GetAccountAsync(Address address, ObjectId? after = null, int limit = 100, CancellationToken cancellation = default) =>
-        GetJsonAsync(Path($"/v1/ledger/accounts/{address}?limit={limit}{(after is { } id ? $"&after={id}" : "")}"), LedgerAnswerReader.Account, cancellation);
+        GetJsonAsync(Path($"/v1/ledger/accounts/{address}?limit={limit}{(after is { } id ? $"&after={id}" : "")}"),
+            static json => ApiJson.Read<AccountBody>(json).ToAccount(), cancellation);
 
     /// <summary>An object.</summary>
     public Task<LedgerObjectAnswer> GetObjectAsync(ObjectId id, CancellationToken cancellation = default) =>
-        GetJsonAsync($"/v1/ledger/objects/{id}", LedgerAnswerReader.Object, cancellation);
+        GetJsonAsync($"/v1/ledger/objects/{id}", static json => new LedgerObjectAnswer(ObjectId.Parse(json.Text("id")), json.Text("type"), json.Clone()), cancellation);
 
     /// <summary>A page of events from a position on, of some kinds if any are named.</summary>
     public Task<LedgerEventPage> GetEventsAsync(ulong from, int limit = 100, IReadOnlyCollection<string>? kinds = null, CancellationToken cancellation = default) =>
-        GetJsonAsync(Path($"/v1/ledger/events?from={from}&limit={limit}{Kinds(kinds)}"), LedgerAnswerReader.Events, cancellation);
+        GetJsonAsync(Path($"/v1/ledger/events?from={from}&limit={limit}{Kinds(kinds)}"), EventPageBody.Read, cancellation);
 
     /// <summary>A block.</summary>
     public Task<Block> GetBlockAsync(ulong height, CancellationToken cancellation = default) =>

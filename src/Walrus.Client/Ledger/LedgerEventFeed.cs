@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Walrus.Client.Json;
 
 namespace Walrus.Client.Ledger;
 
@@ -55,7 +56,7 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
             try
             {
                 using JsonDocument json = JsonDocument.Parse(data.ToArray());
-                return LedgerAnswerReader.Event(json.RootElement);
+                return ApiJson.Read<LedgerEventBody>(json.RootElement).ToEvent();
             }
             catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException)
             {

@@ -47,5 +47,5 @@ public static class LedgerNodes
     private static NodeVotes ReadVotes(JsonElement json) =>
         new(Amount(json, "storagePrice"), Amount(json, "writePrice"), Amount(json, "readPrice"), Amount(json, "nodeCapacity"));
 
-    private static ulong Amount(JsonElement json, string name) => ulong.Parse(json.Text(name), NumberStyles.None, CultureInfo.InvariantCulture);
+    private static ulong Amount(JsonElement json, string name) => Json.Amount.Parse(json.Text(name));
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
@@ -19,22 +20,23 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
     public async IAsyncEnumerable<LedgerBlob> GetBlobsAsync(BlobId? blob = null, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        string? wanted = blob?.ToString();
-        await foreach (LedgerObjectAnswer item in GetAsync(BlobType, json => wanted is null || (json.TryText("blobId", out string? id) && id == wanted), cancellation).ConfigureAwait(false))
-            yield return LedgerBlobReader.Read(item.Fields);
+        await foreach (LedgerObjectAnswer item in GetAsync(BlobType, owned => blob is null || owned.BlobId == blob, cancellation).ConfigureAwait(false))
+            yield return ApiJson.Read<BlobObjectBody>(item.Fields).ToBlob();
     }
 
     /// <summary>The account's objects of a type, such as <c>stakedWal</c>, in the order of their ids.</summary>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
     public IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, CancellationToken cancellation = default) => GetAsync(type, static _ => true, cancellation);
 
-    private async IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, Func<JsonElement, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellation)
+    private async IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, Func<OwnedObjectBody, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        string? after = null;
+        ObjectId? after = null;
         do
         {
             string path = LedgerClient.Path($"/v1/ledger/accounts/{owner}?limit={PageSize}{(after is null ? "" : $"&after={after}")}");
-            (ObjectId[] ids, after) = await GetPageAsync(path, json => ReadPage(json, type, isWanted), cancellation).ConfigureAwait(false);
+            AccountBody? page = await FindPageAsync(path, cancellation).ConfigureAwait(false);
+            after = page?.After;
+            IEnumerable<ObjectId> ids = page?.Objects.Where(owned => owned.Type == type && isWanted(owned)).Select(static owned => owned.Id) ?? [];
             foreach (ObjectId[] some in ids.Chunk(AtOnce))
             {
                 foreach (LedgerObjectAnswer? item in await Task.WhenAll(some.Select(id => FindAsync(id, cancellation))).ConfigureAwait(false))
@@ -47,25 +49,17 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
         while (after is not null);
     }
 
-    /// <summary>A page; an empty one for an account that the ledger does not know, because it never got anything.</summary>
-    private async Task<(ObjectId[] Ids, string? After)> GetPageAsync(string path, Func<JsonElement, (ObjectId[] Ids, string? After)> read, CancellationToken cancellation)
+    /// <summary>A page; null for an account that the ledger does not know, because it never got anything.</summary>
+    private async Task<AccountBody?> FindPageAsync(string path, CancellationToken cancellation)
     {
         try
         {
-            return await ledger.GetJsonAsync(path, read, cancellation).ConfigureAwait(false);
+            return await ledger.GetJsonAsync(path, ApiJson.Read<AccountBody>, cancellation).ConfigureAwait(false);
         }
         catch (LedgerApiException unknown) when (unknown.Reason == "ACCOUNT_NOT_FOUND")
         {
-            return ([], null);
+            return null;
         }
-    }
-
-    private static (ObjectId[] Ids, string? After) ReadPage(JsonElement json, string type, Func<JsonElement, bool> isWanted)
-    {
-        ObjectId[] ids = [.. json.Member("objects").EnumerateArray()
-            .Where(item => item.Text("type") == type && isWanted(item))
-            .Select(static item => ObjectId.TryParse(item.Text("id"), out ObjectId id) ? id : throw new FormatException("'id' is not an object id."))];
-        return (ids, json.TryText("after", out string? after) ? after : null);
     }
 
     /// <summary>The object; null if it went between two requests.</summary>

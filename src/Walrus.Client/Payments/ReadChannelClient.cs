@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
@@ -29,7 +30,7 @@ public sealed class ReadChannelClient
     /// <summary>What the gateway wants, and where the channel stands.</summary>
     /// <exception cref="LedgerApiException">The gateway cannot be reached, or refuses. So with every method here.</exception>
     public Task<PaymentTerms> GetTermsAsync(CancellationToken cancellation = default) =>
-        _ledger.GetJsonAsync($"/v1/read-channels/{_reader}", Read, cancellation);
+        _ledger.GetJsonAsync($"/v1/read-channels/{_reader}", ReadTermsBody.Read, cancellation);
 
     /// <summary>Pays into the channel, which this opens if there is none.</summary>
     /// <exception cref="TransactionAbortedException">The ledger refuses: the account has less, or the channel is closing. So with every method that spends.</exception>
@@ -58,26 +59,4 @@ public sealed class ReadChannelClient
         PaymentTerms terms = await GetTermsAsync(cancellation).ConfigureAwait(false);
         return await _account.SubmitAsync(new TransactionBuilder().Add(command(terms.Gateway)), cancellation).ConfigureAwait(false);
     }
-
-    private static PaymentTerms Read(JsonElement json)
-    {
-        ChannelTerms? channel = json.Member("channel") is { ValueKind: JsonValueKind.Object } open ? ReadChannel(open) : null;
-        string gateway = json.Text("gateway");
-        return new PaymentTerms(
-            Address.TryParse(gateway, out Address address) ? address : throw new FormatException($"'{gateway}' is not an address."),
-            Amount(json, "readPricePerMib"), new Epoch(json.Number32("leastExpiry")), 0, channel);
-    }
-
-    private static ChannelTerms ReadChannel(JsonElement json)
-    {
-        ulong covered = Amount(json, "coveredBytes");
-        return new ChannelTerms(
-            ObjectId.TryParse(json.Text("id"), out ObjectId id) ? id : throw new FormatException("'id' is not a channel."),
-            Amount(json, "balance"), Amount(json, "settledBytes"), covered, Amount(json, "deliveredBytes"),
-            RequiredBytes: covered < ulong.MaxValue ? covered + 1 : covered,
-            json.OptionalNumber("withdrawableFrom") is null ? null : new Epoch(json.Number32("withdrawableFrom")));
-    }
-
-    private static ulong Amount(JsonElement json, string name) =>
-        ulong.TryParse(json.Text(name), NumberStyles.None, CultureInfo.InvariantCulture, out ulong amount) ? amount : throw new FormatException($"'{name}' is not an amount.");
 }

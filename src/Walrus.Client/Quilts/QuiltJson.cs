@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
 
@@ -12,17 +13,7 @@ public static class QuiltJson
     {
         ArgumentNullException.ThrowIfNull(json);
         ArgumentNullException.ThrowIfNull(index);
-        json.WriteStartArray();
-        foreach (QuiltPatch patch in index.Patches)
-        {
-            json.WriteStartObject();
-            json.WriteString("identifier", patch.Identifier);
-            json.WriteString("patch_id", patch.IdIn(quilt).ToString());
-            WriteTags(json, patch.Tags);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        ApiJson.Write(json, index.Patches.Select(file => new QuiltPatchBody(file.Identifier, file.IdIn(quilt).ToString(), new(file.Tags.Entries))).ToArray());
     }
 
     /// <summary>Writes the field <c>storedQuiltBlobs</c>: where each stored file lies (HTTP API 5.2).</summary>
@@ -30,20 +21,8 @@ public static class QuiltJson
     {
         ArgumentNullException.ThrowIfNull(json);
         ArgumentNullException.ThrowIfNull(files);
-        json.WriteStartArray("storedQuiltBlobs");
-        foreach (QuiltPatch patch in files)
-        {
-            json.WriteStartObject();
-            json.WriteString("identifier", patch.Identifier);
-            json.WriteString("quiltPatchId", patch.IdIn(quilt).ToString());
-            json.WriteStartArray("range");
-            json.WriteNumberValue(patch.Columns.Start.Value);
-            json.WriteNumberValue(patch.Columns.End.Value);
-            json.WriteEndArray();
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        json.WritePropertyName("storedQuiltBlobs");
+        ApiJson.Write(json, StoredPatchBody.Of(quilt, files));
     }
 
     /// <summary>Writes the field <c>tags</c>.</summary>

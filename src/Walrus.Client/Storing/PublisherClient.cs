@@ -3,9 +3,11 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Storing;
 
@@ -51,6 +53,15 @@ public sealed class PublisherClient(HttpClient http)
         return new Uri(path.ToString(), UriKind.Relative);
     }
 
+    /// <exception cref="StoreRefusedException">The answer is an error, which may come with status 200.</exception>
+    private static StoreReceipt ToReceipt(HttpStatusCode code, JsonElement json) => ApiJson.Read<BlobStoreResultBody>(json) switch
+    {
+        { NewlyCreated: { BlobObject: var blob } created } => new(blob.BlobId, blob.Id, created.SharedBlobObject, new Epoch(blob.Storage.EndEpoch), created.Cost, json),
+        { AlreadyCertified: { } existing } => new(existing.BlobId, null, null, new Epoch(existing.EndEpoch), 0, json),
+        { MarkedInvalid: { } invalid } => throw new StoreRefusedException(code, "BLOB_INVALID", null, $"The network knows blob {invalid.BlobId} to be encoded wrongly."),
+        _ => throw new StoreRefusedException(code, null, null, json.Member("error").Text("errorMsg")),
+    };
+
     private static StoreReceipt Read(HttpStatusCode code, ReadOnlyMemory<byte> body)
     {
         if (ErrorEnvelope.TryParse(body, (int)code, out _))
@@ -58,7 +69,7 @@ public sealed class PublisherClient(HttpClient http)
         try
         {
             using JsonDocument json = JsonDocument.Parse(body);
-            return StoreAnswer.Read(code, json.RootElement);
+            return ToReceipt(code, json.RootElement.Clone());
         }
         catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException)
         {

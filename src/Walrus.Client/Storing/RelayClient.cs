@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Client.Payments;
 using Walrus.Core;
 using Walrus.Core.Encoding;
@@ -63,10 +64,7 @@ public sealed class RelayClient(HttpClient http)
 
     private static ConfirmationCertificate ReadCertificate(JsonElement answer)
     {
-        JsonElement certificate = answer.Member("confirmation_certificate");
-        return new ConfirmationCertificate(
-            [.. certificate.Member("signers").EnumerateArray().Select(static signer => signer.GetUInt16())],
-            certificate.Member("serialized_message").EnumerateArray().Select(static item => item.GetByte()).ToArray(),
-            certificate.Base64("signature"));
+        CertificateBody certificate = ApiJson.Read<RelayedBlobBody>(answer).Certificate;
+        return new ConfirmationCertificate([.. certificate.Signers], certificate.SerializedMessage.ToArray(), certificate.Signature);
     }
 }

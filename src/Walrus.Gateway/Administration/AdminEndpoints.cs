@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Http;
@@ -70,24 +71,11 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
     {
         RehearsalReport? report = null;
         return NodeAnswers.ControlAsync(
-            http, async (index, cancellation) => (report = await nodes.RehearseAsync(index, cancellation)) is not null, Refusal, _ => http.JsonAsync(json => Write(json, report!)));
+            http, async (index, cancellation) => (report = await nodes.RehearseAsync(index, cancellation)) is not null, Refusal, _ => http.RecordAsync(ToBody(report!)));
     }
 
-    private static void Write(Utf8JsonWriter json, RehearsalReport report)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("blobs", report.Blobs);
-        json.WriteNumber("shards", report.Shards);
-        json.WriteStartArray("failing");
-        foreach (ShardIndex shard in report.Failing)
-            json.WriteNumberValue(shard.Value);
-        json.WriteEndArray();
-        json.WriteStartArray("lacking");
-        foreach (BlobId blob in report.Lacking)
-            json.WriteStringValue(blob.ToString());
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    private static RehearsalBody ToBody(RehearsalReport report) =>
+        new(report.Blobs, report.Shards, [.. report.Failing.Select(static shard => shard.Value)], report.Lacking);
 
     /// <summary>Moves the network's time up to the ledger's, if a wrong clock had written a later one.</summary>
     private async Task CatchUpAsync(HttpContext http)

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Json;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Payments;
 
@@ -27,6 +28,8 @@ internal static class AggregatorEndpoints
         Map("/v1alpha/blobs/{blob_id}/stream", new StreamEndpoint(aggregator, delivery, attributes).ReadAsync);
         Map("/v1alpha/blobs/concat", concat.ReadAsync);
         routes.MapPost("/v1alpha/blobs/concat", guard.Around(concat.ReadPostedAsync));
+        routes.MapMethods("/v1/read-channels/{reader}", Reading, Refusals.Guard(async http =>
+            await http.RecordAsync(ReadTermsBody.Of(await payments.TermsForAsync(http.Address("reader"), http.RequestAborted)))));
 
         void Map(string path, Func<HttpContext, IDisposable, Task> read) => routes.MapMethods(path, Reading, guard.Around(read));
     }

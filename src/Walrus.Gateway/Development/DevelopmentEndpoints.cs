@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
@@ -78,31 +79,20 @@ internal sealed class DevelopmentEndpoints(
         else
             throw RefusalException.Malformed("the body must be {\"seconds\":n} or {\"epochs\":n}");
         ClockReading reading = clock.Read();
-        await http.JsonAsync(json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("now", reading.Now);
-            json.WriteNumber("epoch", reading.Epoch.Value);
-            json.WriteEndObject();
-        });
+        await http.RecordAsync(new ClockBody(reading.Now, reading.Epoch.Value));
     }
 
     private async Task PayAsync(HttpContext http)
     {
         using JsonDocument body = await ReadBodyAsync(http);
-        if (!body.RootElement.TryGetProperty("address", out JsonElement text) || !Address.TryParse(text.GetString(), out Address address))
+        if (!body.RootElement.TryText("address", out string? text) || !Address.TryParse(text, out Address address))
             throw RefusalException.Malformed("'address' must be 0x and hexadecimal digits");
         if (!body.RootElement.TryGetProperty("amount", out JsonElement number) || !TryGetAmount(number, out ulong amount))
             throw RefusalException.Malformed("'amount' must be a whole number of FROST above 0");
         try
         {
             TransactionEffects effects = await submitters.For(faucet).SubmitAsync(new TransactionBuilder().Add(new TransferWal(address, amount)), http.RequestAborted);
-            await http.JsonAsync(json =>
-            {
-                json.WriteStartObject();
-                json.WriteString("txDigest", effects.Digest.ToString());
-                json.WriteEndObject();
-            });
+            await http.RecordAsync(new FaucetBody(effects.Digest.ToString()));
         }
         catch (LedgerRefusedException refused)
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Gateway.Development;
@@ -10,15 +11,7 @@ namespace Walrus.Gateway.Development;
 internal static class NodeAnswers
 {
     /// <summary>The nodes as JSON.</summary>
-    public static Task ListAsync(HttpContext http, IReadOnlyList<ControlledNode> nodes) => http.JsonAsync(json =>
-    {
-        json.WriteStartObject();
-        json.WriteStartArray("nodes");
-        foreach (ControlledNode node in nodes)
-            Write(json, node);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    });
+    public static Task ListAsync(HttpContext http, IReadOnlyList<ControlledNode> nodes) => http.RecordAsync(new NodeListBody([.. nodes.Select(ToBody)]));
 
     /// <summary>Controls the node whose index is in the path.</summary>
     /// <param name="http">The request.</param>
@@ -43,50 +36,9 @@ internal static class NodeAnswers
     }
 
     /// <summary>An empty object: it was done.</summary>
-    public static Task DoneAsync(HttpContext http) => http.JsonAsync(static json =>
-    {
-        json.WriteStartObject();
-        json.WriteEndObject();
-    });
+    public static Task DoneAsync(HttpContext http) => http.JsonAsync(static json => json.WriteRawValue("{}"));
 
-    private static void Write(Utf8JsonWriter json, ControlledNode node)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("index", node.Index);
-        json.WriteString("id", node.NodeId);
-        json.WriteString("name", node.Name);
-        json.WriteString("url", node.Url.ToString().TrimEnd('/'));
-        json.WriteString("state", node.State);
-        json.WriteStartArray("shards");
-        foreach (int shard in node.Shards)
-            json.WriteNumberValue(shard);
-        json.WriteEndArray();
-        json.WriteString("status", node.Status);
-        if (node.Backlog is { } backlog)
-            json.WriteNumber("backlog", backlog);
-        else
-            json.WriteNull("backlog");
-        json.WritePropertyName("scrub");
-        Write(json, node.Scrub);
-        json.WriteEndObject();
-    }
-
-    private static void Write(Utf8JsonWriter json, ScrubState? scrub)
-    {
-        if (scrub is null)
-        {
-            json.WriteNullValue();
-            return;
-        }
-
-        json.WriteStartObject();
-        json.WriteBoolean("running", scrub.IsRunning);
-        if (scrub.Ended is { } ended)
-            json.WriteString("ended", ended);
-        else
-            json.WriteNull("ended");
-        json.WriteNumber("entries", scrub.Entries);
-        json.WriteNumber("damaged", scrub.Damaged);
-        json.WriteEndObject();
-    }
+    private static NodeBody ToBody(ControlledNode node) => new(
+        node.Index, node.NodeId, node.Name, node.Url.ToString().TrimEnd('/'), node.State, node.Shards, node.Status, node.Backlog,
+        node.Scrub is { } scrub ? new ScrubBody(scrub.IsRunning, scrub.Ended, scrub.Entries, scrub.Damaged) : null);
 }

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Walrus.Client.Auditing;
+using Walrus.Client.Json;
 using Walrus.OpenApi;
 using Walrus.OpenApi.Pages;
 
@@ -21,7 +23,24 @@ public static class GatewayDocument
             new ApiSection("ledger", "The ledger, from this process's replica.", LedgerCalls.All),
             new ApiSection("service", "The service itself.", [ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body"), Status, Status.AsHead("The same without a body")]),
         ],
-        new JsonObject(ApiDocument.ReadSchemas(typeof(GatewayDocument).Assembly).Concat(LedgerSchemas.Create()).Select(static schema => KeyValuePair.Create(schema.Key, schema.Value?.DeepClone()))));
+        Schemas());
+
+    private static JsonObject Schemas()
+    {
+        Type[] bodies =
+        [
+            typeof(BlobStoreResultBody), typeof(BlobBody), typeof(StorageResourceBody), typeof(ResourceOperationBody), typeof(QuiltStoreResultBody),
+            typeof(QuiltPatchBody), typeof(RelayedBlobBody), typeof(ProblemBody), typeof(ReadTermsBody), typeof(LedgerInfoBody),
+            typeof(CommitteeBody), typeof(AccountBody), typeof(EventPageBody), typeof(EffectsBody), typeof(BlockBody),
+            typeof(CheckpointBody), typeof(HandoverBody), typeof(GenesisBody), typeof(ProofBody), typeof(StorageReservationBody),
+            typeof(BlobObjectBody), typeof(SharedBlobBody),
+        ];
+        JsonObject schemas = new BodySchemas(ApiJson.Writing, bodies).AddTo(ApiDocument.ReadSchemas(typeof(GatewayDocument).Assembly));
+        new BodySchemas(TranscriptJson.Default.Options, typeof(ChallengeTranscript)).AddTo(schemas);
+        foreach (KeyValuePair<string, JsonNode?> schema in LedgerSchemas.Create())
+            schemas.Add(schema);
+        return schemas;
+    }
 
     private static Operation Status { get; } = new("GET", "/status", "getStatus", "Whether the process serves") { Answers = [new Answer(200, "OK", Content.Text)] };
 }

@@ -4,20 +4,21 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Objects;
+using Walrus.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
 /// <summary>Schemas of what the ledger holds, made from its records: every event, command and object there is.</summary>
 internal static class LedgerSchemas
 {
-    // Their JSON has a form of its own: schemas.json describes it.
+    // These have records of their own for their JSON, and their schemas follow from those.
     private static readonly Type[] Described = [typeof(StorageReservation), typeof(BlobObject), typeof(SharedBlob)];
 
     public static IEnumerable<KeyValuePair<string, JsonNode?>> Create() =>
     [
         .. Family("Event", "kind", RecordSchema.KindsOf(typeof(EventBody)), OfEvent),
-        .. Family("Command", "kind", RecordSchema.KindsOf(typeof(Command)), static command => WithLabel("kind", command.Name, RecordSchema.Of(command))),
-        .. Family("LedgerObject", "type", [.. RecordSchema.KindsOf(typeof(LedgerObject)), typeof(StorageNode)], static item => WithLabel("type", ObjectJson.TypeOf(item), RecordSchema.Of(item))),
+        .. Family("Command", "kind", RecordSchema.KindsOf(typeof(Command)), static command => BodySchemas.WithLabel("kind", command.Name, RecordSchema.Of(command))),
+        .. Family("LedgerObject", "type", [.. RecordSchema.KindsOf(typeof(LedgerObject)), typeof(StorageNode)], static item => BodySchemas.WithLabel("type", LedgerJson.TypeOf(item), RecordSchema.Of(item))),
     ];
 
     /// <summary>A schema for each kind, and one that is any of them and tells them apart by <paramref name="label"/>.</summary>
@@ -41,11 +42,4 @@ internal static class LedgerSchemas
         new("kind", new JsonObject { ["const"] = kind.Name }),
         new("fields", RecordSchema.Of(kind)),
     ]);
-
-    private static JsonObject WithLabel(string label, string value, JsonObject schema)
-    {
-        schema["required"]!.AsArray().Insert(0, label);
-        schema["properties"]!.AsObject().Insert(0, label, new JsonObject { ["const"] = value });
-        return schema;
-    }
 }

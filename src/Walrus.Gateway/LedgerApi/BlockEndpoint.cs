@@ -33,15 +33,11 @@ internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, Le
             await replica.RequireCaughtUpAsync(http.RequestAborted);
         Block block = await archive.FindAsync(height, http.RequestAborted)
             ?? throw Refusals.Ledger(ErrorStatus.NotFound, "BLOCK_NOT_FOUND", $"there is no block {height} yet");
-        if (LedgerReads.WantsBcs(http.Request))
-        {
-            await LedgerReads.AnswerBcsAsync(http, reads.Height, BcsFormat.ToBytes(block));
-            return;
-        }
 
-        List<TransactionEffects?> effects = replica.Read(machine => block.Transactions.Select(signed => machine.FindEffects(signed.Digest)).ToList());
-        IReadOnlyList<LedgerEvent>? events = await EventsAsync(block, effects, http.RequestAborted);
-        await LedgerReads.AnswerAsync(http, reads.Height, json => BlockJson.Write(json, block, effects, events));
+        bool isBcs = LedgerReads.WantsBcs(http.Request);
+        List<TransactionEffects?> effects = isBcs ? [] : replica.Read(machine => block.Transactions.Select(signed => machine.FindEffects(signed.Digest)).ToList());
+        IReadOnlyList<LedgerEvent>? events = isBcs ? null : await EventsAsync(block, effects, http.RequestAborted);
+        await LedgerReads.AnswerAsync(http, reads.Height, block, found => LedgerJson.Of(found, effects, events));
     }
 
     /// <summary>The block's events, or null when they are not kept here.</summary>

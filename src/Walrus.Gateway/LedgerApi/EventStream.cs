@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -84,7 +85,7 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
         StringBuilder text = new();
         foreach (LedgerEvent item in page)
         {
-            string json = Encoding.UTF8.GetString(WalrusJson.ToUtf8(writer => EventJson.Write(writer, item)));
+            string json = Encoding.UTF8.GetString(WalrusJson.ToUtf8(writer => ApiJson.Write(writer, LedgerJson.Of(item))));
             text.Append(CultureInfo.InvariantCulture, $"id: {item.Position}\nevent: {item.Body.Kind}\ndata: {json}\n\n");
         }
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Json;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Events;
@@ -25,14 +26,7 @@ internal sealed class EventsEndpoint(LedgerReads reads, LedgerHistory history, E
         }
 
         (List<LedgerEvent> page, ulong next) = await events.PageAsync(history, from ?? history.First, query.Limit(DefaultLimit), http.RequestAborted);
-        await reads.AnswerAsync(http, (json, machine) =>
-        {
-            json.WriteStartObject();
-            EventJson.WriteArray(json, "events", page);
-            // Where to go on, also when no event of the kind was among those looked at.
-            json.WriteNumber("next", next);
-            json.WriteNumber("end", machine.NextEventPosition);
-            json.WriteEndObject();
-        });
+        LedgerEventBody[] found = [.. page.Select(LedgerJson.Of)];
+        await reads.TryAnswerAsync(http, machine => new EventPageBody(found, next, machine.NextEventPosition));
     }
 }

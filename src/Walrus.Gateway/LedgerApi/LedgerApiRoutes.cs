@@ -18,17 +18,11 @@ internal static class LedgerApiRoutes
         IHostApplicationLifetime lifetime = services.GetRequiredService<IHostApplicationLifetime>();
         LedgerReads reads = new(replica, clock);
         LedgerHistory history = services.GetRequiredService<LedgerHistory>();
-        BlockEndpoint blocks = new(reads, replica, services.GetRequiredService<LedgerArchive>(), history);
-        SubmitEndpoint submit = new(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock);
-        SimulateEndpoint simulate = new(reads, replica, clock);
-        new LedgerInfoEndpoint(reads).Map(routes);
-        new AccountEndpoint(reads).Map(routes);
-        new ObjectEndpoint(reads).Map(routes);
+        new StateEndpoints(reads, services.GetRequiredService<TranscriptKeeper>()).Map(routes);
         new EventsEndpoint(reads, history, new EventStream(replica, history, clock, lifetime.ApplicationStopping)).Map(routes);
-        blocks.Map(routes);
+        new BlockEndpoint(reads, replica, services.GetRequiredService<LedgerArchive>(), history).Map(routes);
         new ProofEndpoints(reads, services.GetRequiredService<AvailabilityProver>(), services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
-        new ChallengeEndpoint(reads, services.GetRequiredService<TranscriptKeeper>()).Map(routes);
-        submit.Map(routes);
-        simulate.Map(routes);
+        new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
+        new SimulateEndpoint(reads, replica, clock).Map(routes);
     }
 }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
+using Walrus.Core.Bcs;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
@@ -51,34 +52,32 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         }
     };
 
-    /// <summary>Answers with what <paramref name="find"/> finds; when that is nothing, once more after catching up with the journal.</summary>
-    /// <exception cref="RefusalException">It is not there: <paramref name="missing"/>.</exception>
-    public async Task AnswerAsync<T>(HttpContext http, Func<LedgerMachine, T?> find, Action<Utf8JsonWriter, T, LedgerMachine> write, RefusalException missing)
-        where T : class
+    /// <summary>Sends the record that <paramref name="find"/> makes. If there is none, even after catching up with the journal, refuses with 404.</summary>
+    public async Task FindAsync(HttpContext http, Func<LedgerMachine, object?> find, string reason, string message)
     {
-        if (Try(find, write) is not { } answer)
-        {
-            await replica.RequireCaughtUpAsync(http.RequestAborted);
-            answer = Try(find, write) ?? throw missing;
-        }
-
-        await SendAsync(http, answer);
+        if (await TryAnswerAsync(http, find))
+            return;
+        await replica.RequireCaughtUpAsync(http.RequestAborted);
+        if (!await TryAnswerAsync(http, find))
+            throw Refusals.Ledger(ErrorStatus.NotFound, reason, message);
     }
 
-    /// <summary>Answers with JSON written under the replica's lock: it is of one moment.</summary>
-    public Task AnswerAsync(HttpContext http, Action<Utf8JsonWriter, LedgerMachine> write) =>
-        SendAsync(http, replica.Read(machine => (machine.Head.Height, WalrusJson.ToUtf8(json => write(json, machine)))));
+    /// <summary>Sends a record made under the replica's lock, so that it shows one height; false if there is none.</summary>
+    public async Task<bool> TryAnswerAsync(HttpContext http, Func<LedgerMachine, object?> find)
+    {
+        (ulong height, object? body) = replica.Read(machine => (machine.Head.Height, find(machine)));
+        if (body is null)
+            return false;
+        SetHeight(http, height);
+        await http.RecordAsync(body);
+        return true;
+    }
 
-    /// <summary>Sends JSON that is of the given height.</summary>
-    public static Task AnswerAsync(HttpContext http, ulong height, Action<Utf8JsonWriter> write) => SendAsync(http, (height, WalrusJson.ToUtf8(write)));
-
-    /// <summary>Sends BCS that is of the given height.</summary>
-    public static async Task AnswerBcsAsync(HttpContext http, ulong height, ReadOnlyMemory<byte> bytes)
+    /// <summary>Sends a value as BCS if the client asks for that, otherwise as the record that <paramref name="toRecord"/> makes of it.</summary>
+    public static Task AnswerAsync<T>(HttpContext http, ulong height, T value, Func<T, object> toRecord) where T : IBcs<T>
     {
         SetHeight(http, height);
-        http.Response.ContentType = WalrusJson.BcsMediaType;
-        http.Response.ContentLength = bytes.Length;
-        await http.Response.Body.WriteAsync(bytes, http.RequestAborted);
+        return WantsBcs(http.Request) ? http.OctetsAsync(BcsFormat.ToBytes(value)) : http.RecordAsync(toRecord(value));
     }
 
     /// <summary>Whether the client wants BCS rather than JSON.</summary>
@@ -90,24 +89,11 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     /// <summary>The height of the replica now.</summary>
     public ulong Height => replica.Read(static machine => machine.Head.Height);
 
-    private (ulong Height, byte[] Body)? Try<T>(Func<LedgerMachine, T?> find, Action<Utf8JsonWriter, T, LedgerMachine> write) where T : class =>
-        replica.Read<(ulong, byte[])?>(machine => find(machine) is { } found
-            ? (machine.Head.Height, WalrusJson.ToUtf8(json => write(json, found, machine)))
-            : null);
-
     private async Task RefuseAsync(HttpContext http, RefusalException refused)
     {
         SetHeight(http, Height);
         if (refused.StatusCode == StatusCodes.Status503ServiceUnavailable)
             http.Response.Headers.RetryAfter = "1";
         await http.ErrorAsync(refused.Envelope ?? new(ErrorStatus.InvalidArgument, "INVALID_REQUEST", ErrorDomains.Ledger, refused.Message));
-    }
-
-    private static async Task SendAsync(HttpContext http, (ulong Height, byte[] Body) answer)
-    {
-        SetHeight(http, answer.Height);
-        http.Response.ContentType = WalrusJson.MediaType;
-        http.Response.ContentLength = answer.Body.Length;
-        await http.Response.Body.WriteAsync(answer.Body, http.RequestAborted);
     }
 }

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Reflection;
 using System.Text.Json;
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Ledger.Blobs;
@@ -20,8 +21,17 @@ internal static class RecordJson
 {
     private static readonly ConcurrentDictionary<Type, (string Name, PropertyInfo Property)[]> Fields = new();
 
-    /// <summary>Writes the fields into the object that is open.</summary>
-    public static void WriteFields(Utf8JsonWriter json, object record)
+    /// <summary>An object with the fields, after the label that names its kind if one is given.</summary>
+    public static JsonElement ToElement(object record, (string Name, string Value)? label = null) => JsonElement.Parse(WalrusJson.ToUtf8(json =>
+    {
+        json.WriteStartObject();
+        if (label is var (name, value))
+            json.WriteString(name, value);
+        WriteFields(json, record);
+        json.WriteEndObject();
+    }));
+
+    private static void WriteFields(Utf8JsonWriter json, object record)
     {
         foreach ((string name, PropertyInfo property) in FieldsOf(record.GetType()))
         {
@@ -40,7 +50,7 @@ internal static class RecordJson
             case null: json.WriteNullValue(); break;
             case bool flag: json.WriteBooleanValue(flag); break;
             case string text: json.WriteStringValue(text); break;
-            case ulong amount: json.WriteStringValue(LedgerText.Amount(amount)); break;
+            case ulong amount: json.WriteStringValue(amount.ToString(CultureInfo.InvariantCulture)); break;
             case byte or ushort or uint or int: json.WriteNumberValue(Convert.ToInt64(value, CultureInfo.InvariantCulture)); break;
             case Epoch epoch: json.WriteNumberValue(epoch.Value); break;
             case ShardIndex shard: json.WriteNumberValue(shard.Value); break;

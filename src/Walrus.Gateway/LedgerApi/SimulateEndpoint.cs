@@ -35,7 +35,7 @@ internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica,
             Transaction transaction = Read(bytes);
             (ulong height, TransactionEffects effects) = replica.Read(machine =>
                 (machine.Head.Height, machine.Simulate(transaction, clock.GetUnixMilliseconds())));
-            await EffectsJson.SendAsync(http, height, effects);
+            await LedgerReads.AnswerAsync(http, height, effects, LedgerJson.Of);
         }
         catch (LedgerException refused)
         {

@@ -39,7 +39,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
             throw Refused(refusal);
         await replica.WaitForPositionAsync(reply.Head, http.RequestAborted);
         TransactionEffects effects = BcsFormat.FromBytes<TransactionEffects>(reply.Effects);
-        await EffectsJson.SendAsync(http, reads.Height, effects);
+        await LedgerReads.AnswerAsync(http, reads.Height, effects, LedgerJson.Of);
     }
 
     /// <summary>What is no transaction goes no further.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Walrus.Client.Json;
 using Walrus.Client.Quilts;
 using Walrus.Core.Quilts;
 using Walrus.Ledger.Blobs;
@@ -15,12 +16,6 @@ internal static class QuiltAnswer
     /// <param name="json">Where to.</param>
     /// <param name="outcome">The outcome for the blob.</param>
     /// <param name="files">Those that the client stored.</param>
-    public static void Write(Utf8JsonWriter json, StoreOutcome outcome, IEnumerable<QuiltPatch> files)
-    {
-        json.WriteStartObject();
-        json.WritePropertyName("blobStoreResult");
-        StoreOutcomeJson.Write(json, outcome);
-        QuiltJson.WriteStored(json, outcome.BlobId, files);
-        json.WriteEndObject();
-    }
+    public static void Write(Utf8JsonWriter json, StoreOutcome outcome, IEnumerable<QuiltPatch> files) =>
+        ApiJson.Write(json, new QuiltStoreResultBody(StoreOutcomeJson.ToBody(outcome), StoredPatchBody.Of(outcome.BlobId, files)));
 }

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Objects;
@@ -61,65 +63,26 @@ internal static class StoreOutcomeJson
     /// <summary>HTTP status of the answer.</summary>
     public static int CodeOf(StoreOutcome outcome) => outcome is StoreOutcome.MarkedInvalid ? StatusCodes.Status500InternalServerError : StatusCodes.Status200OK;
 
-    public static void Write(Utf8JsonWriter json, StoreOutcome outcome)
-    {
-        json.WriteStartObject();
-        switch (outcome)
-        {
-            case StoreOutcome.NewlyCreated created:
-                WriteCreated(json, created);
-                break;
-            case StoreOutcome.AlreadyCertified existing:
-                WriteExisting(json, existing);
-                break;
-            case StoreOutcome.MarkedInvalid invalid:
-                json.WriteStartObject("markedInvalid");
-                json.WriteString("blobId", invalid.Blob.ToString());
-                WriteEvent(json, invalid.Event);
-                json.WriteEndObject();
-                break;
-        }
+    public static void Write(Utf8JsonWriter json, StoreOutcome outcome) => ApiJson.Write(json, ToBody(outcome));
 
-        json.WriteEndObject();
-    }
-
-    private static void WriteCreated(Utf8JsonWriter json, StoreOutcome.NewlyCreated created)
+    public static BlobStoreResultBody ToBody(StoreOutcome outcome) => outcome switch
     {
-        json.WriteStartObject("newlyCreated");
-        json.WritePropertyName("blobObject");
-        BlobObjectJson.Write(json, created.Blob);
-        json.WriteStartObject("resourceOperation");
-        json.WriteStartObject(created.Operation.Name);
-        json.WriteNumber("encodedLength", created.Operation.EncodedLength);
-        if (created.Operation is ResourceOperation.FromScratch scratch)
-            json.WriteNumber("epochsAhead", scratch.EpochsAhead);
-        else if (created.Operation is ResourceOperation.ReuseAndExtend extension)
-            json.WriteNumber("epochsExtended", extension.EpochsExtended);
-        json.WriteEndObject();
-        json.WriteEndObject();
-        json.WriteNumber("cost", created.Cost);
-        if (created.SharedBlob is { } shared)
-            json.WriteString("sharedBlobObject", shared.ToString());
-        json.WriteEndObject();
-    }
+        StoreOutcome.NewlyCreated created => new(NewlyCreated: new(BlobBody.Of(created.Blob), ToBody(created.Operation), created.Cost, created.SharedBlob)),
+        StoreOutcome.AlreadyCertified copy => new(
+            AlreadyCertified: new(copy.Blob, copy.Object, copy is { Object: null, Event: { } certified } ? ToBody(certified) : null, copy.EndEpoch.Value)),
+        StoreOutcome.MarkedInvalid invalid => new(MarkedInvalid: new(invalid.Blob, ToBody(invalid.Event))),
+        _ => throw new UnreachableException(),
+    };
 
-    private static void WriteExisting(Utf8JsonWriter json, StoreOutcome.AlreadyCertified existing)
+    private static ResourceOperationBody ToBody(ResourceOperation operation) => operation switch
     {
-        json.WriteStartObject("alreadyCertified");
-        json.WriteString("blobId", existing.Blob.ToString());
-        if (existing.Object is { } blobObject)
-            json.WriteString("object", blobObject.ToString());
-        else if (existing.Event is { } certification)
-            WriteEvent(json, certification);
-        json.WriteNumber("endEpoch", existing.EndEpoch.Value);
-        json.WriteEndObject();
-    }
+        ResourceOperation.FromScratch space => new(RegisterFromScratch: new(space.EncodedLength, space.EpochsAhead)),
+        ResourceOperation.ReuseStorage => new(ReuseStorage: new(operation.EncodedLength)),
+        ResourceOperation.ReuseRegistration => new(ReuseRegistration: new(operation.EncodedLength)),
+        ResourceOperation.ReuseAndExtend { WasCertified: true } space => new(ReuseAndExtend: new(space.EncodedLength, space.EpochsExtended)),
+        ResourceOperation.ReuseAndExtend space => new(ReuseAndExtendNonCertified: new(space.EncodedLength, space.EpochsExtended)),
+        _ => throw new UnreachableException(),
+    };
 
-    private static void WriteEvent(Utf8JsonWriter json, EventReference reference)
-    {
-        json.WriteStartObject("event");
-        json.WriteString("txDigest", reference.TransactionDigest);
-        json.WriteString("eventSeq", reference.Sequence.ToString(System.Globalization.CultureInfo.InvariantCulture));
-        json.WriteEndObject();
-    }
+    private static EventIdBody ToBody(EventReference reference) => new(reference.TransactionDigest, reference.Sequence);
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Buffers;
+using Walrus.Client.Json;
 using Walrus.Client.Writing;
 using Walrus.Core.Messages;
 using Walrus.Gateway.Http;
@@ -29,7 +30,8 @@ internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
             RelayRequest request = RelayRequest.Parse(http.Request.Query);
             await using Upload upload = await intake.ReceiveAsync(http, body, () => relay.RequireRegisteredAsync(request, http.RequestAborted));
             ConfirmationCertificate certificate = await relay.StoreAsync(upload.Spool, request, http.RequestAborted);
-            await http.JsonAsync(json => Write(json, request, certificate));
+            await http.RecordAsync(new RelayedBlobBody(
+                [.. request.Blob.Bytes.ToArray()], new CertificateBody([.. certificate.Signers], [.. certificate.SerializedMessage.Span], certificate.Signature.ToArray())));
         }
         catch (Exception refused) when (CodeOf(refused) is { } code)
         {
@@ -45,16 +47,4 @@ internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
         InsufficientConfirmationsException => StatusCodes.Status500InternalServerError,
         _ => null,
     };
-
-    private static void Write(Utf8JsonWriter json, RelayRequest request, ConfirmationCertificate certificate)
-    {
-        json.WriteStartObject();
-        json.WriteStartArray("blob_id");
-        foreach (byte item in request.Blob.Bytes.ToArray())
-            json.WriteNumberValue(item);
-        json.WriteEndArray();
-        json.WritePropertyName("confirmation_certificate");
-        JsonSerializer.Serialize(json, certificate);
-        json.WriteEndObject();
-    }
 }

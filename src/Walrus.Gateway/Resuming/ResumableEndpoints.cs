@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.WebUtilities;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
@@ -69,7 +70,7 @@ internal sealed class ResumableEndpoints(
         long offset = UploadHeaders.Number(http.Request, UploadHeaders.Offset) ?? throw RefusalException.Malformed($"{UploadHeaders.Offset} must be the number of bytes before this part");
         using UploadTurn turn = await upload.TakeAsync(http.RequestAborted);
         if (offset != turn.Length)
-            throw new UploadMismatchException(turn.Length, offset);
+            throw WrongOffset(turn.Length, offset);
         if (upload.Record.Status is null)
         {
             NoteLength(http.Request, upload, offset, isLast);
@@ -114,7 +115,7 @@ internal sealed class ResumableEndpoints(
         long?[] said = [upload.Record.Length, UploadHeaders.Number(request, UploadHeaders.TotalLength), isLast ? offset + request.ContentLength : null];
         long[] lengths = [.. said.OfType<long>().Distinct()];
         if (lengths.Length > 1)
-            throw new UploadLengthException($"the whole was announced with {lengths[0]} bytes, and with {lengths[1]}");
+            throw WrongLength($"the whole was announced with {lengths[0]} bytes, and with {lengths[1]}");
         if (lengths is [long length])
             upload.NoteLength(length);
     }
@@ -135,13 +136,13 @@ internal sealed class ResumableEndpoints(
         if (!turn.IsTooLong)
             return;
         uploads.Remove(upload);
-        throw new UploadLengthException($"more than the {upload.Record.Length} bytes came that were announced; the upload is given up");
+        throw WrongLength($"more than the {upload.Record.Length} bytes came that were announced; the upload is given up");
     }
 
     private async Task StoreAsync(HttpContext http, ResumableUpload upload, UploadTurn turn)
     {
         if (upload.Record.Length is { } length && length != turn.Length)
-            throw new UploadLengthException($"{length} bytes were announced, but only {turn.Length} came");
+            throw WrongLength($"{length} bytes were announced, but only {turn.Length} came");
         IdempotencyKey key = new(upload.Record.Key);
         StoreRequest request = StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(upload.Record.Query)));
         // A refusal is the answer of the store. What may pass leaves the upload open: an empty last part tries again.
@@ -192,35 +193,24 @@ internal sealed class ResumableEndpoints(
         {
             await work();
         }
-        catch (UploadMismatchException other)
+        catch (ProblemException problem)
         {
-            UploadHeaders.SetOffset(http.Response, other.Expected);
-            await ProblemAsync(http, StatusCodes.Status409Conflict, "mismatching-upload-offset", other.Message, json =>
-            {
-                json.WriteNumber("expected-offset", other.Expected);
-                json.WriteNumber("provided-offset", other.Provided);
-            });
-        }
-        catch (UploadLengthException other)
-        {
-            await ProblemAsync(http, StatusCodes.Status400BadRequest, "inconsistent-upload-length", other.Message, static _ => { });
+            if (problem.Body.ExpectedOffset is { } offset)
+                UploadHeaders.SetOffset(http.Response, offset);
+            UploadHeaders.SetComplete(http.Response, false);
+            await http.SendAsync(problem.StatusCode, "application/problem+json", WalrusJson.ToUtf8(json => ApiJson.Write(json, problem.Body)));
         }
     }
 
-    private static async Task ProblemAsync(HttpContext http, int code, string type, string title, Action<Utf8JsonWriter> write)
+    private static ProblemException WrongOffset(long expected, long provided) =>
+        new(StatusCodes.Status409Conflict, "mismatching-upload-offset", $"the next part begins at byte {expected}, not {provided}", expected, provided);
+
+    private static ProblemException WrongLength(string message) => new(StatusCodes.Status400BadRequest, "inconsistent-upload-length", message);
+
+    private sealed class ProblemException(int statusCode, string type, string title, long? expected = null, long? provided = null) : Exception(title)
     {
-        http.Response.StatusCode = code;
-        http.Response.ContentType = "application/problem+json";
-        UploadHeaders.SetComplete(http.Response, false);
-        await http.Response.Body.WriteAsync(
-            WalrusJson.ToUtf8(json =>
-            {
-                json.WriteStartObject();
-                json.WriteString("type", "https://iana.org/assignments/http-problem-types#" + type);
-                json.WriteString("title", title);
-                write(json);
-                json.WriteEndObject();
-            }),
-            http.RequestAborted);
+        public int StatusCode => statusCode;
+
+        public ProblemBody Body => new("https://iana.org/assignments/http-problem-types#" + type, Message, expected, provided);
     }
 }

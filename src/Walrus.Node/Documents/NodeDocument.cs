@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using Walrus.Client.Json;
 using Walrus.OpenApi;
 using Walrus.OpenApi.Pages;
 using static Walrus.Node.Documents.Calls;
@@ -21,7 +22,7 @@ public static class NodeDocument
             new ApiSection("recovery", "What other nodes need to restore their slivers, and to show that a blob was encoded wrongly.", RecoveryCalls.All),
             new ApiSection("service", "The node itself, and what it says in storage challenges and about the ledger.", [.. ServiceCalls.All, ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body")]),
         ],
-        ApiDocument.ReadSchemas(typeof(NodeDocument).Assembly));
+        new BodySchemas(ApiJson.Writing, typeof(BlobStatusBody), typeof(HealthInfoBody)).AddTo(ApiDocument.ReadSchemas(typeof(NodeDocument).Assembly)));
 }
 
 /// <summary>Recovery, proofs of inconsistency and shard synchronisation (HTTP API 7.5, 7.6, 7.8).</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Walrus.Client.Json;
 using Walrus.Gateway.Documents;
 using Walrus.Gateway.LedgerApi;
 using Walrus.Ledger.Commands;
@@ -16,16 +17,10 @@ public sealed class LedgerSchemasTests
     private readonly ApiContract _contract = new(GatewayDocument.Create());
 
     [Fact]
-    public void Commands() => Check<Command>(static (json, command) =>
-    {
-        json.WriteStartObject();
-        json.WriteString("kind", command.Kind.ToString());
-        RecordJson.WriteFields(json, command);
-        json.WriteEndObject();
-    });
+    public void Commands() => Check<Command>(static (json, command) => ApiJson.Write(json, LedgerJson.Of(command)));
 
     [Fact]
-    public void Events() => Check<EventBody>(static (json, body) => EventJson.Write(json, new LedgerEvent(1, 2, 3, 4, body)));
+    public void Events() => Check<EventBody>(static (json, body) => ApiJson.Write(json, LedgerJson.Of(new LedgerEvent(1, 2, 3, 4, body))));
 
     [Theory]
     [InlineData("""{"pair":1}""")]

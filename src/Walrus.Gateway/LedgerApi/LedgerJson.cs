@@ -1,0 +1,125 @@
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Http;
+using Walrus.Client.Json;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Gateway.Http;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Checkpoints;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Events;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Proofs;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Gateway.LedgerApi;
+
+/// <summary>Turns the ledger's state into the records that the ledger API sends (interfaces 2).</summary>
+internal static class LedgerJson
+{
+    public static LedgerInfoBody Info(LedgerMachine machine) => new(
+        machine.Network.ToString(),
+        machine.Epoch.Value,
+        machine.EpochStatus.Phase.Kind.ToString(),
+        // Not known while the nodes attest: the epoch's clock starts with the quorum (control plane 4.8).
+        machine.EpochStatus.StartMs is { } start ? Time(start) : null,
+        machine.EpochStatus.EndMs is { } end ? Time(end) : null,
+        machine.Genesis.EpochDurationMs,
+        machine.Genesis.MaxEpochsAhead,
+        (uint)machine.Genesis.Shards,
+        (ulong)new RedStuffParameters(machine.Genesis.Shards).MaxBlobSize,
+        new PricesBody(machine.Prices.Storage, machine.Prices.Write, machine.Prices.Read),
+        new CapacityBody(machine.TotalCapacity, machine.UsedCapacity),
+        machine.Supply,
+        Of(machine.CurrentCommittee, machine),
+        machine.PreviousCommittee is { } previous ? Of(previous, machine) : null,
+        machine.NextCommittee is { } next ? Of(next, machine) : null,
+        new HeadBody(machine.Head.Height, Hex(machine.Head.Hash), Time(machine.Head.Header.TimestampMs)));
+
+    /// <summary>An account with a page of its objects; null if it was never sent anything.</summary>
+    public static AccountBody? FindAccount(LedgerMachine machine, Address address, ObjectId? after, int limit)
+    {
+        // An address that was given objects, but never WAL, has no account of coins.
+        if ((machine.FindAccount(address) ?? (machine.OwnedObjects(address).Any() ? new Account(Balance: 0, Nonce: 0) : null)) is not { } account)
+            return null;
+        ObjectId[] page = [.. machine.OwnedObjects(address, after).Take(limit + 1)];
+        IEnumerable<OwnedObjectBody> objects = page.Take(limit).Select(machine.FindObject).OfType<LedgerObject>()
+            .Select(static item => new OwnedObjectBody(item.Id, TypeOf(item.GetType()), (item as BlobObject)?.BlobId));
+        return new AccountBody(address, account.Balance, account.Nonce, [.. objects], page.Length > limit ? page[limit - 1] : null);
+    }
+
+    /// <summary>An object, or a storage node, which has an id of the same kind; null if there is neither.</summary>
+    public static object? FindObject(LedgerMachine machine, ObjectId id) => ((object?)machine.FindObject(id) ?? machine.FindNode(id)) switch
+    {
+        null => null,
+        StorageReservation space => new StorageReservationBody(TypeOf(space.GetType()), space.Id, space.Owner, space.Start.Value, space.End.Value, space.Size),
+        BlobObject blob => Of(blob),
+        SharedBlob shared => new SharedBlobBody(TypeOf(shared.GetType()), shared.Id, shared.Funds, Of(shared.Blob)),
+        var other => RecordJson.ToElement(other, ("type", TypeOf(other.GetType()))),
+    };
+
+    /// <summary>The name of a kind of object.</summary>
+    public static string TypeOf(Type kind) =>
+        kind == typeof(StorageReservation) ? "storage" : kind == typeof(BlobObject) ? "blob" : JsonNamingPolicy.CamelCase.ConvertName(kind.Name);
+
+    public static LedgerEventBody Of(LedgerEvent item) => new(
+        item.Position, item.Height, item.TransactionIndex == LedgerEvent.NoTransaction ? null : item.TransactionIndex, item.EventIndex,
+        item.Body.Kind.ToString(), RecordJson.ToElement(item.Body));
+
+    public static JsonElement Of(Command command) => RecordJson.ToElement(command, ("kind", command.Kind.ToString()));
+
+    public static EffectsBody Of(TransactionEffects effects) => new(
+        effects.Digest.ToString(), effects.Height, StatusOf(effects), effects.Status.AbortReason, AbortedCommand(effects),
+        new CostBody(effects.Cost.Storage, effects.Cost.Write, effects.Cost.Other),
+        [.. effects.Created], [.. effects.Mutated], [.. effects.Deleted], [.. effects.Events.Select(Of)]);
+
+    public static BlockBody Of(Block block, IReadOnlyList<TransactionEffects?> effects, IReadOnlyList<LedgerEvent>? events) => new(
+        block.Header.Height, Hex(block.Header.ComputeHash()), Of(block.Header), [.. block.Transactions.Zip(effects, Of)], events?.Select(Of).ToArray());
+
+    /// <summary>The proof and, for people, what it says; verifiers read only <paramref name="bcs"/>.</summary>
+    public static ProofBody Of(AvailabilityProof proof, byte[] bcs)
+    {
+        AvailabilityStatement statement = proof.Statement;
+        return new ProofBody(
+            statement.BlobId, JsonNamingPolicy.CamelCase.ConvertName(statement.Availability.ToString()), statement.CertifiedUntil?.Value,
+            statement.IsPermanent, statement.Height, statement.Epoch.Value, Time(statement.Time), proof.Checkpoint.Header.Network.ToString(), bcs);
+    }
+
+    private static CommitteeBody Of(Committee committee, LedgerMachine machine) => new(committee.Epoch.Value, [.. committee.Members.Select(member => new MemberBody(
+        member.Node, machine.FindNode(member.Node)?.Name, machine.FindNode(member.Node)?.Url, member.Key.Bytes.ToArray(),
+        [.. member.Shards.Select(static shard => shard.Value)], machine.StakeOf(member.Node)))]);
+
+    private static BlobObjectBody Of(BlobObject blob) => new(
+        TypeOf(blob.GetType()), blob.Id, blob.Owner, blob.BlobId, blob.Size, blob.EncodingType.ToString(), blob.RegisteredEpoch.Value, blob.CertifiedEpoch?.Value,
+        blob.Deletable, new BlobStorageBody(blob.Storage.Id, blob.Storage.Owner, blob.Storage.Start.Value, blob.Storage.End.Value, blob.Storage.Size),
+        new(blob.Attributes?.Pairs ?? []));
+
+    private static HeaderBody Of(BlockHeader header) => new(
+        BlockHeader.FormatVersion, header.Network.ToString(), header.Height, Hex(header.Previous), Time(header.TimestampMs), header.TimestampMs,
+        header.Epoch.Value, Hex(header.TransactionRoot), Hex(header.EventRoot), Hex(header.AvailabilityRoot), Hex(header.CommitteeHash),
+        header.NextCommitteeHash is { } next ? Hex(next) : null);
+
+    private static BlockTransactionBody Of(SignedTransaction signed, TransactionEffects? effects) => new(
+        signed.Digest.ToString(), signed.Transaction.Sender, signed.Transaction.Nonce, signed.Transaction.Expiry.Value,
+        effects is null ? null : StatusOf(effects), effects?.Status.AbortReason, AbortedCommand(effects), [.. signed.Transaction.Commands.Select(Of)]);
+
+    private static string StatusOf(TransactionEffects effects) => effects.Status.IsOk ? "ok" : "aborted";
+
+    private static uint? AbortedCommand(TransactionEffects? effects) => effects?.Status is { IsOk: false } aborted ? aborted.CommandIndex : null;
+
+    private static string Hex(Bytes32 hash) => "0x" + hash;
+
+    private static string Time(ulong milliseconds) => Time(DateTimeOffset.FromUnixTimeMilliseconds((long)milliseconds));
+
+    private static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+}

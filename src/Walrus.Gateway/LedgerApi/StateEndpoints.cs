@@ -1,0 +1,64 @@
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Http;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Gateway.Http;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Checkpoints;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Events;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Proofs;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Gateway.LedgerApi;
+
+/// <summary>The state of the network, accounts and objects, from the local replica (interfaces 2), and transcripts of challenges (proof of storage 8).</summary>
+internal sealed class StateEndpoints(LedgerReads reads, TranscriptKeeper transcripts)
+{
+    private const uint DefaultLimit = 100;
+
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        reads.Map(routes, "/v1/ledger/info", (http, _) => reads.TryAnswerAsync(http, LedgerJson.Info));
+        reads.Map(routes, "/v1/ledger/accounts/{address}", AccountAsync);
+        reads.Map(routes, "/v1/ledger/objects/{id}", ObjectAsync);
+        reads.Map(routes, "/v1/challenges/{epoch}", TranscriptAsync);
+    }
+
+    private Task AccountAsync(HttpContext http, QueryReader query)
+    {
+        Address address = http.Address("address");
+        ObjectId? after = query.Text("after") is not { } text ? null
+            : ObjectId.TryParse(text, out ObjectId id) ? id : throw RefusalException.Malformed("'after' must be an object id");
+        int limit = query.Limit(DefaultLimit);
+        return reads.FindAsync(http, machine => LedgerJson.FindAccount(machine, address, after, limit), "ACCOUNT_NOT_FOUND", $"nothing was ever sent to account {address}");
+    }
+
+    private Task ObjectAsync(HttpContext http, QueryReader query)
+    {
+        ObjectId id = http.ObjectId("id");
+        return reads.FindAsync(http, machine => LedgerJson.FindObject(machine, id), "OBJECT_NOT_FOUND", $"there is no object {id}: never, deleted, or wrapped in another");
+    }
+
+    private async Task TranscriptAsync(HttpContext http, QueryReader query)
+    {
+        Epoch epoch = http.Epoch();
+        await using Stream transcript = await transcripts.FindAsync(epoch, http.RequestAborted) ?? throw Refusals.Ledger(
+            ErrorStatus.NotFound, "CHALLENGE_NOT_FOUND", $"there is no transcript of epoch {epoch}: its challenge has not ended, was not held, or is too long ago");
+        LedgerReads.SetHeight(http, reads.Height);
+        http.Response.ContentType = WalrusJson.MediaType;
+        http.Response.ContentLength = transcript.Length;
+        await transcript.CopyToAsync(http.Response.Body, http.RequestAborted);
+    }
+}
