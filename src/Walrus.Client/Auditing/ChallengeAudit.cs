@@ -64,7 +64,7 @@ public sealed class ChallengeAudit
         bool isPaid = outcome == ShardOutcome.Proven || !applied;
         string reason = outcome == ShardOutcome.NotCommitted ? "committed to no answers" : Explain(shard);
         if (isPaid && outcome != ShardOutcome.Proven)
-            reason += _rounds.Count == 0 ? "; no round was opened" : "; fewer than half of all shards are proven, so nobody loses anything";
+            reason += _rounds.Count == 0 ? "; no round was opened" : "; fewer than half of all shards are proven, so no node loses anything";
         return new ShardFinding(shard, node, outcome, isPaid, reason);
     }
 

@@ -10,7 +10,7 @@ public sealed class ChallengeAuditException : ProtocolException
     internal ChallengeAuditException(string message) : base(message) { }
 }
 
-/// <summary>What a shard proved in an epoch (proof of storage 5).</summary>
+/// <summary>The result of a shard in an epoch's challenge (proof of storage 5).</summary>
 public enum ShardOutcome
 {
     /// <summary>It committed to answers that were not refuted.</summary>
@@ -23,7 +23,7 @@ public enum ShardOutcome
     Refuted,
 }
 
-/// <summary>What an audit found of a shard.</summary>
+/// <summary>An audit's finding for one shard.</summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="Node">Who held it.</param>
 /// <param name="Outcome">What it proved.</param>
@@ -31,7 +31,7 @@ public enum ShardOutcome
 /// <param name="Reason">Why, for people.</param>
 public sealed record ShardFinding(ShardIndex Shard, ObjectId Node, ShardOutcome Outcome, bool IsPaid, string Reason);
 
-/// <summary>What an audit found.</summary>
+/// <summary>The findings of an audit.</summary>
 /// <param name="NetworkId">The network.</param>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Rounds">Rounds that were opened.</param>

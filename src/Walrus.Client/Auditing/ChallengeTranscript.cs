@@ -6,8 +6,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Auditing;
 
 /// <summary>
-/// Everything that an epoch's challenge left behind, as gateways give it from its end on (proof of storage 8). Whoever has it can see
-/// why each shard was paid or not, and need ask nobody; see <see cref="ChallengeAudit"/>.
+/// Everything that an epoch's challenge left behind, as gateways give it from its end on (proof of storage 8). It shows
+/// why each shard was paid or not, without further requests; see <see cref="ChallengeAudit"/>.
 /// </summary>
 /// <param name="NetworkId">The network.</param>
 /// <param name="ChallengeChainEnd">End of the hash chain in the genesis.</param>
@@ -65,7 +65,7 @@ public sealed record CommittedAnswers(ObjectId Node, byte Round, ImmutableArray<
 /// <param name="Shards">Whose answers.</param>
 public sealed record DisputedAnswers(ObjectId Node, ImmutableArray<ShardIndex> Shards) : TranscriptCommand;
 
-/// <summary>What a shard committed to.</summary>
+/// <summary>A shard's commitment to its answers.</summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="Hash">Hash of its answers.</param>
 public sealed record TranscriptCommitment(ShardIndex Shard, Bytes32 Hash);
@@ -76,19 +76,19 @@ public sealed record TranscriptCommitment(ShardIndex Shard, Bytes32 Hash);
 [JsonDerivedType(typeof(TranscriptSettlement), "challengeSettled")]
 public record TranscriptEvent;
 
-/// <summary>What the ledger made of an opening.</summary>
+/// <summary>The parameters that the ledger derived when a round opened.</summary>
 /// <param name="Round">The round.</param>
 /// <param name="Seed">R.</param>
 /// <param name="Eligible">M, how many blobs were eligible.</param>
 /// <param name="Windows">K, how many windows were laid.</param>
 public sealed record TranscriptOpening(byte Round, Bytes32 Seed, ulong Eligible, uint Windows) : TranscriptEvent;
 
-/// <summary>What the ledger paid by.</summary>
+/// <summary>The result on which the ledger based its payments.</summary>
 /// <param name="Applied">Whether unproven shards lost anything.</param>
 /// <param name="Unproven">The shards that were not proven.</param>
 public sealed record TranscriptSettlement(bool Applied, ImmutableArray<ShardIndex> Unproven) : TranscriptEvent;
 
-/// <summary>What nodes showed each other of a round.</summary>
+/// <summary>The evidence that nodes exchanged in a round.</summary>
 /// <param name="Round">The round.</param>
 /// <param name="Blobs">C, ascending.</param>
 /// <param name="Answers">Answers of the shards that showed them.</param>

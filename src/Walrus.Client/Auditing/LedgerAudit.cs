@@ -16,7 +16,7 @@ public sealed class LedgerAuditException : ProtocolException
     internal LedgerAuditException(string message) : base(message) { }
 }
 
-/// <summary>What an audit has gone through.</summary>
+/// <summary>The extent of an audit.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Height">Height of the last block.</param>
 /// <param name="Hash">Hash of its header.</param>
@@ -126,7 +126,7 @@ public sealed class LedgerAudit
         Epoch epoch = checkpoint.Header.Epoch;
         Walrus.Ledger.Committees.Committee? committee = _machine.CurrentCommittee.Epoch == epoch ? _machine.CurrentCommittee : _machine.PreviousCommittee;
         if (committee is null || committee.Epoch != epoch)
-            throw new LedgerAuditException($"Nobody signs block {Height} of epoch {epoch}.");
+            throw new LedgerAuditException($"No committee signs block {Height} of epoch {epoch}.");
         checkpoint.Verify(CommitteeRoster.Of(committee), _certificates);
         _checkpointHeight = Height;
     }
@@ -148,7 +148,7 @@ internal sealed class CheckedCertificates(ICertificateVerifier inner) : ICertifi
         }
         catch (InvalidCertificateException)
         {
-            // Whoever executes the transaction finds out the same, and what follows from it.
+            // Executing the transaction finds the same fault and handles it.
         }
     }
 

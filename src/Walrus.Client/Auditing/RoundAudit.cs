@@ -19,7 +19,7 @@ internal sealed class RoundAudit
     private const uint LastEpoch = 1 << 22;
 
     // The governed number cannot be greater.
-    private const uint MostWindows = 65_536;
+    private const uint MaxWindows = 65_536;
 
     private readonly ChallengeTranscript _transcript;
     private readonly TranscriptCommittee _committee;
@@ -60,7 +60,7 @@ internal sealed class RoundAudit
         return true;
     }
 
-    /// <summary>What follows from each dispute with a shard that is shown.</summary>
+    /// <summary>The verdict on each recorded dispute with a shard.</summary>
     /// <exception cref="ChallengeAuditException">What is shown of a dispute does not belong to it.</exception>
     public IEnumerable<PairVerdict> Judge(ShardIndex disputed) => _round.Disputes.Where(dispute => dispute.Shard == disputed).Select(Judge);
 
@@ -105,7 +105,7 @@ internal sealed class RoundAudit
             throw Wrong("was opened with another hash than the next of the network's chain");
     }
 
-    /// <summary>What the seed is made of, by ascending node id.</summary>
+    /// <summary>The inputs of the seed, by ascending node id.</summary>
     private RevealedNonce[] NoncesBefore(OpenedRound opening)
     {
         RevealedNonce[] nonces =
@@ -143,7 +143,7 @@ internal sealed class RoundAudit
         BigInteger length = ChallengeWindow.LengthFor(said.Eligible);
         Bytes32[] starts =
         [
-            .. Enumerable.Range(0, (int)Math.Min(said.Windows, MostWindows)).Select(i => seed.WindowStart(new Epoch(_transcript.Epoch), default, (uint)i)).Order(),
+            .. Enumerable.Range(0, (int)Math.Min(said.Windows, MaxWindows)).Select(i => seed.WindowStart(new Epoch(_transcript.Epoch), default, (uint)i)).Order(),
         ];
         for (int i = 0; i < _round.Blobs.Length; i++)
         {

@@ -8,7 +8,7 @@ namespace Walrus.Client.Auditing;
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     AllowOutOfOrderMetadataProperties = true,
-    Converters = [typeof(Bytes32Converter), typeof(ObjectIdConverter), typeof(BlobIdConverter), typeof(BytesConverter), typeof(ShardConverter)])]
+    Converters = [typeof(Bytes32Converter), typeof(ObjectIdJsonConverter), typeof(BlobIdJsonConverter), typeof(BytesConverter), typeof(ShardConverter)])]
 [JsonSerializable(typeof(ChallengeTranscript))]
 internal sealed partial class TranscriptJson : JsonSerializerContext;
 
@@ -32,9 +32,9 @@ internal abstract class TextConverter<T>(Func<string, T> parse, Func<T, string> 
 
 internal sealed class Bytes32Converter() : TextConverter<Bytes32>(static text => new Bytes32(Convert.FromHexString(text)), static bytes => bytes.ToString());
 
-internal sealed class ObjectIdConverter() : TextConverter<ObjectId>(ObjectId.Parse, static id => id.ToString());
+internal sealed class ObjectIdJsonConverter() : TextConverter<ObjectId>(ObjectId.Parse, static id => id.ToString());
 
-internal sealed class BlobIdConverter() : TextConverter<BlobId>(BlobId.Parse, static id => id.ToString());
+internal sealed class BlobIdJsonConverter() : TextConverter<BlobId>(BlobId.Parse, static id => id.ToString());
 
 internal sealed class BytesConverter()
     : TextConverter<ReadOnlyMemory<byte>>(static text => Convert.FromHexString(text), static bytes => Convert.ToHexStringLower(bytes.Span));

@@ -124,7 +124,7 @@ internal sealed class AddressConverter() : TextConverter<Address>(Address.Parse,
 
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
-    Converters = [typeof(AmountConverter), typeof(AddressConverter), typeof(ObjectIdConverter), typeof(BlobIdConverter)])]
+    Converters = [typeof(AmountConverter), typeof(AddressConverter), typeof(ObjectIdJsonConverter), typeof(BlobIdJsonConverter)])]
 [JsonSerializable(typeof(LedgerInfoBody))]
 [JsonSerializable(typeof(AccountBody))]
 [JsonSerializable(typeof(StorageReservationBody))]

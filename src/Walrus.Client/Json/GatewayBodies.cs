@@ -83,7 +83,8 @@ internal sealed record ProblemBody(
 
 /// <summary><c>GET /v1/read-channels/{reader}</c>.</summary>
 internal sealed record ReadTermsBody(
-    Address Gateway, Amount ReadPricePerMib, [Description("Epoch in which a voucher must still be good.")] uint LeastExpiry, ChannelBody? Channel)
+    Address Gateway, Amount ReadPricePerMib,
+    [Description("Epoch in which a voucher must still be good.")][property: JsonPropertyName("leastExpiry")] uint MinExpiry, ChannelBody? Channel)
 {
     public static ReadTermsBody Of(PaymentTerms terms) => new(terms.Gateway, terms.PricePerMib, terms.LeastExpiry.Value, terms.Channel is { } open
         ? new ChannelBody(open.Channel, open.Balance, open.SettledBytes, open.CoveredBytes, open.DeliveredBytes, open.WithdrawableFrom?.Value)
@@ -94,7 +95,7 @@ internal sealed record ReadTermsBody(
         // Only null says that there is no channel, which makes a reader pay into a new one.
         _ = json.Member("channel");
         ReadTermsBody terms = ApiJson.Read<ReadTermsBody>(json);
-        return new PaymentTerms(terms.Gateway, terms.ReadPricePerMib, new Epoch(terms.LeastExpiry), 0, terms.Channel?.ToTerms());
+        return new PaymentTerms(terms.Gateway, terms.ReadPricePerMib, new Epoch(terms.MinExpiry), 0, terms.Channel?.ToTerms());
     }
 }
 

@@ -30,7 +30,7 @@ public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
             }
             catch (LedgerApiException refused) when (refused.Reason == Reason.EWrongNonce && attempt < Attempts)
             {
-                // The account sent something else meanwhile: refused means in no block, so signing anew cannot spend twice.
+                // The account sent another transaction first. A refused one is in no block, so signing again cannot spend twice.
             }
         }
     }

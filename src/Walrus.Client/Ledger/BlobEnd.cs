@@ -19,9 +19,9 @@ public static class BlobEnds
     private const string Events = "/v1/ledger/events";
 
     // Newer ones are looked through in a second or so.
-    private const ulong MostEvents = 250_000;
+    private const ulong MaxEvents = 250_000;
 
-    /// <summary>The epoch with whose start a stored blob ends, if nobody deletes it before; null if it is not stored.</summary>
+    /// <summary>The epoch with whose start a stored blob ends, unless it is deleted earlier; null if it is not stored.</summary>
     /// <param name="ledger">The ledger API.</param>
     /// <param name="blob">The blob.</param>
     /// <param name="now">The current epoch.</param>
@@ -42,7 +42,7 @@ public static class BlobEnds
         LedgerEventPage oldest = await ledger.GetJsonAsync($"{Events}?limit=1", EventPageBody.Read, cancellation).ConfigureAwait(false);
         ulong first = oldest.Events is [var kept, ..] ? kept.Position : oldest.Next;
         BlobStory story = new(blob);
-        for (ulong next = Math.Max(first, oldest.End - Math.Min(oldest.End, MostEvents)); next < oldest.End;)
+        for (ulong next = Math.Max(first, oldest.End - Math.Min(oldest.End, MaxEvents)); next < oldest.End;)
         {
             string page = LedgerClient.Path($"{Events}?limit=1000&kind={Certified},{Deleted},{EpochBegan}&from={next}");
             next = Math.Max(next + 1, await ledger.GetJsonAsync(page, story.Add, cancellation).ConfigureAwait(false));

@@ -57,6 +57,6 @@ public sealed record LedgerEventAnswer(ulong Position, ulong Height, string Kind
 
 /// <summary>A page of events.</summary>
 /// <param name="Events">Events, in order.</param>
-/// <param name="Next">Position to go on with.</param>
+/// <param name="Next">Position to continue from.</param>
 /// <param name="End">Position that the next event will have.</param>
 public sealed record LedgerEventPage(ImmutableArray<LedgerEventAnswer> Events, ulong Next, ulong End);

@@ -23,8 +23,8 @@ namespace Walrus.Client.Ledger;
 /// <param name="http">Reaches the gateway; its base address is the gateway's. Not disposed.</param>
 public sealed class LedgerClient(HttpClient http)
 {
-    private const int JsonMax = 64 << 20;
-    private const int BcsMax = 64 << 20;
+    private const int MaxJsonBytes = 64 << 20;
+    private const int MaxBcsBytes = 64 << 20;
 
     /// <summary>Where the network stands.</summary>
     /// <exception cref="LedgerApiException">It cannot be reached, or refuses. So with every method here.</exception>
@@ -48,7 +48,7 @@ public sealed class LedgerClient(HttpClient http)
     public Task<Block> GetBlockAsync(ulong height, CancellationToken cancellation = default) =>
         GetBcsAsync<Block>(Path($"/v1/ledger/blocks/{height}"), cancellation);
 
-    /// <summary>What the network was founded with, as the gateway says.</summary>
+    /// <summary>The genesis of the network, as the gateway says.</summary>
     public Task<Genesis> GetGenesisAsync(CancellationToken cancellation = default) => GetBcsAsync<Genesis>("/v1/ledger/genesis", cancellation);
 
     /// <summary>The newest checkpoint, of the head if its committee signs in time.</summary>
@@ -69,7 +69,7 @@ public sealed class LedgerClient(HttpClient http)
         return PostAsync("/v1/ledger/transactions", transaction.ToBytes(), cancellation);
     }
 
-    /// <summary>What a transaction would do; nothing is applied.</summary>
+    /// <summary>Simulates a transaction; nothing is applied.</summary>
     public Task<TransactionEffects> SimulateAsync(Transaction transaction, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -80,7 +80,7 @@ public sealed class LedgerClient(HttpClient http)
 
     internal static string Path(FormattableString path) => path.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Sends a request; whoever calls disposes the answer, whose status is a good one.</summary>
+    /// <summary>Sends a request; the caller disposes the answer, which has a success status.</summary>
     internal async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
         try
@@ -107,7 +107,7 @@ public sealed class LedgerClient(HttpClient http)
     internal async Task<T> GetJsonAsync<T>(string path, Func<JsonElement, T> read, CancellationToken cancellation)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(path, UriKind.Relative));
-        return await AnswerAsync(request, JsonMax, body =>
+        return await AnswerAsync(request, MaxJsonBytes, body =>
         {
             using JsonDocument document = JsonDocument.Parse(body);
             return read(document.RootElement);
@@ -118,7 +118,7 @@ public sealed class LedgerClient(HttpClient http)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(path, UriKind.Relative));
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(WalrusJson.BcsMediaType));
-        return await AnswerAsync(request, BcsMax, static body => BcsFormat.FromBytes<T>(body.Span), cancellation).ConfigureAwait(false);
+        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<T>(body.Span), cancellation).ConfigureAwait(false);
     }
 
     private async Task<TransactionEffects> PostAsync(string path, byte[] transaction, CancellationToken cancellation)
@@ -126,7 +126,7 @@ public sealed class LedgerClient(HttpClient http)
         using HttpRequestMessage request = new(HttpMethod.Post, new Uri(path, UriKind.Relative)) { Content = new ByteArrayContent(transaction) };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue(WalrusJson.BcsMediaType);
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(WalrusJson.BcsMediaType));
-        return await AnswerAsync(request, BcsMax, static body => BcsFormat.FromBytes<TransactionEffects>(body.Span), cancellation).ConfigureAwait(false);
+        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<TransactionEffects>(body.Span), cancellation).ConfigureAwait(false);
     }
 
     private async Task<T> AnswerAsync<T>(HttpRequestMessage request, int limit, Func<ReadOnlyMemory<byte>, T> read, CancellationToken cancellation)

@@ -6,7 +6,7 @@ using Walrus.Client.Json;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>Events as they happen, over as many connections as it takes: each goes on after the last event that was seen.</summary>
+/// <summary>Events as they happen, over as many connections as it takes: each resumes after the last event that was seen.</summary>
 /// <param name="ledger">The ledger API.</param>
 /// <param name="time">Clock of the pauses between connections.</param>
 public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)

@@ -7,7 +7,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>What an account owns on the ledger, with all fields.</summary>
+/// <summary>The objects that an account owns on the ledger, with all fields.</summary>
 /// <param name="ledger">The ledger API.</param>
 /// <param name="owner">The account.</param>
 public sealed class OwnedObjects(LedgerClient ledger, Address owner)

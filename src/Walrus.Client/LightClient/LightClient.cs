@@ -8,7 +8,7 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Client.LightClient;
 
 /// <summary>
-/// Checks what the ledger says of blobs from the genesis, checkpoints and proofs alone, trusting nobody who hands them over. It moves its
+/// Checks what the ledger says of blobs from the genesis, checkpoints and proofs alone, without trusting their source. It moves its
 /// trust from committee to committee, so that each hand-over is checked once. Safe for several threads at once.
 /// </summary>
 public sealed class LightClient
@@ -27,7 +27,7 @@ public sealed class LightClient
         _certificates = certificates ?? new CertificateVerifier();
     }
 
-    /// <summary>The newest committee it has been led to. Keep it, and a new light client can go on from there.</summary>
+    /// <summary>The newest committee it has been led to. Keep it, and a new light client can continue from there.</summary>
     public CommitteeRoster Trusted
     {
         get
@@ -51,7 +51,7 @@ public sealed class LightClient
     /// <exception cref="Walrus.Ledger.Errors.LedgerException">No network can start from this genesis.</exception>
     public static LightClient FromGenesis(Genesis genesis) => new(NetworkId.Of(genesis), CommitteeRoster.First(genesis));
 
-    /// <summary>What a proof says of a blob: certified, not certified, or invalid.</summary>
+    /// <summary>Verifies a proof and returns the blob's status: certified, not certified, or invalid.</summary>
     /// <exception cref="InvalidProofException">It proves nothing.</exception>
     public AvailabilityStatement Verify(AvailabilityProof proof, BlobId blob)
     {

@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Payments;
 
 /// <summary>
-/// What a gateway wants for a read. It stands in the metadata of answers with 402, as text: amounts in decimals, ids as they are written
+/// A gateway's terms for a read. They are sent in the metadata of answers with 402, as text: amounts in decimals, ids as they are written
 /// elsewhere.
 /// </summary>
 /// <param name="Gateway">The account that channels are opened to.</param>

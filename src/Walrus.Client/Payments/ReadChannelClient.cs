@@ -27,7 +27,7 @@ public sealed class ReadChannelClient
         _reader = reader.Address;
     }
 
-    /// <summary>What the gateway wants, and where the channel stands.</summary>
+    /// <summary>The gateway's terms and the state of the channel.</summary>
     /// <exception cref="LedgerApiException">The gateway cannot be reached, or refuses. So with every method here.</exception>
     public Task<PaymentTerms> GetTermsAsync(CancellationToken cancellation = default) =>
         _ledger.GetJsonAsync($"/v1/read-channels/{_reader}", ReadTermsBody.Read, cancellation);

@@ -3,6 +3,7 @@ using Walrus.Client.Ledger;
 using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
@@ -20,7 +21,7 @@ public sealed class ReadPayer
 
     private readonly GatewayBlobs _blobs;
     private readonly ReadPaymentOptions _options;
-    private readonly Purse _purse;
+    private readonly VoucherSigner _signer;
     private NetworkId? _network;
     private ulong _deposited;
     private IProgress<ReadProgress>? _progress;
@@ -35,7 +36,7 @@ public sealed class ReadPayer
             throw new ArgumentException("Steps are of whole MiB.", nameof(options));
         Channel = new ReadChannelClient(http, reader);
         _blobs = new GatewayBlobs(http, options.Check) { Copied = Count };
-        _purse = new Purse(reader, options.Limit);
+        _signer = new VoucherSigner(reader, options.Limit);
         _options = options;
     }
 
@@ -55,7 +56,7 @@ public sealed class ReadPayer
     public async Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, IProgress<ReadProgress>? progress, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        (int vouchers, ulong promised, ulong deposited) = (_purse.Vouchers, _purse.Promised, _deposited);
+        (int vouchers, ulong promised, ulong deposited) = (_signer.Vouchers, _signer.Promised, _deposited);
         long size = await _blobs.GetSizeAsync(blob, cancellation).ConfigureAwait(false);
         (_progress, _read) = (progress, new ReadProgress(0, size));
         PaymentTerms terms = await Channel.GetTermsAsync(cancellation).ConfigureAwait(false);
@@ -66,10 +67,10 @@ public sealed class ReadPayer
             return new ReadReceipt(size, 0, 0, 0);
         }
 
-        _purse.RequireAffordable(blob, Purse.Cost((ulong)size, terms.PricePerMib));
+        _signer.RequireAffordable(blob, VoucherSigner.Cost((ulong)size, terms.PricePerMib));
         for (long offset = 0; offset < size; offset += _options.StepBytes)
             terms = await ReadStepAsync(blob, new ByteRange(offset, Math.Min(_options.StepBytes, size - offset)), size - offset, terms, destination, cancellation).ConfigureAwait(false);
-        return new ReadReceipt(size, _purse.Vouchers - vouchers, _purse.Promised - promised, _deposited - deposited);
+        return new ReadReceipt(size, _signer.Vouchers - vouchers, _signer.Promised - promised, _deposited - deposited);
     }
 
     private void Count(int copied)
@@ -86,7 +87,7 @@ public sealed class ReadPayer
         {
             terms = await FundAsync(blob, terms, (ulong)left, cancellation).ConfigureAwait(false);
             ChannelTerms channel = terms.Channel ?? throw new ReadPaymentException("The gateway does not know the channel that was opened to it.");
-            SignedVoucher voucher = _purse.Sign(
+            SignedVoucher voucher = _signer.Sign(
                 blob, terms, channel, (ulong)step.Length, await NetworkAsync(cancellation).ConfigureAwait(false), terms.LeastExpiry.Plus(_options.SpareEpochs));
             if (await _blobs.CopyAsync(blob, step, step.Length, voucher, destination, cancellation).ConfigureAwait(false) is not { } refusal)
                 return terms with { Channel = channel with { CoveredBytes = voucher.Voucher.CumulativeBytes, DeliveredBytes = channel.DeliveredBytes + (ulong)step.Length } };
@@ -100,10 +101,10 @@ public sealed class ReadPayer
     /// <summary>Pays in what the rest of the read takes and the channel lacks.</summary>
     private async Task<PaymentTerms> FundAsync(BlobId blob, PaymentTerms terms, ulong left, CancellationToken cancellation)
     {
-        ulong needed = Purse.Cost(left, terms.PricePerMib);
+        ulong needed = VoucherSigner.Cost(left, terms.PricePerMib);
         if (terms.Channel is { } open)
         {
-            ulong promised = Purse.Cost(open.CoveredBytes - Math.Min(open.CoveredBytes, open.SettledBytes), terms.PricePerMib);
+            ulong promised = VoucherSigner.Cost(open.CoveredBytes - Math.Min(open.CoveredBytes, open.SettledBytes), terms.PricePerMib);
             needed = promised > ulong.MaxValue - needed ? ulong.MaxValue : promised + needed;
         }
 
@@ -138,5 +139,46 @@ public sealed class ReadPayer
         {
             throw new ReadPaymentException($"The gateway's terms make no sense: {nonsense.Message}", nonsense);
         }
+    }
+}
+
+/// <summary>Signs vouchers of one channel that grow, and never promises more FROST than its limit.</summary>
+internal sealed class VoucherSigner(Ed25519Account reader, ulong limit)
+{
+    private ObjectId? _channel;
+    private ulong _signedBytes;
+
+    /// <summary>FROST that the vouchers cost at most, should each be settled by itself.</summary>
+    public ulong Promised { get; private set; }
+
+    /// <summary>Vouchers that were signed.</summary>
+    public int Vouchers { get; private set; }
+
+    /// <summary>FROST for so many unencoded bytes.</summary>
+    public static ulong Cost(ulong bytes, ulong price) =>
+        (UInt128)Pricing.Units(bytes) * price is var cost && cost <= ulong.MaxValue ? (ulong)cost : ulong.MaxValue;
+
+    /// <summary>Refuses what would pass the limit.</summary>
+    /// <exception cref="ReadTooDearException">It costs too much.</exception>
+    public void RequireAffordable(BlobId blob, ulong cost)
+    {
+        if (cost > limit - Promised)
+            throw new ReadTooDearException(blob, cost > ulong.MaxValue - Promised ? ulong.MaxValue : Promised + cost, limit);
+    }
+
+    /// <summary>A voucher for <paramref name="bytes"/> more than what was delivered through the channel.</summary>
+    /// <exception cref="ReadTooDearException">It costs too much.</exception>
+    public SignedVoucher Sign(BlobId blob, PaymentTerms terms, ChannelTerms channel, ulong bytes, NetworkId network, Epoch expiry)
+    {
+        if (_channel != channel.Channel)
+            (_channel, _signedBytes) = (channel.Channel, 0);
+        ulong promise = Math.Max(channel.DeliveredBytes + bytes, channel.CoveredBytes + 1);
+        ulong before = Math.Max(_signedBytes, channel.CoveredBytes);
+        ulong cost = promise > before ? Cost(promise - before, terms.PricePerMib) : 0;
+        RequireAffordable(blob, cost);
+        Promised += cost;
+        Vouchers++;
+        _signedBytes = Math.Max(_signedBytes, promise);
+        return SignedVoucher.Sign(new Voucher(channel.Channel, promise, expiry), network, reader);
     }
 }

@@ -14,7 +14,7 @@ public sealed record ReadPaymentOptions
     /// </summary>
     public long StepBytes { get; init; } = 4 << 20;
 
-    /// <summary>What the gateway checks a whole blob for (HTTP API 4.2).</summary>
+    /// <summary>The consistency check that the gateway runs on a whole blob (HTTP API 4.2).</summary>
     public ConsistencyCheck Check { get; init; } = ConsistencyCheck.Default;
 
     /// <summary>Epochs beyond the least one that vouchers stay good for, so that an epoch change on the way costs no second voucher.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Client.Payments;
 
-/// <summary>What a read was.</summary>
+/// <summary>The size and cost of a completed read.</summary>
 /// <param name="Bytes">Unencoded bytes that came.</param>
 /// <param name="Vouchers">Vouchers that were signed; none where reading is free.</param>
 /// <param name="Cost">FROST that they promise: what the read costs at most.</param>

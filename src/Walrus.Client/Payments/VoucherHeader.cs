@@ -12,7 +12,7 @@ public static class VoucherHeader
     public const string Name = "X-Walrus-Voucher";
 
     // A signed voucher has 140 bytes: longer texts need not be decoded to be refused.
-    private const int LongestText = 256;
+    private const int MaxLength = 256;
 
     /// <summary>The header's value.</summary>
     public static string Format(SignedVoucher voucher) => Convert.ToBase64String(BcsFormat.ToBytes(voucher));
@@ -21,8 +21,8 @@ public static class VoucherHeader
     public static bool TryParse(string? text, [NotNullWhen(true)] out SignedVoucher? voucher)
     {
         voucher = null;
-        Span<byte> bytes = stackalloc byte[LongestText];
-        if (text is null or { Length: > LongestText } || !Convert.TryFromBase64String(text, bytes, out int length))
+        Span<byte> bytes = stackalloc byte[MaxLength];
+        if (text is null or { Length: > MaxLength } || !Convert.TryFromBase64String(text, bytes, out int length))
             return false;
         try
         {
@@ -31,7 +31,7 @@ public static class VoucherHeader
         }
         catch (ProtocolException)
         {
-            // Whatever it is, it is no voucher.
+            // The bytes are not a voucher.
             return false;
         }
     }

@@ -42,7 +42,7 @@ internal static class BlobRequest
         }
         catch (Exception broken) when (broken is HttpRequestException or IOException or SocketException)
         {
-            throw content.IsBegun ? new StoreInterruptedException(http.BaseAddress, broken) : new GatewayUnreachableException(http.BaseAddress, broken);
+            throw content.HasStarted ? new StoreInterruptedException(http.BaseAddress, broken) : new GatewayUnreachableException(http.BaseAddress, broken);
         }
     }
 
@@ -53,5 +53,54 @@ internal static class BlobRequest
             return new StoreRefusedException(code, envelope.Reason, envelope.Status, envelope.Message);
         string text = Encoding.UTF8.GetString(body.Span).Trim();
         return new StoreRefusedException(code, null, null, text.Length > 0 ? text : string.Create(CultureInfo.InvariantCulture, $"The gateway answered {(int)code}."));
+    }
+}
+
+/// <summary>The bytes of a blob as the body of a request.</summary>
+/// <param name="blob">The blob.</param>
+/// <param name="progress">Is told how many bytes were sent.</param>
+internal sealed class BlobContent(IBlobSource blob, IProgress<long>? progress) : HttpContent
+{
+    private const int PieceBytes = 1 << 18;
+
+    /// <summary>Whether anything may have been sent.</summary>
+    public bool HasStarted { get; private set; }
+
+    /// <summary>Why the blob could not be read; the client's own error hides it.</summary>
+    public IOException? Unreadable { get; private set; }
+
+    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+        SerializeToStreamAsync(stream, context, CancellationToken.None);
+
+    protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
+    {
+        HasStarted = true;
+        byte[] piece = new byte[(int)Math.Min(PieceBytes, blob.Length)];
+        for (long offset = 0; offset < blob.Length; offset += piece.Length)
+        {
+            Memory<byte> part = piece.AsMemory(0, (int)Math.Min(piece.Length, blob.Length - offset));
+            Read(offset, part.Span);
+            await stream.WriteAsync(part, cancellationToken).ConfigureAwait(false);
+            progress?.Report(offset + part.Length);
+        }
+    }
+
+    protected override bool TryComputeLength(out long length)
+    {
+        length = blob.Length;
+        return true;
+    }
+
+    private void Read(long offset, Span<byte> part)
+    {
+        try
+        {
+            blob.Read(offset, part);
+        }
+        catch (IOException unreadable)
+        {
+            Unreadable = unreadable;
+            throw;
+        }
     }
 }

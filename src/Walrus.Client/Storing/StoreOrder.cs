@@ -7,7 +7,7 @@ namespace Walrus.Client.Storing;
 /// <param name="Epochs">Lifetime in epochs, the current one included.</param>
 public sealed record StoreOrder(uint Epochs)
 {
-    /// <summary>How long a blob is stored, at least, when nobody says for how long.</summary>
+    /// <summary>The minimum lifetime of a blob when the caller specifies none.</summary>
     public static readonly TimeSpan UsualLifetime = TimeSpan.FromDays(7);
 
     /// <summary>Stores for at least <see cref="UsualLifetime"/>, or as long as the network allows.</summary>
@@ -19,15 +19,15 @@ public sealed record StoreOrder(uint Epochs)
         return new StoreOrder((uint)Math.Min(epochs, network.Info.MaxEpochsAhead));
     }
 
-    /// <summary>Whether nobody may delete the blob before its end.</summary>
+    /// <summary>Whether the blob cannot be deleted before its end.</summary>
     public bool Permanent { get; init; }
 
     /// <summary>Whether to store it even if a permanent copy lasts as long.</summary>
     public bool Force { get; init; }
 
-    /// <summary>Whether to make the blob object public, so that anybody can extend it. It has no owner then.</summary>
+    /// <summary>Whether to make the blob object public, so that any account can extend it. It has no owner then.</summary>
     public bool Share { get; init; }
 
-    /// <summary>Who gets the blob object; null for the gateway.</summary>
+    /// <summary>The account that receives the blob object; null for the gateway.</summary>
     public Address? Owner { get; init; }
 }

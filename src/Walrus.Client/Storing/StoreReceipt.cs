@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Storing;
 
-/// <summary>What a gateway says of a blob that it stored.</summary>
+/// <summary>A gateway's receipt for a blob that it stored.</summary>
 /// <param name="BlobId">The blob.</param>
 /// <param name="Object">The new blob object; null when a permanent copy lasts as long and none was needed.</param>
 /// <param name="SharedObject">The public object that holds the blob object, if that was asked for.</param>

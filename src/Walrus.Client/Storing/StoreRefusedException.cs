@@ -5,7 +5,7 @@ namespace Walrus.Client.Storing;
 
 /// <summary>The gateway did not store a blob.</summary>
 /// <param name="code">HTTP status of its answer.</param>
-/// <param name="reason">What to switch on, such as <c>INSUFFICIENT_CONFIRMATIONS</c>, if the answer says it.</param>
+/// <param name="reason">The code to switch on, such as <c>INSUFFICIENT_CONFIRMATIONS</c>, if the answer says it.</param>
 /// <param name="status">Class of the error, if the answer says it.</param>
 /// <param name="message">What the gateway says.</param>
 public sealed class StoreRefusedException(HttpStatusCode code, string? reason, ErrorStatus? status, string message) : Exception(message)
@@ -13,7 +13,7 @@ public sealed class StoreRefusedException(HttpStatusCode code, string? reason, E
     /// <summary>HTTP status of the answer.</summary>
     public HttpStatusCode Code { get; } = code;
 
-    /// <summary>What to switch on, such as <c>INSUFFICIENT_CONFIRMATIONS</c>, if the answer says it.</summary>
+    /// <summary>The code to switch on, such as <c>INSUFFICIENT_CONFIRMATIONS</c>, if the answer says it.</summary>
     public string? Reason { get; } = reason;
 
     /// <summary>Class of the error, if the answer says it.</summary>

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Client.Watching;
 
-/// <summary>What all parts of Walrus are measured and traced with, so that an operator finds them under one name.</summary>
+/// <summary>The meter and activity source of all parts of Walrus, so that an operator finds them under one name.</summary>
 public static class WalrusTelemetry
 {
     /// <summary>Name of the meter and of the activity source.</summary>

@@ -15,7 +15,7 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Gateway.Administration;
 
-/// <summary>What an operator sees and does from any machine, with a token: the state of the storage nodes, drain, and scrub.</summary>
+/// <summary>The admin API, which an operator reaches from any machine with a token: the state of the storage nodes, drain, and scrub.</summary>
 internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gateway, CommitteeDirectory committees, ClockDriver clock, AdminToken token)
 {
     private const string Refusal = "NODE_NOT_READY";
@@ -23,10 +23,10 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
     public void Map(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("/admin/v1");
-        group.MapGet("/nodes", Guarded(async http => await NodeAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted))));
+        group.MapGet("/nodes", Guarded(async http => await NodeControlAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted))));
         group.MapPost("/nodes/{index:int}/drain", Guarded(DrainAsync));
-        group.MapPost("/nodes/{index:int}/resume", Guarded(http => NodeAnswers.ControlAsync(http, nodes.ResumeAsync, Refusal)));
-        group.MapPost("/nodes/{index:int}/scrub", Guarded(http => NodeAnswers.ControlAsync(http, nodes.ScrubAsync, Refusal)));
+        group.MapPost("/nodes/{index:int}/resume", Guarded(http => NodeControlAnswers.ControlAsync(http, nodes.ResumeAsync, Refusal)));
+        group.MapPost("/nodes/{index:int}/scrub", Guarded(http => NodeControlAnswers.ControlAsync(http, nodes.ScrubAsync, Refusal)));
         group.MapPost("/nodes/{index:int}/rehearse", Guarded(RehearseAsync));
         group.MapPost("/gateway/drain", Guarded(http => SetDrainAsync(http, isOn: true)));
         group.MapPost("/gateway/resume", Guarded(http => SetDrainAsync(http, isOn: false)));
@@ -48,7 +48,7 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
         && string.Equals(given.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase)
         && token.Matches(given.Parameter ?? "");
 
-    /// <summary>Drains a node, unless uploads would then lack a quorum and nobody said that this is meant.</summary>
+    /// <summary>Drains a node, unless uploads would then lack a quorum and the request does not force it.</summary>
     private async Task DrainAsync(HttpContext http)
     {
         bool isForced = QueryReader.Strict(http.Request.Query, "force").Flag("force") ?? false;
@@ -64,13 +64,13 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
             return;
         }
 
-        await NodeAnswers.ControlAsync(http, nodes.DrainAsync, Refusal);
+        await NodeControlAnswers.ControlAsync(http, nodes.DrainAsync, Refusal);
     }
 
     private Task RehearseAsync(HttpContext http)
     {
         RehearsalReport? report = null;
-        return NodeAnswers.ControlAsync(
+        return NodeControlAnswers.ControlAsync(
             http, async (index, cancellation) => (report = await nodes.RehearseAsync(index, cancellation)) is not null, Refusal, _ => http.RecordAsync(ToBody(report!)));
     }
 
@@ -83,7 +83,7 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
         try
         {
             if (await clock.CatchUpAsync(http.RequestAborted) > TimeSpan.Zero)
-                await NodeAnswers.DoneAsync(http);
+                await NodeControlAnswers.DoneAsync(http);
             else
                 await http.ErrorAsync(ErrorStatus.FailedPrecondition, "LEDGER_NOT_AHEAD", "the ledger's time is not ahead of the clock");
         }
@@ -96,6 +96,6 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
     private async Task SetDrainAsync(HttpContext http, bool isOn)
     {
         gateway.IsOn = isOn;
-        await NodeAnswers.DoneAsync(http);
+        await NodeControlAnswers.DoneAsync(http);
     }
 }

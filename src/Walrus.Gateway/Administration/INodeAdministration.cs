@@ -3,7 +3,7 @@ using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Gateway.Administration;
 
-/// <summary>What an operator can do to the storage nodes of the cluster, whichever process hosts them.</summary>
+/// <summary>An operator's actions on the storage nodes of the cluster, whichever process hosts them.</summary>
 public interface INodeAdministration
 {
     /// <summary>The nodes, in order of their index.</summary>
@@ -21,7 +21,7 @@ public interface INodeAdministration
     /// <exception cref="NotSupportedException">The node is drained, or its process does not run.</exception>
     Task<bool> ScrubAsync(int index, CancellationToken cancellation);
 
-    /// <summary>What a storage challenge would find of the node if it were held now; null: there is no node of this index.</summary>
+    /// <summary>The node's result if a storage challenge were held now; null: there is no node of this index.</summary>
     /// <exception cref="NotSupportedException">The node's process does not run.</exception>
     Task<RehearsalReport?> RehearseAsync(int index, CancellationToken cancellation);
 }

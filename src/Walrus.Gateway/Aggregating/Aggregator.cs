@@ -64,8 +64,8 @@ internal sealed class Aggregator(
         return await AskAsync(metadata.BlobId, nodes => reader.OpenAsync(metadata, nodes, part, check, cancellation));
     }
 
-    /// <summary>What is in a quilt.</summary>
-    /// <exception cref="InvalidQuiltException">The blob is no quilt.</exception>
+    /// <summary>Lists the files of a quilt.</summary>
+    /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
     public async Task<QuiltListing> ListAsync(VerifiedBlobMetadata metadata, CancellationToken cancellation)
     {
@@ -74,7 +74,7 @@ internal sealed class Aggregator(
     }
 
     /// <summary>Where the file of this name lies in a quilt; null if there is none.</summary>
-    /// <exception cref="InvalidQuiltException">The blob is no quilt.</exception>
+    /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
     public async Task<QuiltPatch?> FindFileAsync(VerifiedBlobMetadata metadata, string identifier, CancellationToken cancellation)
     {

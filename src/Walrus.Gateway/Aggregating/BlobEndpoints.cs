@@ -1,9 +1,12 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Http;
 using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Gateway.Http;
+using Walrus.Gateway.Payments;
 using Walrus.Ledger.Objects;
 
 namespace Walrus.Gateway.Aggregating;
@@ -51,5 +54,86 @@ internal sealed class BlobEndpoints(Aggregator aggregator, BlobDelivery delivery
             RangeHeader.Announce(http.Response, part, size);
             ReadHeaders.SetContent(http, part?.Length ?? size, allowed, attributes);
         }
+    }
+}
+
+/// <summary><c>GET /v1/blobs/{blob_id}/byte-range?start=S&amp;length=L</c>: a part of a blob as an answer of its own (HTTP API 4.3).</summary>
+internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery delivery, AttributeHeaders allowed)
+{
+    public async Task ReadAsync(HttpContext http, IDisposable pass)
+    {
+        BlobId blob = http.BlobId("blob_id");
+        QueryReader query = new(http.Request.Query);
+        ulong start = Require(query, "start"), length = Require(query, "length");
+        await aggregator.RequireCertifiedAsync(blob, http.RequestAborted);
+        string tag = string.Create(CultureInfo.InvariantCulture, $"{blob}-{start}-{length}");
+        VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, http.RequestAborted);
+        ulong size = (ulong)metadata.UnencodedLength;
+        if (length == 0 || start > size || length > size - start)
+            throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_BYTE_RANGE", $"{length} bytes from {start} on are not a part of the blob, which has {size}");
+        if (await ReadHeaders.TryEndAsync(http, tag, takesRanges: false))
+            return;
+        await delivery.SendAsync(http, metadata, new ByteRange((long)start, (long)length), ConsistencyCheck.Default, Announce, pass);
+
+        void Announce()
+        {
+            ReadHeaders.SetValidators(http.Response, tag, takesRanges: false);
+            ReadHeaders.SetContent(http, (long)length, allowed, []);
+        }
+    }
+
+    private static ulong Require(QueryReader query, string name) => query.LongNumber(name) ?? throw RefusalException.Malformed($"query parameter '{name}' is missing");
+}
+
+/// <summary><c>GET /v1alpha/blobs/{blob_id}/stream</c>: a blob whose first bytes do not wait for its last (HTTP API 4.7).</summary>
+internal sealed class StreamEndpoint(Aggregator aggregator, BlobDelivery delivery, AttributeHeaders allowed)
+{
+    public async Task ReadAsync(HttpContext http, IDisposable pass)
+    {
+        BlobId blob = http.BlobId("blob_id");
+        await aggregator.RequireCertifiedAsync(blob, http.RequestAborted);
+        if (await ReadHeaders.TryEndAsync(http, blob.ToString(), takesRanges: false))
+            return;
+        try
+        {
+            VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, http.RequestAborted);
+            await delivery.SendAsync(http, metadata, null, ConsistencyCheck.Skip, () => Announce(http, metadata), pass);
+        }
+        catch (BlobUnavailableException missing) when (!http.Response.HasStarted)
+        {
+            throw new RefusalException(ErrorStatus.Internal, "SLIVER_RETRIEVAL_FAILED", missing.Message);
+        }
+    }
+
+    private void Announce(HttpContext http, VerifiedBlobMetadata metadata)
+    {
+        ReadHeaders.SetValidators(http.Response, metadata.BlobId.ToString(), takesRanges: false);
+        ReadHeaders.SetContent(http, metadata.UnencodedLength, allowed, []);
+        http.Response.Headers["x-walrus-streaming"] = "true";
+    }
+}
+
+/// <summary>Hands blobs out: paid for, open, and only then announced.</summary>
+internal sealed class BlobDelivery(Aggregator aggregator, ReadPayments payments)
+{
+    /// <summary>Sends a blob, or a part of it. Headers alone cost nothing.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="metadata">The blob.</param>
+    /// <param name="part">What is sent of it; null: all.</param>
+    /// <param name="check">What a whole blob has to pass.</param>
+    /// <param name="announce">Sets status and headers, once nothing can keep the first bytes from being sent.</param>
+    /// <param name="pass">Given back while the client is awaited.</param>
+    public async Task SendAsync(
+        HttpContext http, VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, Action announce, IDisposable pass)
+    {
+        bool isWanted = !HttpMethods.IsHead(http.Request.Method);
+        long length = part?.Length ?? metadata.UnencodedLength;
+        using PaidRead paid = isWanted ? await payments.AdmitAsync(http.Request, length, http.RequestAborted) : PaidRead.Free;
+        await using BlobRead read = paid.Count(await aggregator.OpenAsync(metadata, part, check, http.RequestAborted));
+        announce();
+        // The rest goes at the client's pace: a few slow ones must not keep all others out.
+        pass.Dispose();
+        if (isWanted)
+            await read.CopyToAsync(http.Response.BodyWriter, http.RequestAborted);
     }
 }

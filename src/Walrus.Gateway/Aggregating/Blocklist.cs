@@ -33,7 +33,7 @@ public sealed partial class Blocklist
         return _contents.Blobs.Contains(blob);
     }
 
-    /// <summary>What is blocked stays blocked while somebody writes the file, or has moved it away.</summary>
+    /// <summary>Keeps the current list while the file is being rewritten or is missing.</summary>
     private FrozenSet<BlobId> ReadAgain()
     {
         try

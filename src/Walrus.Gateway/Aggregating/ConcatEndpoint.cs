@@ -1,7 +1,10 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
 using Walrus.Client.Reading;
+using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Gateway.Http;
@@ -58,7 +61,7 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
         }
     }
 
-    /// <summary>What an item names: an object id begins as no blob id does.</summary>
+    /// <summary>Resolves a blob id or an object id.</summary>
     private async ValueTask<(BlobId Blob, BlobObject? Object)> ResolveAsync(string item, CancellationToken cancellation)
     {
         if (BlobId.TryParse(item, out BlobId blob))
@@ -68,5 +71,47 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
         BlobObject found = await aggregator.FindObjectAsync(id, cancellation)
             ?? throw new RefusalException(ErrorStatus.NotFound, "OBJECT_ID_RESOLUTION_FAILED", $"the ledger has no blob object {id}");
         return (found.BlobId, found);
+    }
+}
+
+/// <summary>Which blobs are to be sent one after the other, by blob or object id (HTTP API 4.5).</summary>
+/// <param name="Items">Trimmed, at least one.</param>
+/// <param name="Check">What each blob has to pass.</param>
+internal sealed record ConcatRequest(IReadOnlyList<string> Items, ConsistencyCheck Check)
+{
+    private const string Ids = "ids";
+
+    /// <summary>The maximum number of blobs in one answer.</summary>
+    public const int MaxItems = 1000;
+
+    /// <summary>The tag of the answer.</summary>
+    public string Tag => System.Buffers.Text.Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(',', Items))));
+
+    /// <summary>Reads <c>?ids=a,b</c> and the two flags.</summary>
+    /// <exception cref="RefusalException">The query is malformed, or names no blob; or both flags are true.</exception>
+    public static ConcatRequest Parse(IQueryCollection query)
+    {
+        QueryReader read = new(query);
+        string ids = read.Text(Ids) ?? throw RefusalException.Malformed("query parameter 'ids' is missing");
+        return Of(ids.Split(','), ConsistencyQuery.Read(read));
+    }
+
+    /// <summary>Reads the JSON body.</summary>
+    /// <exception cref="RefusalException">It is not what is expected; or it names no blob; or both flags are true.</exception>
+    public static ConcatRequest Parse(JsonElement body)
+    {
+        JsonBody.RequireMembers(body, Ids, ConsistencyQuery.StrictCheck, ConsistencyQuery.SkipCheck);
+        return Of(JsonBody.Texts(body, Ids), ConsistencyQuery.Choose(JsonBody.Flag(body, ConsistencyQuery.StrictCheck), JsonBody.Flag(body, ConsistencyQuery.SkipCheck)));
+    }
+
+    private static ConcatRequest Of(IEnumerable<string> ids, ConsistencyCheck check)
+    {
+        string[] items = [.. ids.Select(static item => item.Trim()).Where(static item => item.Length > 0)];
+        return items.Length switch
+        {
+            0 => throw RefusalException.Malformed("'ids' names no blob"),
+            > MaxItems => throw RefusalException.Malformed($"'ids' names {items.Length} blobs; at most {MaxItems} are sent at once"),
+            _ => new ConcatRequest(items, check),
+        };
     }
 }

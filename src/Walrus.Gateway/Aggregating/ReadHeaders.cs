@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Walrus.Client.Http;
@@ -21,7 +22,7 @@ internal static class ReadHeaders
         response.Headers.Append(HeaderNames.Vary, "accept, content-type");
     }
 
-    /// <summary>Ends a request that depends on the copy that its client has; false to go on. Only for what exists.</summary>
+    /// <summary>Ends a request that depends on the copy that its client has; false to continue. Call it only for content that exists.</summary>
     public static async ValueTask<bool> TryEndAsync(HttpContext http, string tag, bool takesRanges)
     {
         if (Preconditions.Evaluate(http.Request, tag) is not { } status)
@@ -59,5 +60,28 @@ internal static class ReadHeaders
         if (!accept.Contains('*') && HeaderText.IsAsciiValue(accept))
             return accept;
         return HttpMethods.IsGet(request.Method) && request.ContentType is { } own && HeaderText.IsAsciiValue(own) ? own : null;
+    }
+}
+
+/// <summary>Makes headers of the attributes of blobs and the tags of files in quilts: those that are allowed, and that the answer does not have yet (HTTP API 4.4, 4.6).</summary>
+/// <param name="allowed">Names, compared without case; null: all.</param>
+internal sealed class AttributeHeaders(IEnumerable<string>? allowed)
+{
+    // How long an answer is and where it ends is never an attribute's to say, nor who may read it.
+    private static readonly FrozenSet<string> Reserved = new[]
+    {
+        "connection", "content-length", "content-range", "date", "etag", "keep-alive", "proxy-authenticate", "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
+    }.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+
+    private readonly FrozenSet<string>? _allowed = allowed?.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Adds headers to an answer whose own are there already.</summary>
+    public void Add(IHeaderDictionary headers, IEnumerable<KeyValuePair<string, string>> attributes)
+    {
+        foreach ((string name, string value) in attributes)
+        {
+            if (_allowed?.Contains(name) != false && !Reserved.Contains(name) && !headers.ContainsKey(name) && HeaderText.IsName(name) && HeaderText.IsValue(value))
+                headers[name] = value;
+        }
     }
 }

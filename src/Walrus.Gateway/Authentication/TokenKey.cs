@@ -17,7 +17,7 @@ public sealed class TokenKey
     public TokenAlgorithm Algorithm { get; }
 
     /// <summary>Reads a secret: raw text, or hex after <c>0x</c>; for asymmetric algorithms the hex of a public key in DER.</summary>
-    /// <exception cref="FormatException">It is no key for the algorithm. The message does not have it.</exception>
+    /// <exception cref="FormatException">The secret is not a key for the algorithm. The message never quotes it.</exception>
     public static TokenKey Parse(TokenAlgorithm algorithm, string secret)
     {
         ArgumentException.ThrowIfNullOrEmpty(secret);
@@ -27,7 +27,7 @@ public sealed class TokenKey
         {
             byte[] key = isHex || !isShared ? Convert.FromHexString(isHex ? secret[HexPrefix.Length..] : secret) : Encoding.UTF8.GetBytes(secret);
             if (key.Length == 0)
-                throw new FormatException("Everybody could sign with an empty key.");
+                throw new FormatException("Any client could sign with an empty key.");
             return new TokenKey(algorithm, isShared ? Shared(HashOf(algorithm), key) : Public(algorithm, key));
         }
         catch (Exception unusable) when (unusable is FormatException or CryptographicException)

@@ -31,8 +31,8 @@ internal sealed record UploadToken
 
     /// <summary>Reads a token and checks its signature.</summary>
     /// <param name="text">Header, claims and signature, with dots between.</param>
-    /// <param name="key">Checks the signature; null: nobody does.</param>
-    /// <exception cref="RefusalException">It is no token, of another algorithm, signed by somebody else, or lacks a claim.</exception>
+    /// <param name="key">Checks the signature; null skips the check.</param>
+    /// <exception cref="RefusalException">The text is not a token, uses another algorithm or key, or lacks a claim.</exception>
     public static UploadToken Parse(string text, TokenKey? key)
     {
         string[] parts = text.Split('.');

@@ -28,7 +28,7 @@ internal sealed class DevelopmentEndpoints(
     public void Map(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("/dev/v1");
-        group.MapGet("/nodes", Guarded(async http => await NodeAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted))));
+        group.MapGet("/nodes", Guarded(async http => await NodeControlAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted))));
         group.MapPost("/nodes/{index:int}/stop", Guarded(http => SwitchAsync(http, nodes.StopAsync)));
         group.MapPost("/nodes/{index:int}/start", Guarded(http => SwitchAsync(http, nodes.StartAsync)));
         group.MapPost("/nodes/{index:int}/faults", Guarded(InjectAsync));
@@ -46,7 +46,7 @@ internal sealed class DevelopmentEndpoints(
         },
         ErrorDomains.Ledger);
 
-    private static Task SwitchAsync(HttpContext http, Func<int, CancellationToken, Task<bool>> turn) => NodeAnswers.ControlAsync(http, turn, "FAULT_NOT_SUPPORTED");
+    private static Task SwitchAsync(HttpContext http, Func<int, CancellationToken, Task<bool>> turn) => NodeControlAnswers.ControlAsync(http, turn, "FAULT_NOT_SUPPORTED");
 
     private async Task InjectAsync(HttpContext http)
     {

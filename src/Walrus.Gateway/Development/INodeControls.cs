@@ -2,7 +2,7 @@ using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Gateway.Development;
 
-/// <summary>What the development controls can do to the storage nodes of the cluster (interfaces 4).</summary>
+/// <summary>The actions of the development controls on the storage nodes of the cluster (interfaces 4).</summary>
 public interface INodeControls
 {
     /// <summary>The nodes, in order of their index.</summary>

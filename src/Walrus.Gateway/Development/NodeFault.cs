@@ -32,7 +32,7 @@ public enum NodeFaultKind
     /// <summary>From now on it makes up its answers in storage challenges.</summary>
     AnswerWrongly,
 
-    /// <summary>From now on it disputes the answers of everybody in storage challenges.</summary>
+    /// <summary>From now on it disputes the answers of all nodes in storage challenges.</summary>
     DisputeAll,
 }
 

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>Text of users that is to become a header: what is none is left out, so that text stays text.</summary>
+/// <summary>Checks whether text from users is safe to send as a header.</summary>
 internal static class HeaderText
 {
     private static readonly SearchValues<char> NameCharacters = SearchValues.Create(

@@ -34,7 +34,7 @@ internal static class JsonBody
         }
     }
 
-    /// <exception cref="RefusalException">This is no object, or it has others.</exception>
+    /// <exception cref="RefusalException">The body is not an object, or has other members.</exception>
     public static void RequireMembers(JsonElement body, params ReadOnlySpan<string> known)
     {
         if (body.ValueKind != JsonValueKind.Object)

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Primitives;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// What a request makes depend on the copy that its client has (RFC 9110, 13). Only for what exists: a cache keeps an answer of 304 for good.
+/// Conditional requests (RFC 9110, 13). Evaluate them only for content that exists: a cache keeps an answer of 304 for good.
 /// Tags are taken with and without quotation marks, since the interface sends them without (HTTP API 4.1).
 /// </summary>
 internal static class Preconditions
@@ -12,7 +12,7 @@ internal static class Preconditions
     private const string Any = "*";
     private const string Weak = "W/";
 
-    /// <summary>The status that ends the request, or null to go on.</summary>
+    /// <summary>The status that ends the request, or null to continue.</summary>
     public static int? Evaluate(HttpRequest request, string tag)
     {
         if (request.Headers.IfMatch.Count > 0 && !Names(request.Headers.IfMatch, tag, isStrong: true))

@@ -8,7 +8,7 @@ using Walrus.Grains.Placement;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>What no handler foresaw: logged in full, answered with nothing of the inside (HTTP API 2.1).</summary>
+/// <summary>Unhandled exceptions: logged in full, and answered without internal details (HTTP API 2.1).</summary>
 public static partial class UnforeseenErrors
 {
     /// <summary>Answers every exception that leaves a handler. Call it before the routes are mapped.</summary>
@@ -27,7 +27,7 @@ public static partial class UnforeseenErrors
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            // The client is gone: nobody reads an answer.
+            // The client is gone, so no answer is sent.
             http.Abort();
         }
         catch (BadHttpRequestException malformed) when (!http.Response.HasStarted)

@@ -1,10 +1,18 @@
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Client.Http;
+using Walrus.Core.Bcs;
+using Walrus.Gateway.Http;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Ledger;
 
 namespace Walrus.Gateway.LedgerApi;
 
@@ -24,5 +32,90 @@ internal static class LedgerApiRoutes
         new ProofEndpoints(reads, services.GetRequiredService<AvailabilityProver>(), services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
         new SimulateEndpoint(reads, replica, clock).Map(routes);
+    }
+}
+
+/// <summary>
+/// Shared by all routes of the ledger API: <c>minHeight</c>, answers of one moment of the local replica with its height
+/// beside them, and errors in the envelope.
+/// </summary>
+internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
+{
+    /// <summary>Query parameter of every read: the lowest height that the answer may be of.</summary>
+    public const string MinHeight = "minHeight";
+
+    private const string HeightHeader = "X-Walrus-Height";
+    private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
+    private static readonly TimeSpan HeightTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Maps a read. Its handler gets the query once the replica is at the height that it asks for.</summary>
+    public void Map(IEndpointRouteBuilder routes, string path, Func<HttpContext, QueryReader, Task> handler) => routes.MapMethods(path, Reading, Guard(async http =>
+    {
+        QueryReader query = new(http.Request.Query);
+        if (query.LongNumber(MinHeight) is { } height && !await replica.WaitForHeightAsync(height, HeightTimeout, clock.Underlying, http.RequestAborted))
+            throw Refusals.Ledger(ErrorStatus.Unavailable, "HEIGHT_NOT_REACHED", $"block {height} has not come within {HeightTimeout.TotalSeconds:F0} s");
+        await handler(http, query);
+    }));
+
+    /// <summary>A handler whose refusals become envelopes.</summary>
+    public RequestDelegate Guard(RequestDelegate handler) => async http =>
+    {
+        try
+        {
+            await handler(http);
+        }
+        catch (RefusalException refused) when (!http.Response.HasStarted)
+        {
+            await RefuseAsync(http, refused);
+        }
+        catch (LedgerBehindException behind) when (!http.Response.HasStarted)
+        {
+            await RefuseAsync(http, Refusals.Ledger(ErrorStatus.Unavailable, LedgerBehindException.Reason, behind.Message));
+        }
+    };
+
+    /// <summary>Sends the record that <paramref name="find"/> makes. If there is none, even after catching up with the journal, refuses with 404.</summary>
+    public async Task FindAsync(HttpContext http, Func<LedgerMachine, object?> find, string reason, string message)
+    {
+        if (await TryAnswerAsync(http, find))
+            return;
+        await replica.RequireCaughtUpAsync(http.RequestAborted);
+        if (!await TryAnswerAsync(http, find))
+            throw Refusals.Ledger(ErrorStatus.NotFound, reason, message);
+    }
+
+    /// <summary>Sends a record made under the replica's lock, so that it shows one height; false if there is none.</summary>
+    public async Task<bool> TryAnswerAsync(HttpContext http, Func<LedgerMachine, object?> find)
+    {
+        (ulong height, object? body) = replica.Read(machine => (machine.Head.Height, find(machine)));
+        if (body is null)
+            return false;
+        SetHeight(http, height);
+        await http.RecordAsync(body);
+        return true;
+    }
+
+    /// <summary>Sends a value as BCS if the client asks for that, otherwise as the record that <paramref name="toRecord"/> makes of it.</summary>
+    public static Task AnswerAsync<T>(HttpContext http, ulong height, T value, Func<T, object> toRecord) where T : IBcs<T>
+    {
+        SetHeight(http, height);
+        return WantsBcs(http.Request) ? http.OctetsAsync(BcsFormat.ToBytes(value)) : http.RecordAsync(toRecord(value));
+    }
+
+    /// <summary>Whether the client wants BCS rather than JSON.</summary>
+    public static bool WantsBcs(HttpRequest request) => request.Headers.Accept.ToString().Contains(WalrusJson.BcsMediaType, StringComparison.OrdinalIgnoreCase);
+
+    public static void SetHeight(HttpContext http, ulong height) =>
+        http.Response.Headers[HeightHeader] = height.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>The height of the replica now.</summary>
+    public ulong Height => replica.Read(static machine => machine.Head.Height);
+
+    private async Task RefuseAsync(HttpContext http, RefusalException refused)
+    {
+        SetHeight(http, Height);
+        if (refused.StatusCode == StatusCodes.Status503ServiceUnavailable)
+            http.Response.Headers.RetryAfter = "1";
+        await http.ErrorAsync(refused.Envelope ?? new(ErrorStatus.InvalidArgument, "INVALID_REQUEST", ErrorDomains.Ledger, refused.Message));
     }
 }

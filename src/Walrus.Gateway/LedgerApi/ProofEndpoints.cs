@@ -15,12 +15,12 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// What light clients need: <c>GET /v1/ledger/proofs/blobs/{blobId}</c>, the newest checkpoint, the hand-over of an epoch's committee, and the genesis from which
+/// The routes for light clients: <c>GET /v1/ledger/proofs/blobs/{blobId}</c>, the newest checkpoint, the hand-over of an epoch's committee, and the genesis from which
 /// all of it follows. JSON, or BCS alone for <c>Accept: application/octet-stream</c>.
 /// </summary>
 internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prover, CheckpointKeeper keeper, LedgerReplica replica)
 {
-    private static readonly TimeSpan HandoverPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(5);
 
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -49,7 +49,7 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
     private async Task HandOverAsync(HttpContext http, QueryReader query)
     {
         Epoch epoch = http.Epoch();
-        CommitteeHandover handover = await keeper.WaitForHandoverAsync(epoch, HandoverPatience, http.RequestAborted)
+        CommitteeHandover handover = await keeper.WaitForHandoverAsync(epoch, HandoverTimeout, http.RequestAborted)
             ?? throw Refusals.Ledger(ErrorStatus.NotFound, "HANDOVER_NOT_FOUND", $"the committee of epoch {epoch} has not handed over, or that is not signed yet");
         await LedgerReads.AnswerAsync(http, reads.Height, handover, static value => new HandoverBody(BcsFormat.ToBytes(value)));
     }

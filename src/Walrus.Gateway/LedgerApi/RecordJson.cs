@@ -15,7 +15,7 @@ namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
 /// Fields of a command, an event or an object of the ledger, by their names in camelCase. It follows the records themselves, so that a
-/// kind that is added later shows without further ado.
+/// kind that is added later needs no code here.
 /// </summary>
 internal static class RecordJson
 {

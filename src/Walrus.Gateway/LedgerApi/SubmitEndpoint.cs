@@ -42,7 +42,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
         await LedgerReads.AnswerAsync(http, reads.Height, effects, LedgerJson.Of);
     }
 
-    /// <summary>What is no transaction goes no further.</summary>
+    /// <summary>Refuses bytes that are not a transaction before they reach the ledger.</summary>
     private static void RequireTransaction(byte[] bytes)
     {
         try

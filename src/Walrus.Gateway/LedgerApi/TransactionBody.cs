@@ -9,17 +9,17 @@ namespace Walrus.Gateway.LedgerApi;
 /// <summary>Reads the transaction of a request: the bytes themselves, or base64 in <c>{"transaction": …}</c>.</summary>
 internal static class TransactionBody
 {
-    private const int BytesMax = TransactionLimits.MaxBytes + SignedTransaction.SignatureOverhead;
-    private const int JsonMax = (BytesMax + 2) / 3 * 4 + 1024;
+    private const int MaxBytes = TransactionLimits.MaxBytes + SignedTransaction.SignatureOverhead;
+    private const int MaxJsonBytes = (MaxBytes + 2) / 3 * 4 + 1024;
 
     public static async Task<byte[]> ReadAsync(HttpContext http)
     {
         string type = http.Request.ContentType?.Split(';')[0].Trim() ?? "";
         if (type.Equals(WalrusJson.BcsMediaType, StringComparison.OrdinalIgnoreCase))
-            return await ReadAsync(http, BytesMax);
+            return await ReadAsync(http, MaxBytes);
         if (!type.Equals(WalrusJson.MediaType, StringComparison.OrdinalIgnoreCase))
             throw RefusalException.Malformed($"the body must be {WalrusJson.MediaType} or {WalrusJson.BcsMediaType}");
-        byte[] json = await ReadAsync(http, JsonMax);
+        byte[] json = await ReadAsync(http, MaxJsonBytes);
         try
         {
             using JsonDocument document = JsonDocument.Parse(json);

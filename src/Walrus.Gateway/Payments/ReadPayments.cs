@@ -41,7 +41,7 @@ internal sealed class ReadPayments(
         return await AdmitAsync(voucher, (ulong)bytes, cancellation);
     }
 
-    /// <summary>What this gateway wants, and where a reader's channel stands.</summary>
+    /// <summary>This gateway's terms and the state of a reader's channel.</summary>
     public async ValueTask<PaymentTerms> TermsForAsync(Address reader, CancellationToken cancellation)
     {
         if (accounts.Find(reader) is null)
@@ -101,7 +101,7 @@ internal sealed class ReadPayments(
                 throw Unsettled();
             try
             {
-                // Settling goes on when this reader loses patience: others wait for it too.
+                // Settling continues if this reader gives up: others wait for it too.
                 await settler.SettleAsync(CancellationToken.None).WaitAsync(SettlementLimit, clock.Underlying, cancellation);
             }
             catch (Exception failed) when (failed is not OperationCanceledException)
@@ -135,4 +135,22 @@ internal sealed class ReadPayments(
 
     private (NetworkId Network, Epoch Epoch, ulong Price) Now() =>
         replica.Read(static (LedgerMachine machine) => (machine.Network, machine.Epoch, machine.Prices.Read));
+}
+
+/// <summary>Reasons of refused reads, in sentences for people.</summary>
+internal static class PaymentMessages
+{
+    public static string Of(string reason) => reason switch
+    {
+        PaymentReason.VoucherRequired => $"reading costs here: send a voucher in the header {VoucherHeader.Name}",
+        PaymentReason.VoucherInsufficient => "the voucher is good, but does not cover this read",
+        Reason.EChannelNotFound => "the account that signed the voucher has no channel to this gateway: deposit first",
+        Reason.EChannelClosing => "the channel is closing: nothing is read through it any more",
+        Reason.EWrongChannel => "the voucher is of another channel",
+        Reason.EVoucherReplayed => "the voucher was used before: each read takes one that promises more",
+        Reason.EVoucherShrunken => "the voucher promises less than one before it",
+        Reason.EVoucherExpired => "the voucher expires before the next epoch, so that there might be no time to settle it",
+        Reason.EChannelOverdrawn => "the voucher promises more than the channel holds: deposit more",
+        _ => "the voucher is not signed by the reader for this network",
+    };
 }

@@ -8,8 +8,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Says when to settle: when a batch is half full, so that reads need not wait; after a while; when an epoch has begun or a reader closes
-/// its channel; at an orderly stop; and at once when somebody asks. What a process before this one kept is settled at start.
+/// Says when to settle: when a batch is half full, so that reads need not wait; after a while; when an epoch has started or a reader closes
+/// its channel; at an orderly stop; and at once on request. Vouchers that an earlier process kept are settled at start.
 /// </summary>
 internal sealed partial class ReadSettler(
     LedgerReplica replica, ReaderAccounts accounts, ReadSettlement settlement, SettlementOptions options, NetworkClock clock, ILogger<ReadSettler> logger)
@@ -108,7 +108,7 @@ internal sealed partial class ReadSettler(
         }
     }
 
-    /// <summary>Does something whose failure is no reason to stop: what is kept is tried again.</summary>
+    /// <summary>Runs a step that may fail without stopping the settler: stored vouchers are tried again.</summary>
     private async Task TryAsync(Func<CancellationToken, Task> work, CancellationToken cancellation)
     {
         try

@@ -58,7 +58,7 @@ internal sealed class ReaderAccount : IDisposable
         Keeping.Dispose();
     }
 
-    /// <summary>Where the channel stands for somebody who wants to read <paramref name="bytes"/> more.</summary>
+    /// <summary>The state of the channel for a reader who wants to read <paramref name="bytes"/> more.</summary>
     public ChannelTerms TermsFor(ulong bytes) => Locked(() => new ChannelTerms(
         _meter.Channel.Id, _meter.Channel.Balance, _meter.Channel.SettledBytes, _meter.AcceptedBytes, _meter.DeliveredBytes, _meter.CoverFor(bytes),
         _meter.Channel.WithdrawableFrom));
@@ -107,11 +107,11 @@ internal sealed class ReaderAccount : IDisposable
             _served[node] = _served.GetValueOrDefault(node) + (ulong)bytes;
     });
 
-    /// <summary>What is to be kept on disk; there is something once a voucher was accepted.</summary>
+    /// <summary>The state to persist; it exists once a voucher was accepted.</summary>
     public StoredVoucher? ToStore() => Locked(() => _latest is { } latest ? new StoredVoucher(latest, _meter.DeliveredBytes, Served()) : null);
 
-    /// <summary>The voucher to settle, when something was delivered for it or somebody waits for it to be settled.</summary>
-    /// <param name="whileReading">Whether to settle it while reads go on: one that fails is paid for then, and the reader's next read is free.</param>
+    /// <summary>The voucher to settle, when something was delivered for it or a read waits for it to be settled.</summary>
+    /// <param name="whileReading">Whether to settle it while reads are running: one that fails is paid for then, and the reader's next read is free.</param>
     public UnsettledVoucher? FindUnsettled(bool whileReading = true) => Locked(() =>
     {
         // From the turn on in which its voucher is accepted.
@@ -160,7 +160,7 @@ internal sealed class ReaderAccount : IDisposable
 
     private void Recount()
     {
-        // What was written off and is paid after all, or was not delivered after all, is no loss any more.
+        // Written-off bytes no longer count as a loss once they are paid for, or turn out not to have been delivered.
         _writtenOff = Math.Min(_writtenOff, _meter.UnpaidBytes);
         ulong counted = _meter.UnpaidBytes - _writtenOff;
         _total.Replace(_counted, counted);

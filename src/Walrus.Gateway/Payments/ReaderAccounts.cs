@@ -13,7 +13,7 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
     private readonly ConcurrentDictionary<Address, StoredVoucher> _stored = new();
     private readonly Lock _opening = new();
 
-    /// <summary>What stands unpaid over all of them.</summary>
+    /// <summary>The unpaid total of all readers.</summary>
     public UnpaidTotal Unpaid { get; } = new(options.BatchBytes);
 
     /// <summary>Takes up what an earlier process kept.</summary>
@@ -56,7 +56,7 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
         _stored.Clear();
     }
 
-    /// <summary>Every voucher that is to be settled; without those of readers whose reads go on, if <paramref name="whileReading"/> is false.</summary>
+    /// <summary>Every voucher that is to be settled; without those of readers whose reads are running, if <paramref name="whileReading"/> is false.</summary>
     public IReadOnlyList<UnsettledVoucher> Unsettled(bool whileReading = true) =>
         [.. _accounts.Values.Select(account => account.FindUnsettled(whileReading)).OfType<UnsettledVoucher>()];
 
@@ -97,7 +97,7 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
         }
     }
 
-    /// <summary>Keeps everything: what was delivered and served is known exactly when nobody reads any more.</summary>
+    /// <summary>Keeps everything: what was delivered and served is known exactly once all reads have ended.</summary>
     public async Task SaveAllAsync()
     {
         foreach (ReaderAccount account in _accounts.Values)

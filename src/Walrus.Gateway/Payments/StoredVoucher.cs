@@ -4,7 +4,7 @@ using Walrus.Ledger.Reads;
 
 namespace Walrus.Gateway.Payments;
 
-/// <summary>What outlasts the gateway's process of one reader.</summary>
+/// <summary>The state of one reader that survives a restart of the gateway.</summary>
 /// <param name="Latest">The last voucher that was accepted.</param>
 /// <param name="DeliveredBytes">Unencoded bytes delivered or about to be, since the channel was opened.</param>
 /// <param name="Served">What the nodes served for what is not settled, by ascending id.</param>

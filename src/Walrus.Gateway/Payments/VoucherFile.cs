@@ -28,7 +28,7 @@ internal static class VoucherFile
         return file;
     }
 
-    /// <summary>What a file holds; null when it is damaged.</summary>
+    /// <summary>The contents of a file; null when it is damaged.</summary>
     /// <exception cref="StorageFormatException">Another version wrote it (interfaces 8.1).</exception>
     public static StoredVoucher? Decode(string name, ReadOnlySpan<byte> file)
     {

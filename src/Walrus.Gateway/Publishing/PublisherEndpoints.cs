@@ -33,7 +33,7 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
         UploadBody body = new(http);
         await guard.RunAsync(http, async () =>
         {
-            if (ResumableEndpoints.IsBegun(http.Request))
+            if (ResumableEndpoints.IsFirstPart(http.Request))
             {
                 await resumable.BeginAsync(http, body);
                 return;

@@ -9,7 +9,7 @@ namespace Walrus.Gateway.Publishing;
 /// <summary>Answer to the store of a quilt: the outcome for its blob, and where each file lies (HTTP API 5.2).</summary>
 internal static class QuiltAnswer
 {
-    /// <summary>What the blob object of a quilt says of it (data plane 13).</summary>
+    /// <summary>The attributes that mark a blob object as a quilt (data plane 13).</summary>
     public static BlobAttributes Attributes { get; } = BlobAttributes.Empty.With("_walrusBlobType", "quilt");
 
     /// <summary>Writes the answer.</summary>

@@ -1,6 +1,9 @@
+using System.Text;
+using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
+using Walrus.Client.Http;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
 using Walrus.Core.Quilts;
@@ -18,11 +21,11 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
     private const string Usage = "the files of a quilt are sent as a form, as in: curl -X PUT -F name=@file";
     private const int MaxBoundaryLength = 200;
 
-    // An identifier, with what clients may put in place of single characters.
+    // Room for an identifier in which a client has escaped every character.
     private const int MaxHeaderBytes = 1 << 18;
 
-    /// <summary>What separates the parts.</summary>
-    /// <exception cref="RefusalException">The body is no form.</exception>
+    /// <summary>The boundary between the parts.</summary>
+    /// <exception cref="RefusalException">The body is not a form.</exception>
     public static string BoundaryOf(HttpRequest request)
     {
         if (!MediaTypeHeaderValue.TryParse(request.ContentType, out MediaTypeHeaderValue? type) || !type.MediaType.Equals("multipart/form-data", StringComparison.OrdinalIgnoreCase))
@@ -90,4 +93,125 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
             throw Refusals.Invalid($"the form is damaged: {damaged.Message}");
         }
     }
+}
+
+/// <summary>The part <c>_metadata</c> of a form: <c>[{"identifier":"a.txt","tags":{"k":"v"}}]</c>. Entries without a file are ignored (HTTP API 5.2).</summary>
+internal sealed class QuiltFormTags
+{
+    private const int MaxBytes = 16 << 20;
+
+    private readonly Dictionary<string, QuiltTags> _tags = new(StringComparer.Ordinal);
+
+    private QuiltFormTags() { }
+
+    /// <summary>No tags for any file.</summary>
+    public static QuiltFormTags None { get; } = new();
+
+    /// <exception cref="RefusalException">The part is not what is expected.</exception>
+    /// <exception cref="QuiltRefusedException">Tags are too long, or name a key twice.</exception>
+    public static QuiltFormTags Read(IBlobSource part)
+    {
+        if (part.Length > MaxBytes)
+            throw Refusals.Invalid($"_metadata has {part.Length} bytes, more than {MaxBytes}");
+        byte[] bytes = new byte[part.Length];
+        part.Read(0, bytes);
+        QuiltFormTags tags = new();
+        using JsonDocument json = Parse(bytes);
+        if (json.RootElement.ValueKind != JsonValueKind.Array)
+            throw Malformed();
+        foreach (JsonElement entry in json.RootElement.EnumerateArray())
+            tags.Add(entry);
+        return tags;
+    }
+
+    /// <summary>The tags of a file.</summary>
+    public QuiltTags Of(string identifier) => _tags.GetValueOrDefault(identifier, QuiltTags.Empty);
+
+    private void Add(JsonElement entry)
+    {
+        if (entry.ValueKind != JsonValueKind.Object || !entry.TryGetProperty("identifier", out JsonElement name) || name.ValueKind != JsonValueKind.String || name.Text() is not { } identifier)
+            throw Malformed();
+        QuiltTags tags = QuiltTags.Empty;
+        if (entry.TryGetProperty("tags", out JsonElement given) && given.ValueKind != JsonValueKind.Null)
+            tags = new QuiltTags(given.ValueKind == JsonValueKind.Object ? given.EnumerateObject().Select(ReadTag) : throw Malformed());
+        if (!_tags.TryAdd(identifier, tags))
+            throw Refusals.Invalid($"_metadata names '{identifier}' twice");
+    }
+
+    private static KeyValuePair<string, string> ReadTag(JsonProperty tag)
+    {
+        // A value that is not a string is kept as its JSON.
+        string? value = tag.Value.ValueKind == JsonValueKind.String
+            ? tag.Value.Text()
+            : Encoding.UTF8.GetString(WalrusJson.ToUtf8(tag.Value.WriteTo));
+        return new(tag.Name, value ?? throw Malformed());
+    }
+
+    private static JsonDocument Parse(byte[] bytes)
+    {
+        try
+        {
+            return JsonDocument.Parse(bytes);
+        }
+        catch (JsonException malformed)
+        {
+            throw Refusals.Invalid($"_metadata is not JSON: {malformed.Message}");
+        }
+    }
+
+    private static RefusalException Malformed() => Refusals.Invalid("_metadata must be a list such as [{\"identifier\":\"a.txt\",\"tags\":{\"key\":\"value\"}}]");
+}
+
+/// <summary>Neighbouring bytes of a body that was taken in.</summary>
+internal sealed class SourceSlice(IBlobSource source, long start, long length) : IBlobSource
+{
+    public long Length => length;
+
+    public void Read(long offset, Span<byte> destination)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(offset + destination.Length, length, nameof(offset));
+        source.Read(start + offset, destination);
+    }
+}
+
+/// <summary>The bytes of a body that was taken in, as a stream, for readers that want one.</summary>
+internal sealed class SourceStream(IBlobSource source) : Stream
+{
+    public override bool CanRead => true;
+
+    public override bool CanSeek => true;
+
+    public override bool CanWrite => false;
+
+    public override long Length => source.Length;
+
+    public override long Position { get; set; }
+
+    public override int Read(Span<byte> buffer)
+    {
+        int count = (int)Math.Min(buffer.Length, Math.Max(Length - Position, 0));
+        source.Read(Position, buffer[..count]);
+        Position += count;
+        return count;
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => ValueTask.FromResult(Read(buffer.Span));
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) => Task.FromResult(Read(buffer.AsSpan(offset, count)));
+
+    public override long Seek(long offset, SeekOrigin origin) => Position = origin switch
+    {
+        SeekOrigin.Begin => offset,
+        SeekOrigin.Current => Position + offset,
+        _ => Length + offset,
+    };
+
+    public override void Flush() { }
+
+    public override void SetLength(long value) => throw new NotSupportedException("A body is only read.");
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException("A body is only read.");
 }

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Walrus.Core.Parameters;
 using Walrus.Gateway.Http;
 using Walrus.Storage.Spooling;
 
@@ -54,7 +55,7 @@ internal sealed class UploadBody
             }
             finally
             {
-                // Also before a refusal: the server cannot go on with a reader that is in use.
+                // Also before a refusal: the server cannot continue with a reader that is in use.
                 reader.AdvanceTo(read.Buffer.End);
             }
 
@@ -79,5 +80,26 @@ internal sealed class UploadBody
         if (!_isRead && _http.Features.Get<IHttpRequestBodyDetectionFeature>() is not { CanHaveBody: false })
             _http.Response.Headers.Connection = "close";
         return Task.CompletedTask;
+    }
+}
+
+/// <summary>Largest body of <c>PUT /v1/blobs</c>, and the message for a client that exceeds it (HTTP API 3).</summary>
+internal sealed class BodyLimit(long bytes, RedStuffParameters parameters)
+{
+    private static readonly int[] UsualShardCounts = [100, 301, 1000];
+
+    /// <summary>The limit in bytes.</summary>
+    public long Bytes { get; } = Math.Min(bytes, parameters.MaxBlobSize);
+
+    /// <summary>One line that names the limit and the smallest usual network that would take the blob.</summary>
+    public string Explain(long? size)
+    {
+        string limit = Bytes < parameters.MaxBlobSize
+            ? $"the body exceeds the limit of {Bytes} bytes, set by --max-body-size"
+            : $"the body exceeds the limit of {Bytes} bytes of this network of {parameters.Shards} shards";
+        if (size is not { } needed || needed <= parameters.MaxBlobSize)
+            return limit;
+        int fitting = UsualShardCounts.FirstOrDefault(shards => new RedStuffParameters(shards).MaxBlobSize >= needed);
+        return fitting == 0 ? $"{limit}; no number of shards up to 1000 holds {needed} bytes in one blob" : $"{limit}; {fitting} shards would hold {needed} bytes";
     }
 }

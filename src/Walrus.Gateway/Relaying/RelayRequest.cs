@@ -8,7 +8,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Relaying;
 
-/// <summary>What a client asks of the relay (HTTP API 8).</summary>
+/// <summary>A request to the relay (HTTP API 8).</summary>
 /// <param name="Blob">What the body must encode to.</param>
 /// <param name="Persistence">How the client registered it.</param>
 internal sealed record RelayRequest(BlobId Blob, BlobPersistence Persistence)

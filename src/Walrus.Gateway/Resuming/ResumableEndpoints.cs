@@ -36,7 +36,7 @@ internal sealed class ResumableEndpoints(
     }
 
     /// <summary>Whether a store is to be the beginning of a resumable upload.</summary>
-    public static bool IsBegun(HttpRequest request) => UploadHeaders.IsLast(request) == false;
+    public static bool IsFirstPart(HttpRequest request) => UploadHeaders.IsLast(request) == false;
 
     /// <summary>Takes the first part, which may be empty, and answers with the place for the others.</summary>
     public Task BeginAsync(HttpContext http, UploadBody body) => ExplainAsync(http, async () =>
@@ -154,7 +154,7 @@ internal sealed class ResumableEndpoints(
         upload.IsComplete = true;
         try
         {
-            // It continues without its client, who finds the answer when he comes again.
+            // It continues without its client, which finds the answer when it returns.
             StoreOutcome outcome = await publisher.StoreAsync(turn, request with { Key = key, Attributes = key.AddTo(BlobAttributes.Empty) }, publisher.Now(), CancellationToken.None);
             turn.End(StoreOutcomeJson.CodeOf(outcome), Encoding.UTF8.GetString(WalrusJson.ToUtf8(json => StoreOutcomeJson.Write(json, outcome))));
         }

@@ -4,7 +4,7 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Resuming;
 
-/// <summary>The uploads that were begun and not yet forgotten, those of an earlier process included.</summary>
+/// <summary>The uploads that were started and not yet forgotten, those of an earlier process included.</summary>
 internal sealed class ResumableUploads
 {
     /// <summary>Digits of an upload's id after the name of its gateway.</summary>

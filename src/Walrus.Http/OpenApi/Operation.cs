@@ -16,7 +16,7 @@ public sealed record Operation(string Method, string Path, string Id, string Sum
     /// <summary>Forms that the body may have; none: the call has no body.</summary>
     public ImmutableArray<Content> Body { get; init; } = [];
 
-    /// <summary>What may be answered.</summary>
+    /// <summary>The possible answers.</summary>
     public ImmutableArray<Answer> Answers { get; init; } = [];
 
     /// <summary>Whether it is for code generators alone: the page does not show it.</summary>

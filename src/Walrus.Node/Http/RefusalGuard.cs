@@ -28,7 +28,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
         }
         catch (Exception e) when (e is OperationCanceledException or ConnectionAbortedException && context.RequestAborted.IsCancellationRequested)
         {
-            // The client is gone: nobody reads an answer.
+            // The client is gone, so no answer is sent.
             context.Abort();
         }
         catch (Exception e) when (!context.Response.HasStarted)
@@ -83,7 +83,7 @@ internal sealed partial class RefusalGuard(ILogger logger)
         return new ErrorEnvelope(status, refusal.Reason.WireName(), ErrorDomains.Storage, refusal.Message) { Metadata = refusal.Metadata };
     }
 
-    [LoggerMessage(2, LogLevel.Warning, "{Cause}. Uploads are refused until it does again; reads go on.")]
+    [LoggerMessage(2, LogLevel.Warning, "{Cause}. Uploads are refused until it does again; reads continue.")]
     private static partial void LogUnwritable(ILogger logger, string cause);
 
     [LoggerMessage(3, LogLevel.Warning, "{Method} {Path} was refused: a part of this node does not answer")]

@@ -85,7 +85,7 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
         node.Store.Before = static _ => throw new StoreUnwritableException("a folder", "the disk is full");
         foreach (Axis axis in Enum.GetValues<Axis>())
             (await PutAsync(blob, axis)).AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "the node's store takes no writes", """{"cause":"STORE_UNWRITABLE"}""");
-        const string Line = "Warning: The sliver store in a folder takes no writes: the disk is full. Uploads are refused until it does again; reads go on.";
+        const string Line = "Warning: The sliver store in a folder takes no writes: the disk is full. Uploads are refused until it does again; reads continue.";
         Assert.Equal([Line], node.Log);
 
         node.Store.Before = static _ => Task.CompletedTask;

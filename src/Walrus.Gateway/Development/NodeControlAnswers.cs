@@ -8,7 +8,7 @@ using Walrus.Grains.Contracts.Nodes;
 namespace Walrus.Gateway.Development;
 
 /// <summary>How requests about storage nodes are answered: those of developers and those of operators.</summary>
-internal static class NodeAnswers
+internal static class NodeControlAnswers
 {
     /// <summary>The nodes as JSON.</summary>
     public static Task ListAsync(HttpContext http, IReadOnlyList<ControlledNode> nodes) => http.RecordAsync(new NodeListBody([.. nodes.Select(ToBody)]));
