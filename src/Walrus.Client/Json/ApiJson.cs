@@ -28,7 +28,8 @@ internal static class ApiJson
         }
         catch (JsonException malformed)
         {
-            throw new FormatException($"'{malformed.Path}' is malformed: {malformed.Message}", malformed);
+            // The serializer's own messages name internal types, and users read these.
+            throw MissingNames(json, typeof(T)).FirstOrDefault() is { } name ? Missing(name) : new FormatException($"'{malformed.Path}' is malformed.", malformed);
         }
     }
 
@@ -37,6 +38,14 @@ internal static class ApiJson
         member.AssociatedParameter?.AttributeProvider?.GetCustomAttributes(typeof(T), inherit: false) is [T found] ? found : null;
 
     public static FormatException Missing(string name) => new($"'{name}' is missing.");
+
+    private static IEnumerable<string> MissingNames(JsonElement json, Type type) => (json.ValueKind, Reading.GetTypeInfo(type)) switch
+    {
+        (JsonValueKind.Array, { ElementType: { } element }) => json.EnumerateArray().SelectMany(item => MissingNames(item, element)),
+        (JsonValueKind.Object, var info) => info.Properties.SelectMany(member =>
+            json.TryGetProperty(member.Name, out JsonElement value) ? MissingNames(value, member.PropertyType) : member.IsRequired ? [member.Name] : []),
+        _ => [],
+    };
 
     private static JsonSerializerOptions Create(Action<JsonTypeInfo> configure)
     {

@@ -1,11 +1,6 @@
-using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Serialization;
-using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
-using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
 

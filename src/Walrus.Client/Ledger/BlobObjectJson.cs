@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Walrus.Client.Json;
-using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 

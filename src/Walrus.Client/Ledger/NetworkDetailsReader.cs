@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
-using System.Text.Json;
-using Walrus.Client.Http;
 using Walrus.Client.Json;
 
 namespace Walrus.Client.Ledger;

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
-using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 

@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Client.Payments;
 using Walrus.Core;

@@ -1,12 +1,10 @@
 using System.Globalization;
 using System.Net.Http.Headers;
-using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
 using Walrus.Client.Json;
-using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Contracts.Nodes;

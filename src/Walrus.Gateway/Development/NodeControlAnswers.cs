@@ -1,9 +1,7 @@
 using System.Globalization;
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
 using Walrus.Client.Json;
-using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Gateway.Development;
 

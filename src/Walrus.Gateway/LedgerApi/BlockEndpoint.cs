@@ -2,7 +2,6 @@ using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
-using Walrus.Core.Bcs;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;

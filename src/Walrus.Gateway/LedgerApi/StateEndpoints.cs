@@ -1,25 +1,9 @@
-using System.Globalization;
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
-using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Parameters;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Challenges;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Ledger;
-using Walrus.Ledger.Accounts;
-using Walrus.Ledger.Blocks;
-using Walrus.Ledger.Checkpoints;
-using Walrus.Ledger.Commands;
-using Walrus.Ledger.Committees;
-using Walrus.Ledger.Events;
-using Walrus.Ledger.Objects;
-using Walrus.Ledger.Proofs;
-using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.LedgerApi;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Walrus.Client.Json;
-using Walrus.Client.Quilts;
 using Walrus.Core.Quilts;
 using Walrus.Ledger.Blobs;
 
