@@ -37,11 +37,6 @@ internal static class JsonElementAccess
             ? number
             : throw new FormatException($"'{name}' is not a whole number.");
 
-    /// <summary>The whole number, or null when the member is null or missing.</summary>
-    /// <exception cref="FormatException">It is something else.</exception>
-    public static ulong? OptionalNumber(this JsonElement element, string name) =>
-        element.TryMember(name, out JsonElement member) && member.ValueKind != JsonValueKind.Null ? element.Number(name) : null;
-
     /// <summary>The 32-bit whole number that must be there.</summary>
     /// <exception cref="FormatException">It is missing, negative, no number or too large.</exception>
     public static uint Number32(this JsonElement element, string name) =>

@@ -13,7 +13,7 @@ internal abstract record StoreOutcome
 {
     private StoreOutcome() { }
 
-    /// <summary>What was stored.</summary>
+    /// <summary>The stored blob.</summary>
     public abstract BlobId BlobId { get; }
 
     /// <summary>A new blob object was registered and certified.</summary>
