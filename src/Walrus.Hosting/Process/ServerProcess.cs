@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
@@ -36,7 +37,7 @@ public sealed class ServerProcess : IAsyncDisposable
     private readonly HttpClient? _remote;
     private readonly ICheckpointStore _checkpoints;
     private readonly SocketTransport _transport = new();
-    private readonly List<ISliverStore> _stores = [];
+    private readonly ConcurrentBag<ISliverStore> _stores = [];
     private readonly List<string> _faults = [];
     private bool _ledgerWasRestored;
     private ILedgerEventLog _events = new MemoryEventLog();
@@ -101,13 +102,7 @@ public sealed class ServerProcess : IAsyncDisposable
         IReadOnlyList<(int Index, string Name, Uri Url)> planned = _options.Roles.HasFlag(ServerRoles.Node) ? PlanNodes(genesis) : [];
         RequirePorts(planned.Select(static node => node.Index));
         SweepSpool();
-        List<HostedNode> nodes = [];
-        foreach ((int index, string name, Uri url) in planned)
-        {
-            if (await TryOpenNodeAsync(index, name, url, members, joins: index >= genesis.Nodes.Length, isLast: index == planned[^1].Index && nodes.Count == 0, cancellation) is { } node)
-                nodes.Add(node with { IsUrlGiven = IsUrlGiven(genesis) });
-        }
-
+        List<HostedNode> nodes = await OpenNodesAsync(planned, genesis, members, cancellation);
         Ed25519Account account = nodes.Count == 0 || _options.Roles.HasFlag(ServerRoles.Gateway) ? members.Account(_options.Account, GatewayJoins()) : nodes[0].Node.Account;
         string? ledgerFolder = _options.DataFolder is { } folder && _options.Journal != StorageKind.Memory ? Path.Combine(folder, "ledger") : null;
         if (ledgerFolder is not null)
@@ -261,21 +256,31 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private bool IsUrlGiven(Genesis genesis) => _options.HostsOneNode ? _options.PublicUrl is not null : IsLocal(genesis);
 
-    /// <summary>Opens a node, or leaves it out when its disk fails: the others of this process serve without it. There must be one.</summary>
-    private async Task<HostedNode?> TryOpenNodeAsync(int index, string name, Uri url, MemberKeys members, bool joins, bool isLast, CancellationToken cancellation)
+    /// <summary>Opens all nodes at once, since each waits for its disk. One whose disk fails is left out, unless none would remain.</summary>
+    private async Task<List<HostedNode>> OpenNodesAsync(
+        IReadOnlyList<(int Index, string Name, Uri Url)> planned, Genesis genesis, MemberKeys members, CancellationToken cancellation)
     {
-        try
+        Task<HostedNode>[] openings =
+            [.. planned.Select(node => OpenNodeAsync(node.Index, node.Name, node.Url, members, joins: node.Index >= genesis.Nodes.Length, cancellation))];
+        // A failure must not leave a store that opens later and is never closed.
+        await Task.WhenAll((Task[])openings).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        List<HostedNode> nodes = [];
+        foreach (((_, string name, _), Task<HostedNode> opening) in planned.Zip(openings))
         {
-            return await OpenNodeAsync(index, name, url, members, joins, cancellation);
+            try
+            {
+                nodes.Add(await opening with { IsUrlGiven = IsUrlGiven(genesis) });
+            }
+            catch (Exception failure) when (_options.Slivers == StorageKind.Local && failure is IOException or UnauthorizedAccessException)
+            {
+                string fault = $"Storage node {name} is not running: {Explain(StorageFactory.SliverFolder(_options, name), failure)}";
+                if (opening == openings[^1] && nodes.Count == 0)
+                    throw new IOException(fault, failure);
+                _faults.Add($"{fault} The other nodes of this process are. Restart it when the disk is back.");
+            }
         }
-        catch (Exception failure) when (_options.Slivers == StorageKind.Local && failure is IOException or UnauthorizedAccessException)
-        {
-            string fault = $"Storage node {name} is not running: {Explain(StorageFactory.SliverFolder(_options, name), failure)}";
-            if (isLast)
-                throw new IOException(fault, failure);
-            _faults.Add($"{fault} The other nodes of this process are. Restart it when the disk is back.");
-            return null;
-        }
+
+        return nodes;
     }
 
     private static string Explain(string folder, Exception failure) =>
