@@ -3,11 +3,14 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Core.Encoding;
+using Walrus.Core.Parameters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Transport;
+using Walrus.Ledger;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
@@ -75,6 +78,7 @@ public static class WalrusServer
         await using ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, stop.Token);
         foreach (string fault in process.Parts.Faults)
             await Console.Error.WriteLineAsync(fault);
+        Task warmUp = Task.Run(() => WarmUp(process.Parts));
         Configure(builder, options, process);
         builder.Services.AddSingleton<IHostLifetime>(stop);
         configure?.Invoke(builder);
@@ -84,13 +88,24 @@ public static class WalrusServer
             log.Stop();
             host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
         });
+        // Its start awaits the result.
+        _ = host.Services.GetService<DashboardHost>()?.PrepareAsync();
         await StartAsync(host, stop.Token);
+        await warmUp;
         StartBanner.Print(Console.Out, options, process, host.Services.GetService<DashboardHost>()?.Url);
         log.IsServing = !stop.IsMade;
         await host.WaitForShutdownAsync();
         if (!stop.IsMade && FailureOf(host) is { } failure)
             ExceptionDispatchInfo.Throw(failure);
         return stop.IsMade ? Stopped : Failed;
+    }
+
+    /// <summary>A start is mostly compilation, on one thread. This has another processor compile the ledger and the encoder before they are needed.</summary>
+    private static void WarmUp(ProcessParts parts)
+    {
+        _ = new LedgerMachine(parts.Founding.Genesis, parts.Founding.Certificates);
+        if (parts.Gateway is not null)
+            new BlobEncoder(new RedStuffParameters(parts.Founding.Genesis.Shards)).ComputeMetadata(new MemoryBlobSource("walrus"u8.ToArray()));
     }
 
     private static async Task StartAsync(IHost host, CancellationToken stop)

@@ -23,6 +23,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     private const long MaxBodySize = 1 << 20;
 
     private WebApplication? _application;
+    private Task<WebApplication>? _prepared;
 
     /// <summary>Where browsers find it; null before it has started.</summary>
     public Uri? Url { get; private set; }
@@ -36,12 +37,12 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         await services.GetRequiredService<LedgerReplica>().WaitForPositionAsync(1, cancellationToken);
         try
         {
-            _application = await ListenAsync(parts.Endpoint, cancellationToken);
+            _application = await ListenAsync(await PrepareAsync(), cancellationToken);
         }
         catch (IOException taken) when (!parts.IsPortGiven && taken.InnerException is AddressInUseException)
         {
             // Another network on this machine has the default port.
-            _application = await ListenAsync(new IPEndPoint(parts.Endpoint.Address, port: 0), cancellationToken);
+            _application = await ListenAsync(Build(new IPEndPoint(parts.Endpoint.Address, port: 0)), cancellationToken);
         }
 
         string address = _application.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single();
@@ -62,7 +63,10 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
             await application.DisposeAsync();
     }
 
-    private async Task<WebApplication> ListenAsync(IPEndPoint endpoint, CancellationToken cancellation)
+    /// <summary>Builds the web application on another thread. That needs no ledger, so it can overlap with the silo's start.</summary>
+    internal Task<WebApplication> PrepareAsync() => _prepared ??= Task.Run(() => Build(parts.Endpoint));
+
+    private WebApplication Build(IPEndPoint endpoint)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.AddListenerDefaults(services);
@@ -78,10 +82,13 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
             kestrel.ListenOnSocket(endpoint);
         });
         WebApplication application = builder.Build();
+        return application.MapDefaultEndpoints().MapWalrusDashboard();
+    }
+
+    private static async Task<WebApplication> ListenAsync(WebApplication application, CancellationToken cancellation)
+    {
         try
         {
-            application.MapDefaultEndpoints();
-            application.MapWalrusDashboard();
             await application.StartAsync(cancellation);
             return application;
         }
