@@ -9,8 +9,8 @@ public sealed class MemoryBudget
     // Smaller requests are never paced: they must not queue behind large blobs.
     private const long MinPacedBytes = 16 << 20;
 
-    // A lease that is held for longer is waiting for the network, and leaves the processors to the next.
-    private static readonly TimeSpan MaxWorkingTime = TimeSpan.FromSeconds(3);
+    // A lease that is held for longer is stuck on the network. Much less would admit ever more work on a slow machine.
+    private static readonly TimeSpan MaxWorkingTime = TimeSpan.FromSeconds(15);
 
     private readonly TimeProvider _time;
     private readonly MemoryBudget? _working;
@@ -33,7 +33,7 @@ public sealed class MemoryBudget
 
     /// <summary>
     /// The bytes that keep all processors busy; by default the whole budget. Large requests beyond it wait until earlier leases are
-    /// disposed or a few seconds old, since starting them sooner would take memory and gain nothing. It never causes a refusal.
+    /// disposed or only wait for the network: starting them sooner would take memory and gain nothing. It never causes a refusal.
     /// </summary>
     public long WorkingBytes
     {
@@ -181,11 +181,13 @@ public sealed class MemoryBudget
         }
     }
 
-    private sealed class WorkingShare(MemoryLease lease, TimeProvider time) : IDisposable
+    internal sealed class WorkingShare(MemoryLease lease, TimeProvider time) : IDisposable
     {
         private readonly MemoryLease _lease = lease;
         private readonly ITimer _expiry =
             time.CreateTimer(static lease => ((MemoryLease)lease!).Dispose(), lease, MaxWorkingTime, Timeout.InfiniteTimeSpan);
+
+        public void EndAfter(TimeSpan grace) => _expiry.Change(grace, Timeout.InfiniteTimeSpan);
 
         public void Dispose()
         {
@@ -217,7 +219,10 @@ public sealed class MemoryLease : IDisposable
     public long Bytes { get; }
 
     /// <summary>Its part of <see cref="MemoryBudget.WorkingBytes"/>.</summary>
-    internal IDisposable? Share { get; set; }
+    internal MemoryBudget.WorkingShare? Share { get; set; }
+
+    /// <summary>Says that the holder, if it is not done within this time, only waits for the network: the next may start then.</summary>
+    internal void EndWorkAfter(TimeSpan grace) => Share?.EndAfter(grace);
 
     /// <inheritdoc/>
     public void Dispose()

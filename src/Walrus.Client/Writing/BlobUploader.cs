@@ -119,6 +119,7 @@ public sealed class BlobUploader(
             _certified.GetOrAdd(metadata.BlobId, certificate);
             TimeSpan quorumTime = time.GetElapsedTime(start);
             _quorumTime?.Record(quorumTime.TotalSeconds);
+            blob.Slivers?.Lease.EndWorkAfter(quorumTime);
             isInBackground = TryMoveToBackground(upload, blob);
             if (!isInBackground)
                 await GraceAsync(upload.Finished, quorumTime, stop.Token).ConfigureAwait(false);

@@ -57,6 +57,9 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     /// <summary>Bytes of all slivers.</summary>
     public long Bytes => _lease.Bytes;
 
+    /// <summary>Their part of the memory budget.</summary>
+    public MemoryLease Lease => _lease;
+
     /// <summary>Whether the slivers of this pair are here.</summary>
     public bool Contains(SliverPairIndex pair) => _positions[pair.Value] != Absent;
 

@@ -21,13 +21,16 @@ public sealed class MemoryBudgetTests
         (await budget.TakeAsync(1000, Wait, Test)).Dispose();
         Assert.Equal(8 * large, budget.FreeBytes);
         first.Dispose();
-        Assert.NotNull(await second);
+        (await second)!.EndWorkAfter(TimeSpan.FromSeconds(3));
         Assert.False(third.IsCompleted);
         _time.Advance(TimeSpan.FromSeconds(3));
         await third;
+        Task<MemoryLease> fourth = budget.TakeAsync(large, TimeSpan.FromMinutes(1), Test).AsTask();
+        _time.Advance(TimeSpan.FromSeconds(15));
+        await fourth;
         // A request that cannot wait is not refused while the total has room.
         await budget.TakeAsync(large, TimeSpan.Zero, Test);
-        Assert.Equal(7 * large, budget.FreeBytes);
+        Assert.Equal(6 * large, budget.FreeBytes);
     }
 
     [Fact]
