@@ -54,8 +54,8 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
 
     private bool IsOver(Epoch epoch) => replica.Read(static machine => machine.Epoch) != epoch;
 
-    /// <summary>The failures of an upload whose epoch is over.</summary>
+    /// <summary>The failures of an upload whose epoch is over. A request that breaks just as it is cancelled throws its transport's own error.</summary>
     private static bool MayBeStale(Exception failure) => failure
-        is OperationCanceledException or InsufficientConfirmationsException
+        is OperationCanceledException or InsufficientConfirmationsException or HttpRequestException or IOException
         or LedgerRefusedException { Reason: Reason.EIncorrectEpoch or Reason.ENotEnoughStake or Reason.EInvalidBitmap };
 }

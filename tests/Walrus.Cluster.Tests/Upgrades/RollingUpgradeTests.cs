@@ -29,7 +29,7 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     {
         string old = await ReleasedServer.BuildAsync(release);
         // An old and a new gateway then compete for nonces, and two new ones share them under an old orderer.
-        ClusterPlan plan = new(membership, Nodes: 4, Shards: 100) { Server = old, Epoch = Epoch, SharesAccount = gatewaysFirst };
+        ClusterPlan plan = new(membership, Nodes: 4, Shards: 22) { Server = old, Epoch = Epoch, SharesAccount = gatewaysFirst };
         await using ServerCluster cluster = await ServerCluster.StartAsync(plan, postgres, redis);
         cluster.Server = ClusterPlan.PresentServer;
         ClientLoad load = new(cluster, writers: 2, readers: 2, seed: 3);
@@ -70,6 +70,8 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
             Say($"{process} has what it missed; meanwhile {load.Writes - writes} blobs stored, {load.Reads - reads} read");
             foreach (IGrouping<string, FailedAttempt> kind in load.Failed.Skip(failed).GroupBy(static attempt => $"gateway {attempt.Gateway}: {attempt.Failure.Message}"))
                 output.WriteLine($"    {kind.Count()} attempts, {kind.Key}");
+            foreach (int gateway in load.Failed.Skip(failed).Where(static attempt => !attempt.WasNotAnswered).Select(static attempt => attempt.Gateway).Distinct())
+                output.WriteLine($"    log of gateway {gateway}:\n{string.Join('\n', cluster.OutputOf(gateway))}");
             // A client that did not get through ends the load.
             if (running.IsFaulted)
                 await running;

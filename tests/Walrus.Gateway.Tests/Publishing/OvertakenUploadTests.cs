@@ -1,5 +1,7 @@
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
+using Walrus.Grains.Ledger;
 using Walrus.Http;
 using Walrus.Ledger.Committees;
 using Walrus.Testing;
@@ -40,6 +42,24 @@ public sealed class OvertakenUploadTests
         TestPublisher publisher = PublisherWithChangeAt(network, (Moment)moment, static network => network.Clock.AdvanceEpochsAsync(1, Test));
         await AssertStoredOnceAsync(network, publisher, certifiedIn: 2);
         Assert.True(network.Nodes[Newcomer].Weight >= 5);
+    }
+
+    [Fact]
+    public async Task A_connection_that_fails_just_as_the_epoch_ends_does_not_fail_the_store()
+    {
+        await using WalrusNetwork network = await StartAsync(seed: 219);
+        CommitteeWork work = new(network.Ledger, network.Services(0).GetRequiredService<CommitteeDirectory>());
+        int ended = 0;
+        Assert.Equal(2u, await work.RunAsync(
+            async (committee, _) =>
+            {
+                if (ended > 0)
+                    return committee.Epoch.Value;
+                await network.Clock.AdvanceEpochsAsync(1, Test);
+                throw new HttpRequestException("Connection refused");
+            },
+            _ => ended++,
+            Test));
     }
 
     [Fact]
