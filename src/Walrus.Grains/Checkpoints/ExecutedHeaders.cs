@@ -75,11 +75,12 @@ public sealed class ExecutedHeaders
         }
     }
 
-    /// <summary>Takes changes of epoch that this process executed in an earlier run, and of which the hand-over was not kept then.</summary>
-    internal void Reopen(IEnumerable<EpochTurn> turns)
+    /// <summary>Restores what this process executed in an earlier run: its snapshot's head, and the epoch changes that still lack a hand-over.</summary>
+    internal void Restore(BlockHeader head, IEnumerable<EpochTurn> turns)
     {
         lock (_lock)
         {
+            _recent[head.Height] = head;
             foreach (EpochTurn turn in turns)
                 Open(turn);
         }

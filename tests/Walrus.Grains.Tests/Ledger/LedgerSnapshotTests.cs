@@ -47,6 +47,8 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
         Assert.Equal(0, replica.Executed);
         Assert.Equal(hash, replica.Read(static machine => machine.StateHash()));
         Assert.Equal(offset, clock.Offset);
+        // Nodes can sign the head before another block is made.
+        Assert.True(replica.Read(machine => replica.Headers.Find(machine.Head.Height) == machine.Head.Header));
         await replica.StopAsync(Cancel);
         Assert.Empty(_warnings.Lines);
     }

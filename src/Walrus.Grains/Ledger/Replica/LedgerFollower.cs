@@ -32,7 +32,7 @@ internal sealed class LedgerFollower(
         _machine = restored.Machine;
         Position = (long)restored.Header.JournalPosition;
         clock.RaiseOffset(TimeSpan.FromMilliseconds(restored.Header.ClockOffsetMs));
-        headers.Reopen(restored.Header.OpenTurns);
+        headers.Restore(restored.Header.Head, restored.Header.OpenTurns);
     }
 
     /// <summary>Applies the entry at <see cref="Position"/>; entries before it are passed over.</summary>
