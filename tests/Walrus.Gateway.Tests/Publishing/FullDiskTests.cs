@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Http;
 using Walrus.Core.Parameters;
-using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
 using Walrus.Http;
 using Walrus.Storage.Spooling;

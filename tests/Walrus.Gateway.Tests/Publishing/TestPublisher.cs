@@ -8,7 +8,6 @@ using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Batching;
-using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Resuming;
 using Walrus.Grains.Contracts.Blobs;
