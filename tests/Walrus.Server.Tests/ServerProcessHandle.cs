@@ -16,9 +16,10 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     private readonly ConcurrentQueue<string> _errors = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private ServerProcessHandle(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null, string assembly = Server)
+    private ServerProcessHandle(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null, string assembly = Server, int? maxFiles = null)
     {
-        ProcessStartInfo start = new("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
+        ProcessStartInfo start = maxFiles is null ? new("dotnet") : new("sh", ["-c", $"ulimit -n {maxFiles} && exec dotnet \"$@\"", "sh"]);
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
         start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, assembly));
         foreach (string argument in arguments)
             start.ArgumentList.Add(argument);
@@ -67,9 +68,9 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
 
     /// <summary>Starts a server and waits for <c>ready</c>.</summary>
     public static async Task<ServerProcessHandle> StartAsync(
-        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment, int? gatewayPort = null, string assembly = Server)
+        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment, int? gatewayPort = null, string assembly = Server, int? maxFiles = null)
     {
-        ServerProcessHandle server = new(arguments, environment, assembly);
+        ServerProcessHandle server = new(arguments, environment, assembly, maxFiles);
         if (gatewayPort is { } port)
             server.Gateway.BaseAddress = new Uri($"http://127.0.0.1:{port}");
         try

@@ -1,9 +1,10 @@
 using Npgsql;
+using StackExchange.Redis;
 using Walrus.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>A server that cannot go on ends by itself, says why, and tells whoever started it by its exit code.</summary>
+/// <summary>A server that cannot continue ends by itself, says why, and tells its supervisor by its exit code.</summary>
 public sealed class GiveUpTests(PostgresServer postgres)
 {
     [Fact]
@@ -23,6 +24,29 @@ public sealed class GiveUpTests(PostgresServer postgres)
         Assert.StartsWith("The ledger journal is damaged:", cause, StringComparison.Ordinal);
         Assert.DoesNotContain(server.Output, static line => line.StartsWith("   at ", StringComparison.Ordinal));
         await Record.ExceptionAsync(() => store);
+    }
+
+    [Fact]
+    public async Task A_lost_table_of_members_ends_it_with_code_1()
+    {
+        using DataFolder data = new();
+        await using RedisServer redis = new();
+        string connection = await redis.GetConnectionStringAsync();
+        ServerPorts ports = ServerPorts.Find();
+        await using (ServerProcessHandle founder = await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "1", "--shards", "4"))
+            Assert.Equal(0, await founder.TerminateAsync());
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
+            ServerProcessHandle.Arguments(ports, data.Path, "--ledger-folder", Path.Combine(data.Path, "ledger")),
+            new Dictionary<string, string>
+            {
+                ["Orleans__Clustering__ProviderType"] = "Redis",
+                ["Orleans__Clustering__ConnectionName"] = "redis",
+                ["ConnectionStrings__redis"] = connection,
+            });
+        await using ConnectionMultiplexer client = await ConnectionMultiplexer.ConnectAsync(connection);
+        Assert.True(await client.GetDatabase().KeyDeleteAsync("walrus/members/walrus"));
+        Assert.Equal(1, await server.WaitForExitAsync());
+        Assert.Contains("the table of members was lost", Assert.Single(server.Errors), StringComparison.Ordinal);
     }
 
     private static async Task AppendDamagedRecordAsync(string database)
