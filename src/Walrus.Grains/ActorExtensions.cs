@@ -4,6 +4,7 @@ using Orleans.Serialization;
 using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.Reading;
+using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Parameters;
@@ -68,7 +69,7 @@ public sealed record ActorParts
 /// <summary>Registers the actors' surroundings.</summary>
 public static class ActorExtensions
 {
-    /// <summary>Adds placement, clock, replica and drivers of one silo. A silo with storage nodes also calls <c>AddWalrusStorageNodes</c>.</summary>
+    /// <summary>Adds placement, clock, replica and drivers of one silo.</summary>
     public static IServiceCollection AddWalrusActors(this IServiceCollection services, ActorParts parts)
     {
         services.AddPlacementDirector<NodePinned, NodePinnedDirector>();
@@ -109,6 +110,25 @@ public static class ActorExtensions
         services.AddCheckpoints(parts);
         services.AddSingleton<AccountSubmitters>();
         services.AddSingleton<ClockDriver>();
+        services.AddNodeClients(parts);
+        services.AddChallenges();
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReplicaBeforeActors>();
+        services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplica>());
+        services.AddHostedService<LedgerGauges>();
+        services.AddSingleton<ClockWatch>();
+        services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
+        services.AddHostedService<LedgerStarter>();
+        services.AddHostedService<EpochDriver>();
+        services.AddHostedService<ChallengeOpener>();
+        services.AddStorageNodes(parts);
+        services.AddHostedService(static provider => provider.GetRequiredService<CheckpointKeeper>());
+        services.AddHostedService(static provider => provider.GetRequiredService<AvailabilityProver>());
+        return services;
+    }
+
+    /// <summary>Every role reads from storage nodes.</summary>
+    private static void AddNodeClients(this IServiceCollection services, ActorParts parts)
+    {
         services.AddSingleton(new BoundedWork());
         services.AddSingleton(provider => new StorageNodeClients(
             provider.GetRequiredService<IStorageNodeConnector>(), new RedStuffParameters(parts.Founding.Genesis.Shards), parts.Clock.Underlying));
@@ -120,18 +140,22 @@ public static class ActorExtensions
             observer: provider.GetRequiredService<PeerObservations>()));
         services.AddMetrics();
         services.AddSingleton<PeerObservations>();
-        services.AddChallenges();
-        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReplicaBeforeActors>();
-        services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplica>());
-        services.AddHostedService<LedgerGauges>();
-        services.AddSingleton<ClockWatch>();
-        services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
-        services.AddHostedService<LedgerStarter>();
-        services.AddHostedService<EpochDriver>();
-        services.AddHostedService<ChallengeOpener>();
-        services.AddHostedService(static provider => provider.GetRequiredService<CheckpointKeeper>());
-        services.AddHostedService(static provider => provider.GetRequiredService<AvailabilityProver>());
-        return services;
+        services.AddSingleton<RecoveryTally>();
+        services.AddSingleton(static provider => new SliverRecoverer(
+            provider.GetRequiredService<StorageNodeClients>(),
+            provider.GetRequiredService<BoundedWork>(),
+            provider.GetRequiredService<NetworkClock>().Underlying,
+            provider.GetRequiredService<RecoveryTally>(),
+            observer: provider.GetRequiredService<PeerObservations>()));
+    }
+
+    /// <summary>Callers expect their nodes to run. Walrus.Node references this project, so its services can only be found by name.</summary>
+    private static void AddStorageNodes(this IServiceCollection services, ActorParts parts)
+    {
+        if (Type.GetType("Walrus.Node.NodeServices, Walrus.Node")?.GetMethod("Register") is { } register)
+            register.CreateDelegate<Action<IServiceCollection>>()(services);
+        else if (parts.Nodes.Count > 0)
+            throw new InvalidOperationException("A program that hosts storage nodes must reference Walrus.Node.");
     }
 
     /// <summary>Orleans takes its time from here. The clocks of other machines are not a reason to give up those that join.</summary>

@@ -95,7 +95,6 @@ public static class WalrusHostingExtensions
 
     private static void AddWalrusNodes(this IHostApplicationBuilder builder, IReadOnlyList<HostedNode> nodes, NodeSettings settings)
     {
-        builder.Services.AddWalrusStorageNodes();
         builder.Services.AddSingleton(settings);
         builder.Services.AddSingleton(settings.Pending);
         foreach (HostedNode node in nodes)

@@ -7,23 +7,15 @@ using Walrus.Grains;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Nodes.Shards;
-using Walrus.Grains.Time;
 
 namespace Walrus.Node;
 
 /// <summary>Registers the services of storage nodes.</summary>
-public static class NodeExtensions
+internal static class NodeServices
 {
-    /// <summary>Adds healing, shard transfers and challenge answers for the nodes that were given to <see cref="ActorExtensions.AddWalrusActors"/>.</summary>
-    public static IServiceCollection AddWalrusStorageNodes(this IServiceCollection services)
+    /// <summary>Adds healing, shard transfers and challenge answers. <see cref="ActorExtensions.AddWalrusActors"/> calls this by name.</summary>
+    public static void Register(IServiceCollection services)
     {
-        services.AddSingleton<RecoveryTally>();
-        services.AddSingleton(static provider => new SliverRecoverer(
-            provider.GetRequiredService<StorageNodeClients>(),
-            provider.GetRequiredService<BoundedWork>(),
-            provider.GetRequiredService<NetworkClock>().Underlying,
-            provider.GetRequiredService<RecoveryTally>(),
-            observer: provider.GetRequiredService<PeerObservations>()));
         services.AddSingleton<SymbolRecovery>();
         services.AddSingleton(static provider =>
             ActivatorUtilities.CreateInstance<WholeBlobRebuild>(provider, provider.GetRequiredService<ActorParts>().SpoolFolder));
@@ -40,6 +32,5 @@ public static class NodeExtensions
 
         services.AddSingleton<ChallengeMembers>();
         services.AddHostedService<NodeDriver>();
-        return services;
     }
 }
