@@ -9,7 +9,7 @@ public sealed class StorageNodeRefusalException : Exception
     /// <summary>A refusal with a message for people.</summary>
     public StorageNodeRefusalException(StorageNodeReason reason, string message) : base(message) => Reason = reason;
 
-    /// <summary>What clients switch on.</summary>
+    /// <summary>The machine-readable reason.</summary>
     public StorageNodeReason Reason { get; }
 
     /// <summary>Details by name, as <c>INVALID_EPOCH</c> has them (HTTP API 7.8).</summary>
