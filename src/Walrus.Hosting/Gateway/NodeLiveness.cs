@@ -26,7 +26,7 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        meters.Create(WalrusTelemetry.Name).CreateObservableGauge("walrus.node.up", Look, unit: null, "1 when the storage node answers this gateway, 0 when it does not.");
+        meters.Create(WalrusTelemetry.Name).CreateObservableGauge("walrus.node.up", Measure, unit: null, "1 when the storage node answers this gateway, 0 when it does not.");
         return Task.CompletedTask;
     }
 
@@ -41,7 +41,7 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
 
     public void Dispose() => _stopping.Dispose();
 
-    private Measurement<int>[] Look()
+    private Measurement<int>[] Measure()
     {
         lock (_lock)
         {

@@ -244,7 +244,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
             if (_following is null)
             {
                 // Everything before the last segment was verified when it was written and is verified when it is read.
-                if (await _segments.FindLastBegunAsync(cancellationToken) is not (long number, AzureSegmentHead head))
+                if (await _segments.FindLastStartedAsync(cancellationToken) is not (long number, AzureSegmentHead head))
                     return 0;
                 _following = new AzureJournalWalk(_segments, head, number);
             }
@@ -321,7 +321,7 @@ internal sealed class AzureRecovery(AzureSegments segments, JournalIndex index, 
 
     private async Task<AzureTail?> TryAsync(CancellationToken cancellationToken)
     {
-        if (await segments.FindLastBegunAsync(cancellationToken) is not (long number, AzureSegmentHead head))
+        if (await segments.FindLastStartedAsync(cancellationToken) is not (long number, AzureSegmentHead head))
         {
             var header = JournalSegmentHeader.Begin(newId());
             return await AzureTail.BeginAsync(segments, 1, new AzureSegmentHead(header, 0, new byte[AzureSegmentHead.HashLength]));

@@ -40,7 +40,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
     }
 
     /// <summary>The last segment that has a head: one behind it may have been created and not started. Null when there is none.</summary>
-    public async Task<(long Number, AzureSegmentHead Head)?> FindLastBegunAsync(CancellationToken cancellationToken)
+    public async Task<(long Number, AzureSegmentHead Head)?> FindLastStartedAsync(CancellationToken cancellationToken)
     {
         List<long> numbers = await ListAsync(cancellationToken);
         for (int i = numbers.Count - 1; i >= 0; i--)
