@@ -23,7 +23,7 @@ internal sealed record AzureSegmentHead(JournalSegmentHeader Header, long Previo
 
     /// <summary>
     /// The bytes that end a segment for good: a former writer can no longer append at the position it expects. It is
-    /// no record, so that a walk ends before it.
+    /// not a record, so a walk ends before it.
     /// </summary>
     public static byte[] Seal { get; } = [.. "WJSEALED: go on with the next one"u8[..32]];
 
