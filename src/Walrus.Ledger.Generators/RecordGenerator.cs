@@ -30,7 +30,7 @@ public sealed class RecordGenerator : IIncrementalGenerator
         IncrementalValuesProvider<RecordPart> records = context.SyntaxProvider.ForAttributeWithMetadataName(
             attribute,
             static (node, _) => node is RecordDeclarationSyntax,
-            (found, cancellation) => RecordPart.Of(found, family, cancellation));
+            (found, cancellationToken) => RecordPart.Of(found, family, cancellationToken));
         context.RegisterSourceOutput(records, (output, record) => WriteRecord(output, folder, record));
         return records;
     }

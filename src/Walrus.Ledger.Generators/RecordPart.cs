@@ -11,7 +11,7 @@ namespace Walrus.Ledger.Generators;
 /// <param name="Problem">The first thing that is wrong with its fields.</param>
 internal sealed record RecordPart(string Name, int Number, Location Place, string Source, Diagnostic? Problem)
 {
-    public static RecordPart Of(GeneratorAttributeSyntaxContext found, RecordFamily? family, CancellationToken cancellation)
+    public static RecordPart Of(GeneratorAttributeSyntaxContext found, RecordFamily? family, CancellationToken cancellationToken)
     {
         RecordDeclarationSyntax declaration = (RecordDeclarationSyntax)found.TargetNode;
         INamedTypeSymbol record = (INamedTypeSymbol)found.TargetSymbol;
@@ -19,7 +19,7 @@ internal sealed record RecordPart(string Name, int Number, Location Place, strin
         Diagnostic? problem = null;
         foreach (ParameterSyntax parameter in declaration.ParameterList?.Parameters ?? default)
         {
-            if (found.SemanticModel.GetDeclaredSymbol(parameter, cancellation) is not IParameterSymbol field)
+            if (found.SemanticModel.GetDeclaredSymbol(parameter, cancellationToken) is not IParameterSymbol field)
                 continue;
             if (!FieldFormat.TryFind(field, out FieldFormat format))
                 problem ??= Diagnostic.Create(Problems.UnsupportedType, Lasting(parameter.GetLocation()), field.Name, record.Name, field.Type.ToDisplayString());

@@ -10,20 +10,20 @@ namespace Walrus.Cli.Accounts;
 internal static class BalanceCommand
 {
     public static Command Create(CommandConsole console) =>
-        new Command("balance", "Shows the address and the WAL of the account.").Signs(console, async (session, _, cancellation) =>
+        new Command("balance", "Shows the address and the WAL of the account.").Signs(console, async (session, _, cancellationToken) =>
         {
             string address = session.Account.Address.ToString();
-            ulong frost = await FindBalanceAsync(session, cancellation);
+            ulong frost = await FindBalanceAsync(session, cancellationToken);
             return new Report(
                 output => new FieldReport().Add("address", address).Add("balance", HumanText.Wal(frost)).WriteText(output),
                 json => new FieldReport().Add("address", address).Add("balance", (long)frost).WriteJson(json));
         });
 
-    private static async Task<ulong> FindBalanceAsync(AccountSession session, CancellationToken cancellation)
+    private static async Task<ulong> FindBalanceAsync(AccountSession session, CancellationToken cancellationToken)
     {
         try
         {
-            return (await session.Gateway.Ledger.GetAccountAsync(session.Account.Address, limit: 1, cancellation: cancellation)).Balance;
+            return (await session.Gateway.Ledger.GetAccountAsync(session.Account.Address, limit: 1, cancellation: cancellationToken)).Balance;
         }
         catch (LedgerApiException unknown) when (unknown.Code == HttpStatusCode.NotFound)
         {

@@ -10,11 +10,11 @@ internal static class Faucet
 {
     /// <summary>Gets WAL for an account.</summary>
     /// <exception cref="CommandFailedException">The network gives none away.</exception>
-    public static async Task GiveWalAsync(this Gateway gateway, Address account, ulong frost, CancellationToken cancellation)
+    public static async Task GiveWalAsync(this Gateway gateway, Address account, ulong frost, CancellationToken cancellationToken)
     {
         try
         {
-            await new FaucetClient(gateway.Http).GetWalAsync(account, frost, cancellation);
+            await new FaucetClient(gateway.Http).GetWalAsync(account, frost, cancellationToken);
         }
         catch (LedgerApiException refused) when (refused.Code is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
         {

@@ -53,10 +53,10 @@ internal static class GenerateWalletCommand
     {
         try
         {
-            Gateway.Run(async cancellation =>
+            Gateway.Run(async cancellationToken =>
             {
                 using Gateway gateway = new(url, console.Network);
-                await gateway.GiveWalAsync(account, WalOption.ParseFrost(Gift), cancellation);
+                await gateway.GiveWalAsync(account, WalOption.ParseFrost(Gift), cancellationToken);
             });
         }
         catch (CommandFailedException failed)

@@ -106,12 +106,12 @@ internal static class NetworkShards
     public static RedStuffParameters Fetch(Uri url, CommandConsole console)
     {
         RedStuffParameters? parameters = null;
-        Gateway.Run(async cancellation =>
+        Gateway.Run(async cancellationToken =>
         {
             using Gateway gateway = new(url, console.Network);
             try
             {
-                parameters = Gateway.ParametersOf(await gateway.Ledger.GetInfoAsync(cancellation));
+                parameters = Gateway.ParametersOf(await gateway.Ledger.GetInfoAsync(cancellationToken));
             }
             catch (LedgerApiException failed)
             {

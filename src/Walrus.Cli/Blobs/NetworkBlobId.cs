@@ -11,13 +11,13 @@ namespace Walrus.Cli.Blobs;
 internal static class NetworkBlobId
 {
     /// <exception cref="CommandFailedException">The file cannot be read, or is too large for a blob of this network.</exception>
-    public static BlobId Compute(string path, LedgerInfo network, CommandConsole console, CancellationToken cancellation)
+    public static BlobId Compute(string path, LedgerInfo network, CommandConsole console, CancellationToken cancellationToken)
     {
         RedStuffParameters parameters = Gateway.ParametersOf(network);
         using BlobFile file = BlobFile.Open(path, console);
         RequireFit(path, file.Source, parameters, "Only a network with more shards can store it.");
         using ProgressLine? progress = ProgressLine.Start(console, "Computing the blob id", file.Source.Length);
-        return new BlobEncoder(parameters).ComputeMetadata(file.Source, Work.Options(progress, cancellation)).BlobId;
+        return new BlobEncoder(parameters).ComputeMetadata(file.Source, Work.Options(progress, cancellationToken)).BlobId;
     }
 
     /// <summary>Refuses a file that is too large for one blob.</summary>

@@ -28,29 +28,29 @@ internal static class BlobStatusCommand
             if (result.GetResult(file) is null == result.GetResult(blob) is null)
                 result.AddError($"Use one of {blob.Name} and {file.Name}.");
         });
-        return command.Asks(console, async (gateway, parsed, cancellation) =>
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
+            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             string? path = parsed.GetValue(file);
-            BlobId id = path is null ? BlobId.Parse(parsed.GetValue(blob)!) : NetworkBlobId.Compute(path, network.Info, console, cancellation);
+            BlobId id = path is null ? BlobId.Parse(parsed.GetValue(blob)!) : NetworkBlobId.Compute(path, network.Info, console, cancellationToken);
             _ = Quantity.TryParseDuration(parsed.GetValue(timeout) ?? DefaultTimeout, out TimeSpan nodeTimeout);
             using NodeConnections nodes = new(console, network.Info, nodeTimeout);
-            BlobStatus status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, id, cancellation)
+            BlobStatus status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, id, cancellationToken)
                 ?? throw new CommandFailedException("Too few storage nodes gave the same answer.", "`walrus health` shows which are down. To wait longer, use --timeout.");
-            Epoch? until = await FindEndAsync(gateway, id, status, network, cancellation);
-            BlobEnd? past = status is BlobStatus.Nonexistent ? await gateway.Ledger.TryFindPastEndAsync(id, cancellation) : null;
+            Epoch? until = await FindEndAsync(gateway, id, status, network, cancellationToken);
+            BlobEnd? past = status is BlobStatus.Nonexistent ? await gateway.Ledger.TryFindPastEndAsync(id, cancellationToken) : null;
             return ToReport(id, path, status, network, until, past);
         });
     }
 
     /// <summary>Until when the blob is stored. Storage nodes do not say it of blobs that can be deleted.</summary>
-    private static async Task<Epoch?> FindEndAsync(Gateway gateway, BlobId blob, BlobStatus status, NetworkDetails network, CancellationToken cancellation)
+    private static async Task<Epoch?> FindEndAsync(Gateway gateway, BlobId blob, BlobStatus status, NetworkDetails network, CancellationToken cancellationToken)
     {
         if (status is not BlobStatus.Deletable { InitialCertifiedEpoch: not null })
             return (status as BlobStatus.Permanent)?.EndEpoch;
         try
         {
-            return await gateway.Ledger.FindComingEndAsync(blob, network.Info.Epoch, cancellation);
+            return await gateway.Ledger.FindComingEndAsync(blob, network.Info.Epoch, cancellationToken);
         }
         catch (LedgerApiException)
         {

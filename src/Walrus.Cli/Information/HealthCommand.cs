@@ -39,14 +39,14 @@ internal static class HealthCommand
             if (new Option[] { ids, urls, committee, active }.Count(option => result.GetResult(option) is not null) > 1)
                 result.AddError($"Use only one of {ids.Name}, {urls.Name}, {committee.Name} and {active.Name}.");
         });
-        return command.Asks(console, async (gateway, parsed, cancellation) =>
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
+            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             IReadOnlyList<(string? Id, string? Name, Uri Url)> wanted = parsed.Has(active) ? ListActive(network) : Choose(network.Info, parsed.GetValue(ids) ?? [], parsed.GetValue(urls) ?? []);
             using NodeConnections nodes = new(console, network.Info, NodeTimeout);
-            NodeHealthReport[] reports = await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellation);
+            NodeHealthReport[] reports = await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellationToken);
             if (parsed.Has(SharedOptions.Json))
-                reports = await Task.WhenAll(reports.Select(report => AddKeyAsync(report, gateway.Ledger, cancellation)));
+                reports = await Task.WhenAll(reports.Select(report => AddKeyAsync(report, gateway.Ledger, cancellationToken)));
             reports = [.. reports.OrderBy(Orders[parsed.GetValue(order) ?? "name"], StringComparer.OrdinalIgnoreCase)];
             if (parsed.Has(descending))
                 Array.Reverse(reports);
@@ -71,10 +71,10 @@ internal static class HealthCommand
     private static (string? Id, string? Name, Uri Url) Describe(LedgerMember? member, Uri url) => (member?.Node.ToString(), member?.Name, url);
 
     private static async Task<NodeHealthReport[]> AskAsync(
-        IReadOnlyList<(string? Id, string? Name, Uri Url)> wanted, StorageNodeClients nodes, bool detailed, int atOnce, CancellationToken cancellation)
+        IReadOnlyList<(string? Id, string? Name, Uri Url)> wanted, StorageNodeClients nodes, bool detailed, int atOnce, CancellationToken cancellationToken)
     {
         NodeHealthReport[] reports = new NodeHealthReport[wanted.Count];
-        ParallelOptions options = new() { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellation };
+        ParallelOptions options = new() { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, wanted.Count, options, async (index, stop) =>
         {
             (string? id, string? name, Uri url) = wanted[index];
@@ -83,8 +83,8 @@ internal static class HealthCommand
         return reports;
     }
 
-    private static async Task<NodeHealthReport> AddKeyAsync(NodeHealthReport report, LedgerClient ledger, CancellationToken cancellation) =>
-        report.Id is { } id ? report with { NetworkKey = (await ledger.GetNodeAsync(ObjectId.Parse(id), cancellation))?.Profile.NetworkKey } : report;
+    private static async Task<NodeHealthReport> AddKeyAsync(NodeHealthReport report, LedgerClient ledger, CancellationToken cancellationToken) =>
+        report.Id is { } id ? report with { NetworkKey = (await ledger.GetNodeAsync(ObjectId.Parse(id), cancellationToken))?.Profile.NetworkKey } : report;
 
     private static Report ToReport(NodeHealthReport[] reports, LedgerInfo network, bool detailed) => new(
         output =>

@@ -16,9 +16,9 @@ internal static class InfoCommand
         string[] names = [All, .. InfoSection.Named.Select(static section => section.Name)];
         Argument<string> name = new Argument<string>("SECTION") { Description = $"One of {string.Join(", ", names)}.", Arity = ArgumentArity.ZeroOrOne }
             .Accept(names.Contains, string.Join(", ", names));
-        return new Command("info", "Shows the network's epoch, sizes and prices.") { name }.Asks(console, async (gateway, parsed, cancellation) =>
+        return new Command("info", "Shows the network's epoch, sizes and prices.") { name }.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
+            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             return parsed.GetValue(name) switch
             {
                 null => InfoSection.Together(InfoSection.Usual, network),

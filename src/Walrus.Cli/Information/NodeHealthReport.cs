@@ -17,11 +17,11 @@ internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeH
     /// <summary>One word or two for people.</summary>
     public string Status => Health?.NodeStatus ?? "does not answer";
 
-    public static async Task<NodeHealthReport> AskAsync(string? id, string? name, Uri url, StorageNodeClients nodes, bool detailed, CancellationToken cancellation)
+    public static async Task<NodeHealthReport> AskAsync(string? id, string? name, Uri url, StorageNodeClients nodes, bool detailed, CancellationToken cancellationToken)
     {
         try
         {
-            return new NodeHealthReport(id, name, url, await nodes.For(url).GetHealthAsync(detailed, cancellation), null);
+            return new NodeHealthReport(id, name, url, await nodes.For(url).GetHealthAsync(detailed, cancellationToken), null);
         }
         catch (StorageNodeException failed)
         {

@@ -19,16 +19,16 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account)
     public OwnedObjects Owned { get; } = new(gateway.Ledger, account.Address);
 
     /// <summary>Has the ledger carry out commands: all of them, or none.</summary>
-    public Task<TransactionEffects> SubmitAsync(IEnumerable<Command> commands, CancellationToken cancellation)
+    public Task<TransactionEffects> SubmitAsync(IEnumerable<Command> commands, CancellationToken cancellationToken)
     {
         TransactionBuilder transaction = new();
         foreach (Command command in commands)
             transaction.Add(command);
-        return SubmitAsync(transaction, cancellation);
+        return SubmitAsync(transaction, cancellationToken);
     }
 
     /// <inheritdoc cref="SubmitAsync(IEnumerable{Command}, CancellationToken)"/>
-    public Task<TransactionEffects> SubmitAsync(TransactionBuilder transaction, CancellationToken cancellation) => _client.SubmitAsync(transaction, cancellation);
+    public Task<TransactionEffects> SubmitAsync(TransactionBuilder transaction, CancellationToken cancellationToken) => _client.SubmitAsync(transaction, cancellationToken);
 }
 
 /// <summary>Looks into what a transaction did.</summary>

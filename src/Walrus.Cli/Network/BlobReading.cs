@@ -9,17 +9,17 @@ internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConso
 {
     /// <summary>Copies a blob to <paramref name="destination"/>.</summary>
     /// <exception cref="CommandFailedException">It has ended.</exception>
-    public async Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellation)
+    public async Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellationToken)
     {
         // What a terminal shows of the blob must not mix with progress.
         using Line? line = console.OutputIsTerminal && destination == console.Bytes ? null : new Line(console);
         try
         {
-            return await payer.ReadAsync(blob, destination, line, cancellation);
+            return await payer.ReadAsync(blob, destination, line, cancellationToken);
         }
         catch (BlobRefusedException missing) when (missing.Code == "BLOB_NOT_FOUND")
         {
-            if (await gateway.Ledger.TryFindPastEndAsync(blob, cancellation) is { } end)
+            if (await gateway.Ledger.TryFindPastEndAsync(blob, cancellationToken) is { } end)
                 throw new CommandFailedException($"Blob {blob} {end.Describe()}.", "Store it again. `walrus extend` keeps a blob for longer, if it is run before the end.");
             throw;
         }

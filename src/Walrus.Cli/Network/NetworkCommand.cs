@@ -13,10 +13,10 @@ internal static class NetworkCommand
     {
         Option<string> url = NetworkOptions.Url();
         command.Options.Add(url);
-        command.SetAction(parsed => Gateway.Run(async cancellation =>
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
-            console.Write(await work(gateway, parsed, cancellation), parsed.Has(SharedOptions.Json));
+            console.Write(await work(gateway, parsed, cancellationToken), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }
@@ -26,10 +26,10 @@ internal static class NetworkCommand
     {
         Option<string> wallet = AccountKey.Option();
         command.Options.Add(wallet);
-        return command.Asks(console, async (gateway, parsed, cancellation) =>
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             using Ed25519Account account = AccountKey.Load(parsed, wallet);
-            return await work(new AccountSession(gateway, account), parsed, cancellation);
+            return await work(new AccountSession(gateway, account), parsed, cancellationToken);
         });
     }
 }

@@ -8,11 +8,11 @@ namespace Walrus.Cli.Network;
 internal static class PastBlobs
 {
     /// <summary>How a blob ended, or null if the gateway cannot tell.</summary>
-    public static async Task<BlobEnd?> TryFindPastEndAsync(this LedgerClient ledger, BlobId blob, CancellationToken cancellation)
+    public static async Task<BlobEnd?> TryFindPastEndAsync(this LedgerClient ledger, BlobId blob, CancellationToken cancellationToken)
     {
         try
         {
-            return await ledger.FindPastEndAsync(blob, cancellation);
+            return await ledger.FindPastEndAsync(blob, cancellationToken);
         }
         catch (LedgerApiException)
         {

@@ -16,20 +16,20 @@ internal static class ReadBalanceCommand
         amount.Required = true;
         return new Command("read-balance", "Manages the balance from which an account pays a gateway for reads.")
         {
-            Subcommand(console, "show", "Shows the balance and the price of reads.", null, static (channel, _, cancellation) => ShowAsync(channel, cancellation)),
-            Subcommand(console, "deposit", "Adds WAL to the balance, and opens it if there is none.", amount, async (channel, frost, cancellation) =>
+            Subcommand(console, "show", "Shows the balance and the price of reads.", null, static (channel, _, cancellationToken) => ShowAsync(channel, cancellationToken)),
+            Subcommand(console, "deposit", "Adds WAL to the balance, and opens it if there is none.", amount, async (channel, frost, cancellationToken) =>
             {
-                await channel.DepositAsync(frost, cancellation);
-                return await ShowAsync(channel, cancellation);
+                await channel.DepositAsync(frost, cancellationToken);
+                return await ShowAsync(channel, cancellationToken);
             }),
-            Subcommand(console, "close", "Closes the balance. It can be withdrawn after a whole epoch, in which the gateway settles.", null, static async (channel, _, cancellation) =>
+            Subcommand(console, "close", "Closes the balance. It can be withdrawn after a whole epoch, in which the gateway settles.", null, static async (channel, _, cancellationToken) =>
             {
-                Epoch from = await channel.CloseAsync(cancellation);
+                Epoch from = await channel.CloseAsync(cancellationToken);
                 return new Report(output => output.WriteLine($"Closed. It can be withdrawn from epoch {from} on."), new FieldReport().Add("withdrawableFrom", from.Value).WriteJson);
             }),
-            Subcommand(console, "withdraw", "Returns a closed balance to the account.", null, static async (channel, _, cancellation) =>
+            Subcommand(console, "withdraw", "Returns a closed balance to the account.", null, static async (channel, _, cancellationToken) =>
             {
-                ulong frost = await channel.WithdrawAsync(cancellation);
+                ulong frost = await channel.WithdrawAsync(cancellationToken);
                 return new Report(output => output.WriteLine($"Withdrawn: {HumanText.Wal(frost)}"), new FieldReport().Add("withdrawn", (long)frost).WriteJson);
             }),
         };
@@ -43,19 +43,19 @@ internal static class ReadBalanceCommand
         Command command = new(name, description) { wallet, url };
         if (amount is not null)
             command.Options.Add(amount);
-        command.SetAction(parsed => Gateway.Run(async cancellation =>
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Ed25519Account account = AccountKey.Load(parsed, wallet);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             ulong frost = amount is null ? 0 : parsed.Frost(amount) ?? 0;
-            console.Write(await work(new ReadChannelClient(gateway.Http, account), frost, cancellation), parsed.Has(SharedOptions.Json));
+            console.Write(await work(new ReadChannelClient(gateway.Http, account), frost, cancellationToken), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }
 
-    private static async Task<IReport> ShowAsync(ReadChannelClient channel, CancellationToken cancellation)
+    private static async Task<IReport> ShowAsync(ReadChannelClient channel, CancellationToken cancellationToken)
     {
-        PaymentTerms terms = await channel.GetTermsAsync(cancellation);
+        PaymentTerms terms = await channel.GetTermsAsync(cancellationToken);
         return new Report(Describe(terms).WriteText, ToJson(terms).WriteJson);
     }
 

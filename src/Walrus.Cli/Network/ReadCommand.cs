@@ -37,13 +37,13 @@ internal static class ReadCommand
             else if (result.GetResult(genesis) is not null && (result.GetResult(strict) ?? result.GetResult(skip)) is { } check)
                 result.AddError($"Use only one of {genesis.Name} and {check.Option.Name}.");
         });
-        command.SetAction(parsed => Gateway.Run(async cancellation =>
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Ed25519Account account = payment.LoadAccount(parsed);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             ConsistencyCheck check = parsed.Has(strict) ? ConsistencyCheck.Strict : parsed.Has(skip) ? ConsistencyCheck.Skip : ConsistencyCheck.Default;
             CopyBlob copy = parsed.GetValue(genesis) is { } trusted ? Verified(gateway, trusted, console) : payment.Open(parsed, gateway, account, console, check).ReadAsync;
-            await ReadAsync(console, copy, BlobId.Parse(parsed.GetValue(blob)!), parsed.GetValue(output), parsed.Has(SharedOptions.Json), cancellation);
+            await ReadAsync(console, copy, BlobId.Parse(parsed.GetValue(blob)!), parsed.GetValue(output), parsed.Has(SharedOptions.Json), cancellationToken);
         }));
         return command;
     }
@@ -57,25 +57,25 @@ internal static class ReadCommand
         return new ReadReceipt(content.Length, 0, 0, 0);
     };
 
-    private static async Task ReadAsync(CommandConsole console, CopyBlob copy, BlobId blob, string? file, bool asJson, CancellationToken cancellation)
+    private static async Task ReadAsync(CommandConsole console, CopyBlob copy, BlobId blob, string? file, bool asJson, CancellationToken cancellationToken)
     {
         if (file is not (null or StandardOutput))
         {
             using OutputFile output = new(file);
-            ReadReceipt receipt = await copy(blob, output.Stream, cancellation);
+            ReadReceipt receipt = await copy(blob, output.Stream, cancellationToken);
             output.Finish();
             console.Write(new Report(text => Describe(blob, receipt, file).WriteText(text), json => ToJson(blob, receipt).Add("out", file).WriteJson(json)), asJson);
         }
         else if (asJson)
         {
             using MemoryStream bytes = new();
-            ReadReceipt receipt = await copy(blob, bytes, cancellation);
+            ReadReceipt receipt = await copy(blob, bytes, cancellationToken);
             console.Write(ToJson(blob, receipt).Add("blob", Convert.ToBase64String(bytes.GetBuffer().AsSpan(0, (int)bytes.Length))), asJson);
         }
         else
         {
-            await copy(blob, console.Bytes, cancellation);
-            await console.Bytes.FlushAsync(cancellation);
+            await copy(blob, console.Bytes, cancellationToken);
+            await console.Bytes.FlushAsync(cancellationToken);
         }
     }
 

@@ -21,13 +21,13 @@ internal static class RegisterCommand
         Option<string> wallet = AccountKey.Option();
         Option<string> url = NetworkOptions.Url();
         Command command = new("register", "Registers a blob for a client that uploads to the nodes itself.") { blob, root, size, epochs, deletable, wallet, url };
-        command.SetAction(parsed => Gateway.Run(async cancellation =>
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Ed25519Account account = AccountKey.Load(parsed, wallet);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             Registration wanted = new(
                 BlobId.Parse(parsed.GetValue(blob)!), parsed.Hash(root), parsed.Number(size, 0), (uint)parsed.Number(epochs, 0), parsed.Has(deletable));
-            console.Write(ToReport(await wanted.SubmitAsync(gateway.Ledger, account, cancellation)), parsed.Has(SharedOptions.Json));
+            console.Write(ToReport(await wanted.SubmitAsync(gateway.Ledger, account, cancellationToken)), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }

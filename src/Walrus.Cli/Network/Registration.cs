@@ -17,16 +17,16 @@ internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint E
 {
     /// <summary>Buys the space and registers the blob.</summary>
     /// <exception cref="CommandFailedException">The network does not sell space for so long.</exception>
-    public async Task<Registered> SubmitAsync(LedgerClient ledger, Ed25519Account account, CancellationToken cancellation)
+    public async Task<Registered> SubmitAsync(LedgerClient ledger, Ed25519Account account, CancellationToken cancellationToken)
     {
-        LedgerInfo info = await ledger.GetInfoAsync(cancellation);
+        LedgerInfo info = await ledger.GetInfoAsync(cancellationToken);
         if (Epochs > info.MaxEpochsAhead)
             throw new CommandFailedException($"Invalid value '{Epochs}' for --epochs: the network stores blobs for 1 to {info.MaxEpochsAhead} epochs.", "Nothing was spent.");
         ulong encoded = (ulong)Gateway.ParametersOf(info).EncodedLength(Size);
         TransactionBuilder commands = new TransactionBuilder()
             .Add(new ReserveSpace(encoded, Epochs), out ObjectArgument space)
             .Add(new RegisterBlob(space, Blob, Root, (ulong)Size, (byte)EncodingType.RS2, Deletable));
-        TransactionEffects effects = await new AccountClient(ledger, account).SubmitAsync(commands, cancellation);
+        TransactionEffects effects = await new AccountClient(ledger, account).SubmitAsync(commands, cancellationToken);
         BlobRegistered registered = effects.Event<BlobRegistered>();
         LedgerStorage storage = new(space.Resolve(effects.Digest), registered.Epoch, registered.EndEpoch, encoded);
         LedgerBlob blob = new(registered.ObjectId, Blob, (ulong)Size, registered.Epoch, CertifiedEpoch: null, Deletable, storage, Attributes: []);

@@ -25,9 +25,9 @@ internal static class NodeAdminCommand
     private static Command CreateCollect(CommandConsole console)
     {
         Option<string> id = NodeOptions.Id();
-        return new Command("collect-commission", "Pays the commission of a storage node to the account.") { id }.Signs(console, async (session, parsed, cancellation) =>
+        return new Command("collect-commission", "Pays the commission of a storage node to the account.") { id }.Signs(console, async (session, parsed, cancellationToken) =>
         {
-            TransactionEffects effects = await session.SubmitAsync([new CollectCommission(parsed.Node(id))], cancellation);
+            TransactionEffects effects = await session.SubmitAsync([new CollectCommission(parsed.Node(id))], cancellationToken);
             ulong amount = effects.Event<CommissionCollected>().Amount;
             return new Report(output => output.WriteLine($"Collected: {HumanText.Wal(amount)}"), json => new FieldReport().Add("amount", (long)amount).WriteJson(json));
         });
@@ -36,10 +36,10 @@ internal static class NodeAdminCommand
     private static Command CreateVote(CommandConsole console)
     {
         Option<string> id = NodeOptions.Id(), digest = HashOption.Create("--digest", "Digest of the code, on which the operators have agreed.");
-        return new Command("vote-for-upgrade", "Votes for the code that the network is to run.") { id, digest }.Signs(console, async (session, parsed, cancellation) =>
+        return new Command("vote-for-upgrade", "Votes for the code that the network is to run.") { id, digest }.Signs(console, async (session, parsed, cancellationToken) =>
         {
             Bytes32 code = parsed.Hash(digest);
-            TransactionEffects effects = await session.SubmitAsync([new VoteUpgrade(parsed.Node(id), code)], cancellation);
+            TransactionEffects effects = await session.SubmitAsync([new VoteUpgrade(parsed.Node(id), code)], cancellationToken);
             bool isAgreed = effects.Events.Select(static item => item.Body).OfType<ContractUpgradeQuorumReached>().Any();
             return new Report(
                 output => output.WriteLine(isAgreed ? "Voted. A quorum has voted for this code." : "Voted."),
@@ -64,10 +64,10 @@ internal static class NodeAdminCommand
             if (result.GetResult(account) is null == result.GetResult(item) is null)
                 result.AddError($"Use one of {account.Name} and {item.Name}.");
         });
-        return command.Signs(console, async (session, parsed, cancellation) =>
+        return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
             Authority authority = parsed.GetValue(account) is { } address ? Authority.Of(Address.Parse(address)) : Authority.Of(ObjectId.Parse(parsed.GetValue(item)!));
-            await session.SubmitAsync([authorize(parsed.Node(id), authority)], cancellation);
+            await session.SubmitAsync([authorize(parsed.Node(id), authority)], cancellationToken);
             return new Report(
                 output => output.WriteLine($"Authorized: {authority}"),
                 json => new FieldReport().Add("nodeId", parsed.Node(id).ToString()).Add("address", authority.Account?.ToString()).Add("object", authority.Object?.ToString()).WriteJson(json));

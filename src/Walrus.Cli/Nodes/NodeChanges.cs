@@ -16,11 +16,11 @@ internal static class NodeChanges
     public static Command CreateSetUrl(CommandConsole console)
     {
         Option<string> id = NodeOptions.Id(), url = NodeOptions.PublicUrl();
-        return new Command("set-url", "Changes the URL at which a storage node is reached.") { id, url }.Signs(console, async (session, parsed, cancellation) =>
+        return new Command("set-url", "Changes the URL at which a storage node is reached.") { id, url }.Signs(console, async (session, parsed, cancellationToken) =>
         {
-            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellation);
+            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellationToken);
             NodeProfile profile = node.Profile with { Url = parsed.GetValue(url)!.TrimEnd('/') };
-            await session.SubmitAsync([new ChangeNodeProfile(node.Id, profile)], cancellation);
+            await session.SubmitAsync([new ChangeNodeProfile(node.Id, profile)], cancellationToken);
             return new Report(
                 output => new FieldReport().Add("name", profile.Name).Add("url", profile.Url).WriteText(output),
                 json => new FieldReport().Add("nodeId", node.Id.ToString()).Add("nodeName", profile.Name).Add("nodeUrl", profile.Url).WriteJson(json));
@@ -33,11 +33,11 @@ internal static class NodeChanges
         VoteOptions votes = new();
         Command command = new("set-votes", "Changes what a storage node votes for: prices, and the capacity that it offers.") { id };
         votes.AddTo(command, required: true);
-        return command.Signs(console, async (session, parsed, cancellation) =>
+        return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
-            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellation);
+            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellationToken);
             NodeVotes changed = votes.Change(parsed, node.Votes);
-            await session.SubmitAsync([new SetNodeVotes(node.Id, changed)], cancellation);
+            await session.SubmitAsync([new SetNodeVotes(node.Id, changed)], cancellationToken);
             return ToReport(node, changed);
         });
     }
@@ -45,12 +45,12 @@ internal static class NodeChanges
     public static Command CreateRetire(CommandConsole console)
     {
         Option<string> id = NodeOptions.Id(), yes = SharedOptions.Yes();
-        return new Command("retire", "Stops new stakes with a storage node permanently. It leaves the committee as its stakes are withdrawn.") { id, yes }.Signs(console, async (session, parsed, cancellation) =>
+        return new Command("retire", "Stops new stakes with a storage node permanently. It leaves the committee as its stakes are withdrawn.") { id, yes }.Signs(console, async (session, parsed, cancellationToken) =>
         {
-            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellation);
+            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellationToken);
             bool agreed = parsed.Has(yes) || console.Ask($"Retire {node.Profile.Name} permanently?");
             if (agreed)
-                await session.SubmitAsync([new RetireNode(node.Id)], cancellation);
+                await session.SubmitAsync([new RetireNode(node.Id)], cancellationToken);
             return new Report(
                 output => output.WriteLine(agreed ? $"retired  {node.Profile.Name.Visible()}" : $"kept     {node.Profile.Name.Visible()}"),
                 json =>

@@ -22,12 +22,12 @@ internal static class NodeOptions
 
     /// <summary>The ledger's record of the node.</summary>
     /// <exception cref="CommandFailedException">There is no such node.</exception>
-    public static async Task<LedgerNode> RequireNodeAsync(this AccountSession session, ObjectId id, CancellationToken cancellation)
+    public static async Task<LedgerNode> RequireNodeAsync(this AccountSession session, ObjectId id, CancellationToken cancellationToken)
     {
         CommandFailedException missing = new($"There is no storage node {id}.", "`walrus info committee` lists the storage nodes of this epoch.");
         try
         {
-            return await session.Gateway.Ledger.GetNodeAsync(id, cancellation) ?? throw missing;
+            return await session.Gateway.Ledger.GetNodeAsync(id, cancellationToken) ?? throw missing;
         }
         catch (LedgerApiException unknown) when (unknown.Code == System.Net.HttpStatusCode.NotFound)
         {

@@ -30,12 +30,12 @@ internal static class RegisterNodeCommand
         Option<string> url = NetworkOptions.Url();
         Command command = new("register", "Registers a new storage node. Unless told otherwise, it votes for the current prices and offers 1000 GB.") { name, address, folder, commission, url };
         votes.AddTo(command, required: false);
-        command.SetAction(parsed => Gateway.Run(async cancellation =>
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             KeyRing keys = new(parsed.GetValue(folder), seed: null);
             using Ed25519Account account = keys.Account(parsed.GetValue(name)!);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
-            LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellation);
+            LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellationToken);
             BlsSecretKey key = keys.Protocol(parsed.GetValue(name)!);
             RegisterNode order = new(
                 new NodeProfile(parsed.GetValue(name)!, parsed.GetValue(address)!.TrimEnd('/'), ReadOnlyMemory<byte>.Empty, NodeMetadata.Empty),
@@ -43,17 +43,17 @@ internal static class RegisterNodeCommand
                 ProofOfPossession.Prove(key, network.Epoch, account.Address).Bytes,
                 (ushort)parsed.Number(commission, 0),
                 votes.Change(parsed, new NodeVotes(network.StoragePrice, network.WritePrice, network.ReadPrice, DefaultCapacity)));
-            ObjectId node = await SubmitAsync(new AccountSession(gateway, account), order, cancellation);
+            ObjectId node = await SubmitAsync(new AccountSession(gateway, account), order, cancellationToken);
             console.Write(ToReport(node, order.Profile, keys.AccountFile(order.Profile.Name)!), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }
 
-    private static async Task<ObjectId> SubmitAsync(AccountSession session, RegisterNode order, CancellationToken cancellation)
+    private static async Task<ObjectId> SubmitAsync(AccountSession session, RegisterNode order, CancellationToken cancellationToken)
     {
         try
         {
-            return (await session.SubmitAsync([order], cancellation)).Event<NodeRegistered>().Node;
+            return (await session.SubmitAsync([order], cancellationToken)).Event<NodeRegistered>().Node;
         }
         catch (LedgerApiException poor) when (poor.Reason == "ACCOUNT_NOT_FOUND")
         {

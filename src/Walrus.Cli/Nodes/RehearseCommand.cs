@@ -19,24 +19,24 @@ internal static class RehearseCommand
         Option<string> token = new("--admin-token-file") { Description = "File with the gateway's admin token.", HelpName = "FILE", Required = true };
         Option<string> url = NetworkOptions.Url();
         Command command = new("rehearse", "Lists the shards that the node could not prove if a storage challenge were held now.") { index, token, url };
-        command.SetAction(parsed => Gateway.Run(async cancellation =>
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
-            gateway.Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", (await File.ReadAllTextAsync(parsed.GetValue(token)!, cancellation)).Trim());
-            using JsonDocument answer = await RehearseAsync(gateway.Http, parsed.GetValue(index), cancellation);
+            gateway.Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", (await File.ReadAllTextAsync(parsed.GetValue(token)!, cancellationToken)).Trim());
+            using JsonDocument answer = await RehearseAsync(gateway.Http, parsed.GetValue(index), cancellationToken);
             console.Write(Describe(answer.RootElement), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }
 
-    private static async Task<JsonDocument> RehearseAsync(HttpClient http, int index, CancellationToken cancellation)
+    private static async Task<JsonDocument> RehearseAsync(HttpClient http, int index, CancellationToken cancellationToken)
     {
         // A large node reads for minutes.
         http.Timeout = Timeout.InfiniteTimeSpan;
-        using HttpResponseMessage response = await http.PostAsync(new Uri($"admin/v1/nodes/{index}/rehearse", UriKind.Relative), content: null, cancellation);
+        using HttpResponseMessage response = await http.PostAsync(new Uri($"admin/v1/nodes/{index}/rehearse", UriKind.Relative), content: null, cancellationToken);
         if (response.StatusCode == HttpStatusCode.Unauthorized)
             throw new CommandFailedException("The gateway refused the admin token.", OtherToken);
-        string body = await response.Content.ReadAsStringAsync(cancellation);
+        string body = await response.Content.ReadAsStringAsync(cancellationToken);
         if (!response.IsSuccessStatusCode)
             throw new CommandFailedException($"The gateway answered {(int)response.StatusCode}: {MessageOf(body)}", "Check the node's index, and that the gateway was started with --admin-token-file.");
         return JsonDocument.Parse(body);

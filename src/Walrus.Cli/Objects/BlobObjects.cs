@@ -37,11 +37,11 @@ internal static class BlobObjects
     }
 
     /// <summary>A blob object, or null if there is none of this id.</summary>
-    public static async Task<LedgerBlob?> FindBlobAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellation)
+    public static async Task<LedgerBlob?> FindBlobAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellationToken)
     {
         try
         {
-            return await ledger.GetBlobAsync(id, cancellation);
+            return await ledger.GetBlobAsync(id, cancellationToken);
         }
         catch (LedgerApiException missing) when (missing.Code == HttpStatusCode.NotFound)
         {
@@ -51,8 +51,8 @@ internal static class BlobObjects
 
     /// <summary>A blob object that a user named.</summary>
     /// <exception cref="CommandFailedException">There is none of this id.</exception>
-    public static async Task<LedgerBlob> RequireBlobAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellation) =>
-        await ledger.FindBlobAsync(id, cancellation) ?? throw new CommandFailedException($"There is no blob object {id}.", "`walrus list-blobs` shows the blob objects of the account.");
+    public static async Task<LedgerBlob> RequireBlobAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellationToken) =>
+        await ledger.FindBlobAsync(id, cancellationToken) ?? throw new CommandFailedException($"There is no blob object {id}.", "`walrus list-blobs` shows the blob objects of the account.");
 
     public static bool IsOver(this LedgerBlob blob, NetworkDetails network) => blob.Storage.End <= network.Info.Epoch;
 

@@ -25,28 +25,28 @@ internal static class BurnCommand
             if (new Option[] { objects, all, expired }.Count(option => result.GetResult(option) is not null) != 1)
                 result.AddError($"Use one of {objects.Name}, {all.Name} and {expired.Name}.");
         });
-        return command.Signs(console, async (session, parsed, cancellation) =>
+        return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
-            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellation);
-            List<LedgerBlob> blobs = parsed.GetValue(objects) is { Length: > 0 } ids ? await FindAsync(session, ids, cancellation)
-                : await ListAsync(session, blob => parsed.Has(all) || blob.IsOver(network), cancellation);
+            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
+            List<LedgerBlob> blobs = parsed.GetValue(objects) is { Length: > 0 } ids ? await FindAsync(session, ids, cancellationToken)
+                : await ListAsync(session, blob => parsed.Has(all) || blob.IsOver(network), cancellationToken);
             bool agreed = blobs.Count == 0 || parsed.Has(yes) || console.ConfirmLoss("Destroy", blobs, network);
-            return ToReport(agreed ? await BurnAsync(session, blobs, cancellation) : []);
+            return ToReport(agreed ? await BurnAsync(session, blobs, cancellationToken) : []);
         });
     }
 
-    private static async Task<List<LedgerBlob>> FindAsync(AccountSession session, string[] ids, CancellationToken cancellation)
+    private static async Task<List<LedgerBlob>> FindAsync(AccountSession session, string[] ids, CancellationToken cancellationToken)
     {
         List<LedgerBlob> blobs = [];
         foreach (ObjectId id in ids.Select(ObjectId.Parse).Distinct())
-            blobs.Add(await session.Gateway.Ledger.RequireBlobAsync(id, cancellation));
+            blobs.Add(await session.Gateway.Ledger.RequireBlobAsync(id, cancellationToken));
         return blobs;
     }
 
-    private static async Task<List<LedgerBlob>> ListAsync(AccountSession session, Func<LedgerBlob, bool> isWanted, CancellationToken cancellation)
+    private static async Task<List<LedgerBlob>> ListAsync(AccountSession session, Func<LedgerBlob, bool> isWanted, CancellationToken cancellationToken)
     {
         List<LedgerBlob> blobs = [];
-        await foreach (LedgerBlob blob in session.Owned.GetBlobsAsync(cancellation: cancellation))
+        await foreach (LedgerBlob blob in session.Owned.GetBlobsAsync(cancellation: cancellationToken))
         {
             if (isWanted(blob))
                 blobs.Add(blob);
@@ -55,14 +55,14 @@ internal static class BurnCommand
         return blobs;
     }
 
-    private static async Task<List<LedgerBlob>> BurnAsync(AccountSession session, List<LedgerBlob> blobs, CancellationToken cancellation)
+    private static async Task<List<LedgerBlob>> BurnAsync(AccountSession session, List<LedgerBlob> blobs, CancellationToken cancellationToken)
     {
         int burned = 0;
         try
         {
             foreach (LedgerBlob[] some in blobs.Chunk(TransactionLimits.MaxCommands))
             {
-                await session.SubmitAsync(some.Select(static blob => new BurnBlob(blob.Id)), cancellation);
+                await session.SubmitAsync(some.Select(static blob => new BurnBlob(blob.Id)), cancellationToken);
                 burned += some.Length;
             }
 

@@ -25,22 +25,22 @@ internal static class DeleteCommand
             if (new[] { files, blobs, objects }.All(option => result.GetResult(option) is null))
                 result.AddError($"Say what to delete: {blobs.Name}, {objects.Name} or {files.Name}.");
         });
-        return command.Signs(console, async (session, parsed, cancellation) =>
+        return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
-            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellation);
+            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
             DeletionSearch search = new(session, network, console);
             List<Deletion> found = [];
             foreach (string path in parsed.GetValue(files) ?? [])
-                found.Add(await search.FindFileAsync(path, cancellation));
+                found.Add(await search.FindFileAsync(path, cancellationToken));
             foreach (string blob in parsed.GetValue(blobs) ?? [])
-                found.Add(await search.FindBlobAsync(BlobId.Parse(blob), cancellation));
+                found.Add(await search.FindBlobAsync(BlobId.Parse(blob), cancellationToken));
             foreach (string id in parsed.GetValue(objects) ?? [])
-                found.Add(await search.FindObjectAsync(ObjectId.Parse(id), cancellation));
+                found.Add(await search.FindObjectAsync(ObjectId.Parse(id), cancellationToken));
             bool agreed = parsed.Has(yes) || Confirm(console, found, network);
             using RemainingCopies? remains = agreed && !parsed.Has(noCheck) ? new RemainingCopies(network, console) : null;
             List<Deletion> done = [];
             foreach (Deletion deletion in found)
-                done.Add(agreed ? await deletion.CarryOutAsync(session, remains, cancellation) : deletion with { IsAborted = true });
+                done.Add(agreed ? await deletion.CarryOutAsync(session, remains, cancellationToken) : deletion with { IsAborted = true });
             return Report(console, done, parsed.Has(SharedOptions.Json));
         });
     }
@@ -90,23 +90,23 @@ internal static class DeleteCommand
 internal sealed class DeletionSearch(AccountSession session, NetworkDetails network, CommandConsole console)
 {
     /// <summary>All objects of a file's content.</summary>
-    public Task<Deletion> FindFileAsync(string path, CancellationToken cancellation) =>
-        FindBlobAsync("file", path, NetworkBlobId.Compute(path, network.Info, console, cancellation), cancellation);
+    public Task<Deletion> FindFileAsync(string path, CancellationToken cancellationToken) =>
+        FindBlobAsync("file", path, NetworkBlobId.Compute(path, network.Info, console, cancellationToken), cancellationToken);
 
     /// <summary>All objects of a blob.</summary>
-    public Task<Deletion> FindBlobAsync(BlobId blob, CancellationToken cancellation) => FindBlobAsync("blobId", blob.ToString(), blob, cancellation);
+    public Task<Deletion> FindBlobAsync(BlobId blob, CancellationToken cancellationToken) => FindBlobAsync("blobId", blob.ToString(), blob, cancellationToken);
 
     /// <summary>One object.</summary>
-    public async Task<Deletion> FindObjectAsync(ObjectId id, CancellationToken cancellation)
+    public async Task<Deletion> FindObjectAsync(ObjectId id, CancellationToken cancellationToken)
     {
-        LedgerBlob? found = await session.Gateway.Ledger.FindBlobAsync(id, cancellation);
+        LedgerBlob? found = await session.Gateway.Ledger.FindBlobAsync(id, cancellationToken);
         return Create("objectId", id.ToString(), found?.BlobId, found is null ? [] : [found], "There is no such blob object.");
     }
 
-    private async Task<Deletion> FindBlobAsync(string named, string name, BlobId blob, CancellationToken cancellation)
+    private async Task<Deletion> FindBlobAsync(string named, string name, BlobId blob, CancellationToken cancellationToken)
     {
         List<LedgerBlob> owned = [];
-        await foreach (LedgerBlob found in session.Owned.GetBlobsAsync(blob, cancellation))
+        await foreach (LedgerBlob found in session.Owned.GetBlobsAsync(blob, cancellationToken))
             owned.Add(found);
         return Create(named, name, blob, owned, "The account owns no blob object with this blob id.");
     }

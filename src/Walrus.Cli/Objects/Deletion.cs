@@ -23,13 +23,13 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
     public BlobStatus? Status { get; init; }
 
     /// <summary>Deletes the objects, and says what became of it.</summary>
-    public async Task<Deletion> CarryOutAsync(AccountSession session, RemainingCopies? remains, CancellationToken cancellation)
+    public async Task<Deletion> CarryOutAsync(AccountSession session, RemainingCopies? remains, CancellationToken cancellationToken)
     {
         if (Objects.Count == 0 || Blob is not { } blob || remains is null)
-            return await DeleteAsync(session, cancellation);
-        BlobStatus? before = await remains.AskAsync(blob, cancellation);
-        Deletion done = await DeleteAsync(session, cancellation);
-        return done.Refusal is null ? done with { Status = await remains.AskAfterAsync(blob, before, cancellation) } : done;
+            return await DeleteAsync(session, cancellationToken);
+        BlobStatus? before = await remains.AskAsync(blob, cancellationToken);
+        Deletion done = await DeleteAsync(session, cancellationToken);
+        return done.Refusal is null ? done with { Status = await remains.AskAfterAsync(blob, before, cancellationToken) } : done;
     }
 
     public void WriteJson(Utf8JsonWriter json)
@@ -55,14 +55,14 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
         json.WriteEndObject();
     }
 
-    private async Task<Deletion> DeleteAsync(AccountSession session, CancellationToken cancellation)
+    private async Task<Deletion> DeleteAsync(AccountSession session, CancellationToken cancellationToken)
     {
         List<LedgerBlob> deleted = [];
         try
         {
             foreach (LedgerBlob[] some in Objects.Chunk(TransactionLimits.MaxCommands))
             {
-                await session.SubmitAsync(some.Select(static blob => new DeleteBlob(blob.Id)), cancellation);
+                await session.SubmitAsync(some.Select(static blob => new DeleteBlob(blob.Id)), cancellationToken);
                 deleted.AddRange(some);
             }
 

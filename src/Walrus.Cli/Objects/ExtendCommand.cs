@@ -21,21 +21,21 @@ internal static class ExtendCommand
         Option<string> epochs = NumberOption.Create("--epochs-extended", "N", "Number of epochs to add.", 1, uint.MaxValue);
         epochs.Required = true;
         Option<string> shared = Flag.Create("--shared", "Extend a shared blob, which pays from its own funds.");
-        return new Command("extend", "Buys more epochs for a blob.") { blob, epochs, shared }.Signs(console, async (session, parsed, cancellation) =>
+        return new Command("extend", "Buys more epochs for a blob.") { blob, epochs, shared }.Signs(console, async (session, parsed, cancellationToken) =>
         {
             ObjectId id = ObjectId.Parse(parsed.GetValue(blob)!);
             uint count = (uint)parsed.Number(epochs, 0);
-            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellation);
-            StorageExtended extended = await (parsed.Has(shared) ? ExtendSharedAsync(session, id, count, cancellation) : ExtendOwnAsync(session, id, count, cancellation));
+            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
+            StorageExtended extended = await (parsed.Has(shared) ? ExtendSharedAsync(session, id, count, cancellationToken) : ExtendOwnAsync(session, id, count, cancellationToken));
             return ToReport(id, extended, count, network);
         });
     }
 
-    private static async Task<StorageExtended> ExtendOwnAsync(AccountSession session, ObjectId id, uint epochs, CancellationToken cancellation)
+    private static async Task<StorageExtended> ExtendOwnAsync(AccountSession session, ObjectId id, uint epochs, CancellationToken cancellationToken)
     {
         try
         {
-            TransactionEffects effects = await session.SubmitAsync([new ExtendBlob(id, epochs)], cancellation);
+            TransactionEffects effects = await session.SubmitAsync([new ExtendBlob(id, epochs)], cancellationToken);
             return effects.Event<StorageExtended>();
         }
         catch (TransactionAbortedException other) when (other.Reason == Reason.ENotOwner)
@@ -44,11 +44,11 @@ internal static class ExtendCommand
         }
     }
 
-    private static async Task<StorageExtended> ExtendSharedAsync(AccountSession session, ObjectId id, uint epochs, CancellationToken cancellation)
+    private static async Task<StorageExtended> ExtendSharedAsync(AccountSession session, ObjectId id, uint epochs, CancellationToken cancellationToken)
     {
         try
         {
-            TransactionEffects effects = await session.SubmitAsync([new ExtendSharedBlob(id, epochs)], cancellation);
+            TransactionEffects effects = await session.SubmitAsync([new ExtendSharedBlob(id, epochs)], cancellationToken);
             return effects.Event<StorageExtended>();
         }
         catch (TransactionAbortedException poor) when (poor.Reason == Reason.EInsufficientBalance)

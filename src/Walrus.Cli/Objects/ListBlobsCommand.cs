@@ -12,11 +12,11 @@ internal static class ListBlobsCommand
     public static Command Create(CommandConsole console)
     {
         Option<string> expired = Flag.Create("--include-expired", "List expired blobs, too.");
-        return new Command("list-blobs", "Lists the blobs that the account owns.") { expired }.Signs(console, async (session, parsed, cancellation) =>
+        return new Command("list-blobs", "Lists the blobs that the account owns.") { expired }.Signs(console, async (session, parsed, cancellationToken) =>
         {
-            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellation);
+            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
             List<LedgerBlob> blobs = [];
-            await foreach (LedgerBlob blob in session.Owned.GetBlobsAsync(cancellation: cancellation))
+            await foreach (LedgerBlob blob in session.Owned.GetBlobsAsync(cancellation: cancellationToken))
             {
                 if (parsed.Has(expired) || !blob.IsOver(network))
                     blobs.Add(blob);

@@ -20,17 +20,17 @@ internal sealed class RemainingCopies(NetworkDetails network, CommandConsole con
     public static bool IsStored(BlobStatus? status) => status is BlobStatus.Permanent { IsCertified: true } or BlobStatus.Deletable { DeletableCounts.Certified: > 0 };
 
     /// <summary>The status of a blob, or null if too few nodes agree.</summary>
-    public Task<BlobStatus?> AskAsync(BlobId blob, CancellationToken cancellation) =>
-        new BlobStatusSurvey(_nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, blob, cancellation);
+    public Task<BlobStatus?> AskAsync(BlobId blob, CancellationToken cancellationToken) =>
+        new BlobStatusSurvey(_nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, blob, cancellationToken);
 
     /// <summary>The status after a deletion, of which the nodes hear a moment later than the account.</summary>
-    public async Task<BlobStatus?> AskAfterAsync(BlobId blob, BlobStatus? before, CancellationToken cancellation)
+    public async Task<BlobStatus?> AskAfterAsync(BlobId blob, BlobStatus? before, CancellationToken cancellationToken)
     {
-        BlobStatus? after = await AskAsync(blob, cancellation);
+        BlobStatus? after = await AskAsync(blob, cancellationToken);
         for (int asked = 1; before is not null && after == before && asked < MaxAttempts; asked++)
         {
-            await Task.Delay(Interval, console.Clock, cancellation);
-            after = await AskAsync(blob, cancellation);
+            await Task.Delay(Interval, console.Clock, cancellationToken);
+            after = await AskAsync(blob, cancellationToken);
         }
 
         return after;

@@ -20,12 +20,12 @@ internal static class ListPatchesCommand
         Command command = new("list-patches-in-quilt", "Lists the files of a quilt.") { quilt };
         command.Aliases.Add("resolve-quilt");
         payment.AddTo(command);
-        return command.Asks(console, async (gateway, parsed, cancellation) =>
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             BlobId id = BlobId.Parse(parsed.GetValue(quilt)!);
-            LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellation);
+            LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellationToken);
             using Ed25519Account account = payment.LoadAccount(parsed);
-            using QuiltCopy copy = await QuiltCopy.FetchAsync(id, payment.Open(parsed, gateway, account, console), network, cancellation);
+            using QuiltCopy copy = await QuiltCopy.FetchAsync(id, payment.Open(parsed, gateway, account, console), network, cancellationToken);
             QuiltIndex index = copy.Index;
             return new Report(output => QuiltTable.Write(output, index, id), json => QuiltJson.WriteListing(json, id, index));
         });

@@ -29,14 +29,14 @@ internal sealed class QuiltCopy : IDisposable
 
     /// <summary>Fetches a quilt.</summary>
     /// <exception cref="CommandFailedException">The gateway sends another blob, or one that is not a quilt.</exception>
-    public static async Task<QuiltCopy> FetchAsync(BlobId quilt, BlobReading reading, LedgerInfo network, CancellationToken cancellation)
+    public static async Task<QuiltCopy> FetchAsync(BlobId quilt, BlobReading reading, LedgerInfo network, CancellationToken cancellationToken)
     {
         FileStream file = TemporaryFile.Create();
         try
         {
-            await reading.ReadAsync(quilt, file, cancellation);
+            await reading.ReadAsync(quilt, file, cancellationToken);
             FileBlobSource blob = new(file.SafeFileHandle);
-            VerifiedBlobMetadata metadata = new BlobEncoder(Gateway.ParametersOf(network)).ComputeMetadata(blob, Work.Options(null, cancellation));
+            VerifiedBlobMetadata metadata = new BlobEncoder(Gateway.ParametersOf(network)).ComputeMetadata(blob, Work.Options(null, cancellationToken));
             if (metadata.BlobId != quilt)
                 throw new CommandFailedException($"The gateway sent blob {metadata.BlobId} instead of {quilt}.", "Choose another gateway with --url.");
             return new QuiltCopy(file, blob, metadata);

@@ -23,9 +23,9 @@ internal static class ReadQuiltCommand
         Command command = new("read-quilt", "Reads files of a quilt.") { folder };
         selection.AddTo(command);
         payment.AddTo(command);
-        return command.Asks(console, async (gateway, parsed, cancellation) =>
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellation);
+            LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellationToken);
             using Ed25519Account account = payment.LoadAccount(parsed);
             List<QuiltPatchData> files = [];
             List<QuiltCopy> copies = [];
@@ -33,7 +33,7 @@ internal static class ReadQuiltCommand
             {
                 foreach (BlobId quilt in selection.QuiltsOf(parsed))
                 {
-                    QuiltCopy copy = await QuiltCopy.FetchAsync(quilt, payment.Open(parsed, gateway, account, console), network, cancellation);
+                    QuiltCopy copy = await QuiltCopy.FetchAsync(quilt, payment.Open(parsed, gateway, account, console), network, cancellationToken);
                     copies.Add(copy);
                     files.AddRange(selection.FilesOf(parsed, quilt, copy.Index).Select(copy.Read));
                 }

@@ -36,20 +36,20 @@ internal static class StoreQuiltCommand
             if (result.GetResult(paths) is null == result.GetResult(blobs) is null)
                 result.AddError($"Use one of {paths.Name} and {blobs.Name}.");
         });
-        return command.Asks(console, async (gateway, parsed, cancellation) =>
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             QuiltEntry[] files = [.. parsed.GetValue(paths) is { Length: > 0 } given ? QuiltEntry.FromPaths(given, console) : (parsed.GetValue(blobs) ?? []).Select(QuiltEntry.FromJson)];
             if (files.Length == 0)
                 throw new CommandFailedException("There are no files in these folders.", "Nothing was stored.");
             using InputFiles open = new([.. files.Select(static file => file.Path)], console);
-            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
+            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             Quilt quilt = Pack(files, open, network.Info);
             if (options.IsDryRun(parsed))
                 return ReportDryRun(DryRun.Of("quilt", quilt, network.Info, options.EpochsFrom(parsed, network), console), quilt);
             using Ed25519Account? owner = options.FindOwner(parsed);
-            using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellation);
-            StoreReceipt receipt = await store.StoreAsync(quilt, $"Storing {files.Length} files", options.ToOrder(parsed, network, owner?.Address), cancellation);
-            ObjectId? shared = owner is null ? null : await MarkAsync(new AccountSession(gateway, owner), receipt, options.IsShared(parsed), console, cancellation);
+            using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellationToken);
+            StoreReceipt receipt = await store.StoreAsync(quilt, $"Storing {files.Length} files", options.ToOrder(parsed, network, owner?.Address), cancellationToken);
+            ObjectId? shared = owner is null ? null : await MarkAsync(new AccountSession(gateway, owner), receipt, options.IsShared(parsed), console, cancellationToken);
             return ReportStored(receipt, shared, quilt, network, options.PayerOf(parsed, store, owner));
         });
     }
@@ -70,7 +70,7 @@ internal static class StoreQuiltCommand
     }
 
     /// <summary>Marks the blob object as a quilt. A shared one has no owner to do that later, so that it is shared only then.</summary>
-    private static async Task<ObjectId?> MarkAsync(AccountSession session, StoreReceipt receipt, bool share, CommandConsole console, CancellationToken cancellation)
+    private static async Task<ObjectId?> MarkAsync(AccountSession session, StoreReceipt receipt, bool share, CommandConsole console, CancellationToken cancellationToken)
     {
         if (receipt.Object is not { } blob)
             return null;
@@ -79,7 +79,7 @@ internal static class StoreQuiltCommand
             transaction.Add(new ShareBlob(blob));
         try
         {
-            TransactionEffects effects = await session.SubmitAsync(transaction, cancellation);
+            TransactionEffects effects = await session.SubmitAsync(transaction, cancellationToken);
             return share ? effects.Event<BlobShared>().SharedObjectId : null;
         }
         catch (Exception failure) when (NetworkFailure.Explain(failure) is { } explained)

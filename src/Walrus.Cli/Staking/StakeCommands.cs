@@ -27,53 +27,53 @@ internal static class StakeCommands
             if (result.GetResult(amounts)?.Tokens.Count is { } count and not 1 && count != result.GetResult(nodes)?.Tokens.Count)
                 result.AddError($"Give one amount, or as many {amounts.Name} as {nodes.Name}.");
         });
-        return command.Signs(console, async (session, parsed, cancellation) =>
+        return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
             ulong[] frost = [.. (parsed.GetValue(amounts) is { Length: > 0 } given ? given : ["1"]).Select(WalOption.ParseFrost)];
             IEnumerable<StakeWal> stakes = parsed.GetValue(nodes)!.Select((node, index) => new StakeWal(ObjectId.Parse(node), frost[frost.Length == 1 ? 0 : index]));
-            TransactionEffects effects = await session.SubmitAsync(stakes, cancellation);
-            return await ReportAsync(session.Gateway.Ledger, effects.Events.Select(static item => item.Body).OfType<WalStaked>().Select(static staked => staked.ObjectId), cancellation);
+            TransactionEffects effects = await session.SubmitAsync(stakes, cancellationToken);
+            return await ReportAsync(session.Gateway.Ledger, effects.Events.Select(static item => item.Body).OfType<WalStaked>().Select(static staked => staked.ObjectId), cancellationToken);
         });
     }
 
     public static Command CreateRequest(CommandConsole console)
     {
         StakeSelection stakes = new(startsWithNode: true);
-        return stakes.AddTo(new Command("request-withdraw-stake", "Requests the withdrawal of stakes.")).Signs(console, async (session, parsed, cancellation) =>
+        return stakes.AddTo(new Command("request-withdraw-stake", "Requests the withdrawal of stakes.")).Signs(console, async (session, parsed, cancellationToken) =>
         {
-            ObjectId[] ids = await stakes.FindAsync(parsed, session, cancellation);
-            await session.SubmitAsync(ids.Select(static id => new RequestWithdrawal(id)), cancellation);
-            return await ReportAsync(session.Gateway.Ledger, ids, cancellation);
+            ObjectId[] ids = await stakes.FindAsync(parsed, session, cancellationToken);
+            await session.SubmitAsync(ids.Select(static id => new RequestWithdrawal(id)), cancellationToken);
+            return await ReportAsync(session.Gateway.Ledger, ids, cancellationToken);
         });
     }
 
     public static Command CreateWithdraw(CommandConsole console)
     {
         StakeSelection stakes = new(startsWithNode: false);
-        return stakes.AddTo(new Command("withdraw-stake", "Returns stakes with their rewards to the account.")).Signs(console, async (session, parsed, cancellation) =>
+        return stakes.AddTo(new Command("withdraw-stake", "Returns stakes with their rewards to the account.")).Signs(console, async (session, parsed, cancellationToken) =>
         {
-            TransactionEffects effects = await session.SubmitAsync((await stakes.FindAsync(parsed, session, cancellation)).Select(static id => new WithdrawStake(id)), cancellation);
+            TransactionEffects effects = await session.SubmitAsync((await stakes.FindAsync(parsed, session, cancellationToken)).Select(static id => new WithdrawStake(id)), cancellationToken);
             ulong paid = effects.Events.Select(static item => item.Body).OfType<StakeWithdrawn>().Aggregate(0UL, static (sum, stake) => sum + stake.Payout);
             return new Report(output => output.WriteLine($"Withdrawn: {HumanText.Wal(paid)}"), json => new FieldReport().Add("withdrawn", (long)paid).WriteJson(json));
         });
     }
 
     public static Command CreateList(CommandConsole console) =>
-        new Command("list-staked-wal", "Lists the stakes of the account.").Signs(console, async (session, _, cancellation) =>
+        new Command("list-staked-wal", "Lists the stakes of the account.").Signs(console, async (session, _, cancellationToken) =>
         {
             List<JsonElement> stakes = [];
-            await foreach (LedgerObjectAnswer stake in session.Owned.GetAsync(StakeSelection.StakeType, cancellation))
+            await foreach (LedgerObjectAnswer stake in session.Owned.GetAsync(StakeSelection.StakeType, cancellationToken))
                 stakes.Add(stake.Fields);
             if (stakes.Count == 0)
                 console.Error.WriteLine($"Note: account {session.Account.Address} has no stakes.");
             return ToReport(stakes);
         });
 
-    private static async Task<IReport> ReportAsync(LedgerClient ledger, IEnumerable<ObjectId> ids, CancellationToken cancellation)
+    private static async Task<IReport> ReportAsync(LedgerClient ledger, IEnumerable<ObjectId> ids, CancellationToken cancellationToken)
     {
         List<JsonElement> stakes = [];
         foreach (ObjectId id in ids)
-            stakes.Add((await ledger.GetObjectAsync(id, cancellation)).Fields);
+            stakes.Add((await ledger.GetObjectAsync(id, cancellationToken)).Fields);
         return ToReport(stakes);
     }
 

@@ -41,18 +41,18 @@ internal sealed class StakeSelection(bool startsWithNode)
 
     /// <summary>The stakes.</summary>
     /// <exception cref="CommandFailedException">The account has no stake with the node, or more than one.</exception>
-    public async Task<ObjectId[]> FindAsync(ParseResult parsed, AccountSession session, CancellationToken cancellation)
+    public async Task<ObjectId[]> FindAsync(ParseResult parsed, AccountSession session, CancellationToken cancellationToken)
     {
         if (parsed.GetValue(_option) is { Length: > 0 } named)
             return [.. named.Select(ObjectId.Parse)];
         ObjectId[] ids = [.. parsed.GetValue(_arguments)!.Select(ObjectId.Parse)];
-        return !startsWithNode ? ids : ids.Length > 1 ? ids[1..] : [await FindOnlyAsync(ids[0], session, cancellation)];
+        return !startsWithNode ? ids : ids.Length > 1 ? ids[1..] : [await FindOnlyAsync(ids[0], session, cancellationToken)];
     }
 
-    private static async Task<ObjectId> FindOnlyAsync(ObjectId node, AccountSession session, CancellationToken cancellation)
+    private static async Task<ObjectId> FindOnlyAsync(ObjectId node, AccountSession session, CancellationToken cancellationToken)
     {
         List<ObjectId> stakes = [];
-        await foreach (LedgerObjectAnswer stake in session.Owned.GetAsync(StakeType, cancellation))
+        await foreach (LedgerObjectAnswer stake in session.Owned.GetAsync(StakeType, cancellationToken))
         {
             if (stake.Fields.GetProperty("node").GetString() == node.ToString())
                 stakes.Add(stake.Id);

@@ -13,7 +13,7 @@ internal interface IBlobStore : IDisposable
     string Payer { get; }
 
     /// <summary>Stores one blob, with progress on a terminal.</summary>
-    Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellation);
+    Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellationToken);
 }
 
 /// <summary>Stores through a gateway, with progress on a terminal.</summary>
@@ -23,12 +23,12 @@ internal sealed class GatewayStore(Gateway gateway, UploadTokens tokens, Command
     public string Payer => "the gateway";
 
     /// <inheritdoc/>
-    public async Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellation)
+    public async Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellationToken)
     {
         using ProgressLine? progress = ProgressLine.StartUpload(console, label, source.Length);
         // One attempt: the user has one token for each file, and a second run of the command reuses what the first paid for.
         using WalrusClient walrus = new(gateway.Uploads, new() { MaxAttempts = 1, UploadTokens = tokens.Next, Progress = new UploadProgress(progress) });
-        return await walrus.PublishAsync(source, order, key: null, cancellation);
+        return await walrus.PublishAsync(source, order, key: null, cancellationToken);
     }
 
     /// <inheritdoc/>

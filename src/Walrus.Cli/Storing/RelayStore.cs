@@ -36,11 +36,11 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
 
     /// <summary>Refuses a relay that wants a tip, before anything is paid for.</summary>
     /// <exception cref="CommandFailedException">It does, or it does not answer.</exception>
-    public async Task RequireFreeAsync(CancellationToken cancellation)
+    public async Task RequireFreeAsync(CancellationToken cancellationToken)
     {
         try
         {
-            if (await new RelayClient(_relay.Http).IsFreeAsync(cancellation))
+            if (await new RelayClient(_relay.Http).IsFreeAsync(cancellationToken))
                 return;
         }
         catch (Exception failure) when (NetworkFailure.Explain(failure) is not null)
@@ -52,17 +52,17 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
     }
 
     /// <inheritdoc/>
-    public async Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellation)
+    public async Task<StoreReceipt> StoreAsync(IBlobSource source, string label, StoreOrder order, CancellationToken cancellationToken)
     {
-        VerifiedBlobMetadata metadata = ComputeMetadata(source, cancellation);
-        if (order is { Permanent: true, Force: false } && await FindPermanentAsync(metadata.BlobId, order, cancellation) is { } copy)
+        VerifiedBlobMetadata metadata = ComputeMetadata(source, cancellationToken);
+        if (order is { Permanent: true, Force: false } && await FindPermanentAsync(metadata.BlobId, order, cancellationToken) is { } copy)
             return RelayReceipt.OfCopy(metadata.BlobId, copy);
-        Registered? known = IgnoresResources ? null : await FindRegisteredAsync(metadata.BlobId, order, cancellation);
-        Registered registered = known ?? await new Registration(metadata.BlobId, metadata.Metadata.ComputeRoot(), source.Length, order.Epochs, !order.Permanent).SubmitAsync(gateway.Ledger, account, cancellation);
+        Registered? known = IgnoresResources ? null : await FindRegisteredAsync(metadata.BlobId, order, cancellationToken);
+        Registered registered = known ?? await new Registration(metadata.BlobId, metadata.Metadata.ComputeRoot(), source.Length, order.Epochs, !order.Permanent).SubmitAsync(gateway.Ledger, account, cancellationToken);
         try
         {
-            ConfirmationCertificate certificate = await UploadAsync(source, registered.Blob, label, cancellation);
-            (LedgerBlob blob, ObjectId? shared) = await CertifyAsync(registered.Blob, certificate, order.Share, cancellation);
+            ConfirmationCertificate certificate = await UploadAsync(source, registered.Blob, label, cancellationToken);
+            (LedgerBlob blob, ObjectId? shared) = await CertifyAsync(registered.Blob, certificate, order.Share, cancellationToken);
             return RelayReceipt.OfBlob(blob, shared, registered.Cost, known is null ? order.Epochs : null);
         }
         catch (Exception failure) when (NetworkFailure.ExplainAny(failure) is { } explained)
@@ -85,24 +85,24 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
         account.Dispose();
     }
 
-    private VerifiedBlobMetadata ComputeMetadata(IBlobSource source, CancellationToken cancellation)
+    private VerifiedBlobMetadata ComputeMetadata(IBlobSource source, CancellationToken cancellationToken)
     {
         using ProgressLine? progress = ProgressLine.Start(console, "Computing the blob id", source.Length);
-        return new BlobEncoder(Gateway.ParametersOf(network.Info)).ComputeMetadata(source, Work.Options(progress, cancellation));
+        return new BlobEncoder(Gateway.ParametersOf(network.Info)).ComputeMetadata(source, Work.Options(progress, cancellationToken));
     }
 
     /// <summary>A permanent copy that lasts as long, of any owner.</summary>
-    private async Task<BlobStatus.Permanent?> FindPermanentAsync(BlobId blob, StoreOrder order, CancellationToken cancellation)
+    private async Task<BlobStatus.Permanent?> FindPermanentAsync(BlobId blob, StoreOrder order, CancellationToken cancellationToken)
     {
         using NodeConnections nodes = new(console, network.Info, NodeTimeout);
-        BlobStatus? status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, blob, cancellation);
+        BlobStatus? status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, blob, cancellationToken);
         return status is BlobStatus.Permanent { IsCertified: true } copy && copy.EndEpoch >= EndOf(order) ? copy : null;
     }
 
     /// <summary>An object of the account that was registered by an earlier try, and lasts as long.</summary>
-    private async Task<Registered?> FindRegisteredAsync(BlobId blob, StoreOrder order, CancellationToken cancellation)
+    private async Task<Registered?> FindRegisteredAsync(BlobId blob, StoreOrder order, CancellationToken cancellationToken)
     {
-        await foreach (LedgerBlob found in _session.Owned.GetBlobsAsync(blob, cancellation))
+        await foreach (LedgerBlob found in _session.Owned.GetBlobsAsync(blob, cancellationToken))
         {
             if (found.CertifiedEpoch is null && found.Deletable == !order.Permanent && found.Storage.End >= EndOf(order))
                 return new Registered(found, Cost: 0, default);
@@ -113,19 +113,19 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
 
     private Epoch EndOf(StoreOrder order) => network.Info.Epoch.Plus(order.Epochs);
 
-    private async Task<ConfirmationCertificate> UploadAsync(IBlobSource source, LedgerBlob blob, string label, CancellationToken cancellation)
+    private async Task<ConfirmationCertificate> UploadAsync(IBlobSource source, LedgerBlob blob, string label, CancellationToken cancellationToken)
     {
         using ProgressLine? progress = ProgressLine.StartUpload(console, label, source.Length);
-        return await new RelayClient(_relay.Uploads).UploadAsync(source, blob.BlobId, blob.Deletable ? blob.Id : null, progress, cancellation);
+        return await new RelayClient(_relay.Uploads).UploadAsync(source, blob.BlobId, blob.Deletable ? blob.Id : null, progress, cancellationToken);
     }
 
-    private async Task<(LedgerBlob Blob, ObjectId? Shared)> CertifyAsync(LedgerBlob blob, ConfirmationCertificate certificate, bool share, CancellationToken cancellation)
+    private async Task<(LedgerBlob Blob, ObjectId? Shared)> CertifyAsync(LedgerBlob blob, ConfirmationCertificate certificate, bool share, CancellationToken cancellationToken)
     {
-        LedgerInfo now = await gateway.Ledger.GetInfoAsync(cancellation);
+        LedgerInfo now = await gateway.Ledger.GetInfoAsync(cancellationToken);
         TransactionBuilder commands = new TransactionBuilder().Add(new CertifyBlob(blob.Id, certificate.ForLedger(now.Members.Length)));
         if (share)
             commands.Add(new ShareBlob(blob.Id));
-        TransactionEffects effects = await _session.SubmitAsync(commands, cancellation);
+        TransactionEffects effects = await _session.SubmitAsync(commands, cancellationToken);
         return (blob with { CertifiedEpoch = effects.Event<BlobCertified>().Epoch }, share ? effects.Event<BlobShared>().SharedObjectId : null);
     }
 }

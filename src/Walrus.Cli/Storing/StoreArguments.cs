@@ -54,14 +54,14 @@ internal sealed class StoreArguments
 
     /// <summary>Where to store: through the gateway, which pays, or through a relay, where the account pays.</summary>
     /// <exception cref="CommandFailedException">The account has no key file, or the relay does not work for it.</exception>
-    public async Task<IBlobStore> OpenStoreAsync(ParseResult parsed, Gateway gateway, NetworkDetails network, CommandConsole console, CancellationToken cancellation)
+    public async Task<IBlobStore> OpenStoreAsync(ParseResult parsed, Gateway gateway, NetworkDetails network, CommandConsole console, CancellationToken cancellationToken)
     {
         if (_relay.UrlOf(parsed) is not { } url)
             return new GatewayStore(gateway, UploadTokens.Read(parsed, _token, console), console);
         RelayStore store = new(url, gateway, AccountKey.Load(parsed, _wallet), network, console) { IgnoresResources = parsed.Has(_ignoreResources) };
         try
         {
-            await store.RequireFreeAsync(cancellation);
+            await store.RequireFreeAsync(cancellationToken);
             return store;
         }
         catch

@@ -20,22 +20,22 @@ internal static class StoreCommand
         Command command = new("store", "Stores files, each as a blob.") { files };
         command.Aliases.Add("write");
         options.AddTo(command);
-        return command.Asks(console, async (gateway, parsed, cancellation) =>
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             using InputFiles open = new(parsed.GetValue(files)!, console);
-            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellation);
+            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             open.RequireFit(Gateway.ParametersOf(network.Info));
             if (options.IsDryRun(parsed))
                 return DryRun.Report([.. open.All.Select(file => DryRun.Of(file.Path, file.Source, network.Info, options.EpochsFrom(parsed, network), console))]);
             using Ed25519Account? owner = options.IsShared(parsed) ? null : options.FindOwner(parsed);
-            using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellation);
+            using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellationToken);
             StoreOrder order = options.ToOrder(parsed, network, owner?.Address);
             List<FileOutcome> outcomes = [];
             long stored = 0;
             foreach ((string path, IBlobSource source) in open.All)
             {
                 string label = stored == 0 ? "Storing" : $"{HumanText.Size((ulong)stored)} of {HumanText.Size((ulong)open.Size)} stored. Storing";
-                outcomes.Add(await StoreAsync(store, path, source, label, order, cancellation));
+                outcomes.Add(await StoreAsync(store, path, source, label, order, cancellationToken));
                 stored += outcomes[^1].Failure is null ? source.Length : 0;
             }
 
@@ -45,11 +45,11 @@ internal static class StoreCommand
 
     /// <summary>Stores one file. The others continue when it fails.</summary>
     private static async Task<FileOutcome> StoreAsync(
-        IBlobStore store, string path, IBlobSource source, string label, StoreOrder order, CancellationToken cancellation)
+        IBlobStore store, string path, IBlobSource source, string label, StoreOrder order, CancellationToken cancellationToken)
     {
         try
         {
-            return new FileOutcome(path, await store.StoreAsync(source, $"{label} {path.Visible()}", order, cancellation), null);
+            return new FileOutcome(path, await store.StoreAsync(source, $"{label} {path.Visible()}", order, cancellationToken), null);
         }
         catch (Exception failure) when (failure is not OperationCanceledException && NetworkFailure.ExplainAny(failure) is { } explained)
         {

@@ -17,7 +17,7 @@ internal static class FolderLedger
     private const string JournalFolder = "ledger";
     private const string CheckpointFolder = "checkpoints";
 
-    public static async Task<LedgerAuditReport> VerifyAsync(string folder, Genesis? expected, CommandConsole console, CancellationToken cancellation)
+    public static async Task<LedgerAuditReport> VerifyAsync(string folder, Genesis? expected, CommandConsole console, CancellationToken cancellationToken)
     {
         string journalFolder = Path.Combine(folder, JournalFolder) is var inner && Directory.Exists(inner) ? inner : folder;
         if (!Directory.Exists(journalFolder) || !Directory.EnumerateFiles(journalFolder, "*.journal").Any())
@@ -25,24 +25,24 @@ internal static class FolderLedger
         string checkpointFolder = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(journalFolder))!, CheckpointFolder);
         await using ICheckpointStore checkpoints = Directory.Exists(checkpointFolder) ? new LocalCheckpointStore(checkpointFolder) : new MemoryCheckpointStore();
         // Read before the journal: a running server keeps signing the blocks that it appends.
-        byte[]? newest = await checkpoints.FindNewestAsync(cancellation);
+        byte[]? newest = await checkpoints.FindNewestAsync(cancellationToken);
         await using ILedgerJournal journal = new LocalLedgerJournal(journalFolder);
-        if (await journal.FindAsync(0, cancellation) is not { } first || BcsFormat.FromBytes<JournalEntry>(first.Bytes.Span) is not JournalEntry.Founding founding)
+        if (await journal.FindAsync(0, cancellationToken) is not { } first || BcsFormat.FromBytes<JournalEntry>(first.Bytes.Span) is not JournalEntry.Founding founding)
             throw new CommandFailedException($"The journal in '{journalFolder}' does not begin with a genesis.", "The folder holds another kind of journal, or the journal is damaged.");
         GenesisChoice.Require(founding.Genesis, expected);
         LedgerAudit audit = new(founding.Genesis);
         if (newest is not null)
             audit.Expect(BcsFormat.FromBytes<Checkpoint>(newest));
-        using ProgressLine? progress = ProgressLine.StartCount(console, AuditRun.Label, await journal.GetHeadAsync(cancellation), "record");
-        return await new AuditRun(audit, FindHandoverAsync).FinishAsync(ReadBlocksAsync(journal, progress, cancellation));
+        using ProgressLine? progress = ProgressLine.StartCount(console, AuditRun.Label, await journal.GetHeadAsync(cancellationToken), "record");
+        return await new AuditRun(audit, FindHandoverAsync).FinishAsync(ReadBlocksAsync(journal, progress, cancellationToken));
 
         async Task<CommitteeHandover?> FindHandoverAsync(EpochTurn turn) =>
-            await checkpoints.FindHandoverAsync(turn.Header.Epoch, cancellation) is { } bytes ? BcsFormat.FromBytes<CommitteeHandover>(bytes) : null;
+            await checkpoints.FindHandoverAsync(turn.Header.Epoch, cancellationToken) is { } bytes ? BcsFormat.FromBytes<CommitteeHandover>(bytes) : null;
     }
 
-    private static async IAsyncEnumerable<Block> ReadBlocksAsync(ILedgerJournal journal, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellation)
+    private static async IAsyncEnumerable<Block> ReadBlocksAsync(ILedgerJournal journal, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (JournalRecord record in journal.ReadAsync(0, cancellation))
+        await foreach (JournalRecord record in journal.ReadAsync(0, cancellationToken))
         {
             if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended appended)
                 yield return appended.Block;

@@ -13,32 +13,32 @@ internal static class GatewayLedger
 {
     private const int FetchedAhead = 8;
 
-    public static async Task<LedgerAuditReport> VerifyAsync(LedgerClient ledger, Genesis? expected, CommandConsole console, CancellationToken cancellation)
+    public static async Task<LedgerAuditReport> VerifyAsync(LedgerClient ledger, Genesis? expected, CommandConsole console, CancellationToken cancellationToken)
     {
-        Genesis genesis = await ledger.GetGenesisAsync(cancellation);
+        Genesis genesis = await ledger.GetGenesisAsync(cancellationToken);
         GenesisChoice.Require(genesis, expected);
-        ulong head = (await ledger.GetInfoAsync(cancellation)).HeadHeight;
+        ulong head = (await ledger.GetInfoAsync(cancellationToken)).HeadHeight;
         using ProgressLine? progress = ProgressLine.StartCount(console, AuditRun.Label, (long)head, "block");
-        return await new AuditRun(new LedgerAudit(genesis), turn => FindHandoverAsync(ledger, turn, cancellation)).FinishAsync(FetchBlocksAsync(ledger, head, progress, cancellation));
+        return await new AuditRun(new LedgerAudit(genesis), turn => FindHandoverAsync(ledger, turn, cancellationToken)).FinishAsync(FetchBlocksAsync(ledger, head, progress, cancellationToken));
     }
 
-    private static async IAsyncEnumerable<Block> FetchBlocksAsync(LedgerClient ledger, ulong head, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellation)
+    private static async IAsyncEnumerable<Block> FetchBlocksAsync(LedgerClient ledger, ulong head, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Queue<Task<Block>> coming = new();
         for (ulong fetched = 0, next = 1; fetched < head; fetched++)
         {
             while (coming.Count < FetchedAhead && next <= head)
-                coming.Enqueue(ledger.GetBlockAsync(next++, cancellation));
+                coming.Enqueue(ledger.GetBlockAsync(next++, cancellationToken));
             yield return await coming.Dequeue();
             progress?.Report((long)fetched + 1);
         }
     }
 
-    private static async Task<CommitteeHandover?> FindHandoverAsync(LedgerClient ledger, EpochTurn turn, CancellationToken cancellation)
+    private static async Task<CommitteeHandover?> FindHandoverAsync(LedgerClient ledger, EpochTurn turn, CancellationToken cancellationToken)
     {
         try
         {
-            return await ledger.GetHandoverAsync(turn.Header.Epoch, cancellation);
+            return await ledger.GetHandoverAsync(turn.Header.Epoch, cancellationToken);
         }
         catch (LedgerApiException missing) when (missing.Code == System.Net.HttpStatusCode.NotFound)
         {

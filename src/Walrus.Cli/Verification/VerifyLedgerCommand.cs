@@ -17,10 +17,10 @@ internal static class VerifyLedgerCommand
         Argument<string> source = new("DIR|URL") { Description = "Data folder of a server, its folder 'ledger', or the URL of a gateway." };
         Option<string> genesis = new("--genesis") { Description = "File with the genesis that the ledger must begin with.", HelpName = "FILE" };
         Command command = new("ledger", "Executes a whole ledger again, and checks headers, signatures, certificates, checkpoints and invariants.") { source, genesis };
-        command.SetAction(parsed => Gateway.Run(async cancellation =>
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             Genesis? expected = parsed.GetValue(genesis) is { } path ? EvidenceFiles.Read<Genesis>(path, "genesis") : null;
-            LedgerAuditReport report = await VerifyAsync(console, parsed.GetValue(source)!, expected, cancellation);
+            LedgerAuditReport report = await VerifyAsync(console, parsed.GetValue(source)!, expected, cancellationToken);
             FieldReport fields = ToReport(report);
             console.Write(
                 new Report(
@@ -36,14 +36,14 @@ internal static class VerifyLedgerCommand
         return command;
     }
 
-    private static async Task<LedgerAuditReport> VerifyAsync(CommandConsole console, string source, Genesis? expected, CancellationToken cancellation)
+    private static async Task<LedgerAuditReport> VerifyAsync(CommandConsole console, string source, Genesis? expected, CancellationToken cancellationToken)
     {
         try
         {
             if (NetworkOptions.Find(source) is not { } url)
-                return await FolderLedger.VerifyAsync(source, expected, console, cancellation);
+                return await FolderLedger.VerifyAsync(source, expected, console, cancellationToken);
             using Gateway gateway = new(url, console.Network);
-            return await GatewayLedger.VerifyAsync(gateway.Ledger, expected, console, cancellation);
+            return await GatewayLedger.VerifyAsync(gateway.Ledger, expected, console, cancellationToken);
         }
         catch (ProtocolException wrong)
         {

@@ -21,12 +21,12 @@ internal static class VerifyProofCommand
         Option<string> height = NumberOption.Create("--min-height", "H", "Refuse a proof from before this height of the ledger.", 0, long.MaxValue);
         Option<string> url = NetworkOptions.Url();
         Command command = new("proof", "Checks that a proof shows a blob to be certified.") { file, genesis, blob, height, url };
-        command.SetAction(parsed => Gateway.Run(async cancellation =>
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             AvailabilityProof proof = EvidenceFiles.Read<AvailabilityProof>(parsed.GetValue(file)!, "proof");
             Genesis network = parsed.GetValue(genesis) is { } path
                 ? EvidenceFiles.Read<Genesis>(path, "genesis")
-                : await FetchGenesisAsync(console, parsed.Gateway(url), cancellation);
+                : await FetchGenesisAsync(console, parsed.Gateway(url), cancellationToken);
             BlobId wanted = parsed.GetValue(blob) is { } text ? BlobId.Parse(text) : proof.Evidence.BlobId;
             AvailabilityStatement statement = Verify(proof, network, wanted, new ProofDemand((ulong)parsed.Number(height, 0)));
             console.Write(ToReport(statement, proof, network), parsed.Has(SharedOptions.Json));
@@ -34,11 +34,11 @@ internal static class VerifyProofCommand
         return command;
     }
 
-    private static async Task<Genesis> FetchGenesisAsync(CommandConsole console, Uri url, CancellationToken cancellation)
+    private static async Task<Genesis> FetchGenesisAsync(CommandConsole console, Uri url, CancellationToken cancellationToken)
     {
         console.Error.WriteLine($"Warning: trusting the genesis of {url}. Use --genesis to check against one that you trust.");
         using Gateway gateway = new(url, console.Network);
-        return await gateway.Ledger.GetGenesisAsync(cancellation);
+        return await gateway.Ledger.GetGenesisAsync(cancellationToken);
     }
 
     private static AvailabilityStatement Verify(AvailabilityProof proof, Genesis genesis, BlobId blob, ProofDemand demand)

@@ -116,7 +116,7 @@ public sealed class MemoryBudget
         }
     }
 
-    private async ValueTask<MemoryLease> QueueAsync(long bytes, TimeSpan wait, CancellationToken cancellation)
+    private async ValueTask<MemoryLease> QueueAsync(long bytes, TimeSpan wait, CancellationToken cancellationToken)
     {
         Waiter waiter;
         lock (_gate)
@@ -127,14 +127,14 @@ public sealed class MemoryBudget
             _queue.AddLast(waiter);
         }
 
-        return await WaitAsync(waiter, wait, cancellation).ConfigureAwait(false);
+        return await WaitAsync(waiter, wait, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<MemoryLease> WaitAsync(Waiter waiter, TimeSpan wait, CancellationToken cancellation)
+    private async Task<MemoryLease> WaitAsync(Waiter waiter, TimeSpan wait, CancellationToken cancellationToken)
     {
         try
         {
-            await waiter.Granted.Task.WaitAsync(wait, _time, cancellation).ConfigureAwait(false);
+            await waiter.Granted.Task.WaitAsync(wait, _time, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {

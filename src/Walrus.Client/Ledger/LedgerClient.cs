@@ -81,60 +81,60 @@ public sealed class LedgerClient(HttpClient http)
     internal static string Path(FormattableString path) => path.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Sends a request; the caller disposes the answer, which has a success status.</summary>
-    internal async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+    internal async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         try
         {
-            HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation).ConfigureAwait(false);
+            HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
             if (answer.IsSuccessStatusCode)
                 return answer;
             using (answer)
-                throw await RefusalAsync(answer, cancellation).ConfigureAwait(false);
+                throw await RefusalAsync(answer, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException || failure is OperationCanceledException && !cancellation.IsCancellationRequested)
+        catch (Exception failure) when (failure is HttpRequestException or IOException || failure is OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             throw new LedgerApiException($"The ledger API at {http.BaseAddress} cannot be reached: {failure.Message}", failure);
         }
     }
 
-    private static async Task<LedgerApiException> RefusalAsync(HttpResponseMessage answer, CancellationToken cancellation)
+    private static async Task<LedgerApiException> RefusalAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
-        using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false);
+        using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
         return new LedgerApiException(
             answer.StatusCode, body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? envelope : null);
     }
 
-    internal async Task<T> GetJsonAsync<T>(string path, Func<JsonElement, T> read, CancellationToken cancellation)
+    internal async Task<T> GetJsonAsync<T>(string path, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(path, UriKind.Relative));
         return await AnswerAsync(request, MaxJsonBytes, body =>
         {
             using JsonDocument document = JsonDocument.Parse(body);
             return read(document.RootElement);
-        }, cancellation).ConfigureAwait(false);
+        }, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<T> GetBcsAsync<T>(string path, CancellationToken cancellation) where T : IBcs<T>
+    private async Task<T> GetBcsAsync<T>(string path, CancellationToken cancellationToken) where T : IBcs<T>
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(path, UriKind.Relative));
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(WalrusJson.BcsMediaType));
-        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<T>(body.Span), cancellation).ConfigureAwait(false);
+        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<T>(body.Span), cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<TransactionEffects> PostAsync(string path, byte[] transaction, CancellationToken cancellation)
+    private async Task<TransactionEffects> PostAsync(string path, byte[] transaction, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Post, new Uri(path, UriKind.Relative)) { Content = new ByteArrayContent(transaction) };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue(WalrusJson.BcsMediaType);
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(WalrusJson.BcsMediaType));
-        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<TransactionEffects>(body.Span), cancellation).ConfigureAwait(false);
+        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<TransactionEffects>(body.Span), cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<T> AnswerAsync<T>(HttpRequestMessage request, int limit, Func<ReadOnlyMemory<byte>, T> read, CancellationToken cancellation)
+    private async Task<T> AnswerAsync<T>(HttpRequestMessage request, int limit, Func<ReadOnlyMemory<byte>, T> read, CancellationToken cancellationToken)
     {
         try
         {
-            using HttpResponseMessage answer = await SendAsync(request, cancellation).ConfigureAwait(false);
-            using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, limit, cancellation).ConfigureAwait(false)
+            using HttpResponseMessage answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+            using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, limit, cancellationToken).ConfigureAwait(false)
                 ?? throw new LedgerApiException($"The ledger API's answer exceeds {limit} bytes.");
             return read(body.Memory);
         }

@@ -32,25 +32,25 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
     }
 
     /// <summary>False when the connection has ended, however it did.</summary>
-    private static async ValueTask<bool> MovesAsync(IAsyncEnumerator<LedgerEventAnswer> connection, CancellationToken cancellation)
+    private static async ValueTask<bool> MovesAsync(IAsyncEnumerator<LedgerEventAnswer> connection, CancellationToken cancellationToken)
     {
         try
         {
             return await connection.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (Exception broken) when (!cancellation.IsCancellationRequested && broken is IOException or LedgerApiException { Code: null or >= System.Net.HttpStatusCode.InternalServerError })
+        catch (Exception broken) when (!cancellationToken.IsCancellationRequested && broken is IOException or LedgerApiException { Code: null or >= System.Net.HttpStatusCode.InternalServerError })
         {
             return false;
         }
     }
 
     private async IAsyncEnumerable<LedgerEventAnswer> ConnectAsync(
-        ulong from, IReadOnlyCollection<string>? kinds, [EnumeratorCancellation] CancellationToken cancellation)
+        ulong from, IReadOnlyCollection<string>? kinds, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(LedgerClient.Path($"/v1/ledger/events?from={from}{LedgerClient.Kinds(kinds)}"), UriKind.Relative));
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/event-stream"));
-        using HttpResponseMessage answer = await ledger.SendAsync(request, cancellation).ConfigureAwait(false);
-        Stream body = await answer.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
+        using HttpResponseMessage answer = await ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        Stream body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         SseParser<LedgerEventAnswer> parser = SseParser.Create(body, static (_, data) =>
         {
             try
@@ -63,7 +63,7 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
                 throw new LedgerApiException($"An event of the ledger API makes no sense: {nonsense.Message}", nonsense);
             }
         });
-        await foreach (SseItem<LedgerEventAnswer> item in parser.EnumerateAsync(cancellation).ConfigureAwait(false))
+        await foreach (SseItem<LedgerEventAnswer> item in parser.EnumerateAsync(cancellationToken).ConfigureAwait(false))
             yield return item.Data;
     }
 }

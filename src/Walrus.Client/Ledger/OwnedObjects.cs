@@ -26,18 +26,18 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
     public IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, CancellationToken cancellation = default) => GetAsync(type, static _ => true, cancellation);
 
-    private async IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, Func<OwnedObjectBody, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellation)
+    private async IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, Func<OwnedObjectBody, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ObjectId? after = null;
         do
         {
             string path = LedgerClient.Path($"/v1/ledger/accounts/{owner}?limit={PageSize}{(after is null ? "" : $"&after={after}")}");
-            AccountBody? page = await FindPageAsync(path, cancellation).ConfigureAwait(false);
+            AccountBody? page = await FindPageAsync(path, cancellationToken).ConfigureAwait(false);
             after = page?.After;
             IEnumerable<ObjectId> ids = page?.Objects.Where(owned => owned.Type == type && isWanted(owned)).Select(static owned => owned.Id) ?? [];
             foreach (ObjectId[] some in ids.Chunk(AtOnce))
             {
-                foreach (LedgerObjectAnswer? item in await Task.WhenAll(some.Select(id => FindAsync(id, cancellation))).ConfigureAwait(false))
+                foreach (LedgerObjectAnswer? item in await Task.WhenAll(some.Select(id => FindAsync(id, cancellationToken))).ConfigureAwait(false))
                 {
                     if (item is not null)
                         yield return item;
@@ -48,11 +48,11 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
     }
 
     /// <summary>A page; null for an account that the ledger does not know, because it never got anything.</summary>
-    private async Task<AccountBody?> FindPageAsync(string path, CancellationToken cancellation)
+    private async Task<AccountBody?> FindPageAsync(string path, CancellationToken cancellationToken)
     {
         try
         {
-            return await ledger.GetJsonAsync(path, ApiJson.Read<AccountBody>, cancellation).ConfigureAwait(false);
+            return await ledger.GetJsonAsync(path, ApiJson.Read<AccountBody>, cancellationToken).ConfigureAwait(false);
         }
         catch (LedgerApiException unknown) when (unknown.Reason == "ACCOUNT_NOT_FOUND")
         {
@@ -61,11 +61,11 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
     }
 
     /// <summary>The object; null if it went between two requests.</summary>
-    private async Task<LedgerObjectAnswer?> FindAsync(ObjectId id, CancellationToken cancellation)
+    private async Task<LedgerObjectAnswer?> FindAsync(ObjectId id, CancellationToken cancellationToken)
     {
         try
         {
-            return await ledger.GetObjectAsync(id, cancellation).ConfigureAwait(false);
+            return await ledger.GetObjectAsync(id, cancellationToken).ConfigureAwait(false);
         }
         catch (LedgerApiException gone) when (gone.Code == HttpStatusCode.NotFound)
         {

@@ -21,39 +21,39 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     /// <summary>Unencoded bytes of a blob.</summary>
     /// <exception cref="BlobRefusedException">The gateway does not have it, or refuses for another reason.</exception>
     /// <exception cref="GatewayUnreachableException">The gateway cannot be reached.</exception>
-    public async Task<long> GetSizeAsync(BlobId blob, CancellationToken cancellation)
+    public async Task<long> GetSizeAsync(BlobId blob, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Head, PathOf(blob));
-        using HttpResponseMessage answer = await SendAsync(request, cancellation).ConfigureAwait(false);
+        using HttpResponseMessage answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
         if (answer.IsSuccessStatusCode)
             return LengthOf(answer);
         // An answer to HEAD has no body: the reason is in the answer to GET.
         using HttpRequestMessage full = new(HttpMethod.Get, PathOf(blob));
-        using HttpResponseMessage explained = await SendAsync(full, cancellation).ConfigureAwait(false);
+        using HttpResponseMessage explained = await SendAsync(full, cancellationToken).ConfigureAwait(false);
         return explained.IsSuccessStatusCode
             ? LengthOf(explained)
-            : throw Refusal(blob, explained, await EnvelopeAsync(explained, cancellation).ConfigureAwait(false));
+            : throw Refusal(blob, explained, await EnvelopeAsync(explained, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Copies a part of a blob; the refusal of the voucher when the gateway does not take it, and then nothing was copied.</summary>
     /// <exception cref="ReadPaymentException">The gateway refuses for another reason, or sends other bytes than the requested ones.</exception>
-    public async Task<ErrorEnvelope?> CopyAsync(BlobId blob, ByteRange? part, long length, SignedVoucher? voucher, Stream destination, CancellationToken cancellation)
+    public async Task<ErrorEnvelope?> CopyAsync(BlobId blob, ByteRange? part, long length, SignedVoucher? voucher, Stream destination, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, PathOf(blob));
         if (part is { } range)
             request.Headers.Range = new RangeHeaderValue(range.Offset, range.End - 1);
         if (voucher is not null)
             request.Headers.Add(VoucherHeader.Name, VoucherHeader.Format(voucher));
-        using HttpResponseMessage answer = await SendAsync(request, cancellation).ConfigureAwait(false);
+        using HttpResponseMessage answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
         if (!answer.IsSuccessStatusCode)
         {
-            ErrorEnvelope? envelope = await EnvelopeAsync(answer, cancellation).ConfigureAwait(false);
+            ErrorEnvelope? envelope = await EnvelopeAsync(answer, cancellationToken).ConfigureAwait(false);
             return envelope is { Status: ErrorStatus.PaymentRequired } ? envelope : throw Refusal(blob, answer, envelope);
         }
 
         if (answer.StatusCode != (part is null ? HttpStatusCode.OK : HttpStatusCode.PartialContent) || answer.Content.Headers.ContentLength != length)
             throw new ReadPaymentException("The gateway sent other bytes than the requested ones.");
-        await CopyAsync(answer.Content, length, destination, cancellation).ConfigureAwait(false);
+        await CopyAsync(answer.Content, length, destination, cancellationToken).ConfigureAwait(false);
         return null;
     }
 
@@ -69,41 +69,41 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     private static long LengthOf(HttpResponseMessage answer) =>
         answer.Content.Headers.ContentLength ?? throw new ReadPaymentException("The gateway does not say how long the blob is.");
 
-    private static async Task<ErrorEnvelope?> EnvelopeAsync(HttpResponseMessage answer, CancellationToken cancellation)
+    private static async Task<ErrorEnvelope?> EnvelopeAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
-        using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false);
+        using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
         return body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? envelope : null;
     }
 
     private static BlobRefusedException Refusal(BlobId blob, HttpResponseMessage answer, ErrorEnvelope? envelope) =>
         new(blob, envelope is null ? $"HTTP status {(int)answer.StatusCode}" : $"{envelope.Message} ({envelope.Reason})") { Code = envelope?.Reason };
 
-    private async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+    private async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         try
         {
-            return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation).ConfigureAwait(false);
+            return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException || failure is OperationCanceledException && !cancellation.IsCancellationRequested)
+        catch (Exception failure) when (failure is HttpRequestException or IOException || failure is OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             throw new GatewayUnreachableException(http.BaseAddress, failure);
         }
     }
 
-    private async Task CopyAsync(HttpContent content, long length, Stream destination, CancellationToken cancellation)
+    private async Task CopyAsync(HttpContent content, long length, Stream destination, CancellationToken cancellationToken)
     {
         try
         {
-            Stream body = await content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
+            Stream body = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
             await using (body.ConfigureAwait(false))
             {
                 byte[] buffer = new byte[CopyBytes];
                 for (long left = length; left > 0;)
                 {
-                    int read = await body.ReadAsync(buffer.AsMemory(0, (int)Math.Min(CopyBytes, left)), cancellation).ConfigureAwait(false);
+                    int read = await body.ReadAsync(buffer.AsMemory(0, (int)Math.Min(CopyBytes, left)), cancellationToken).ConfigureAwait(false);
                     if (read == 0)
                         throw new ReadPaymentException($"The gateway broke off {left} bytes before the end.");
-                    await destination.WriteAsync(buffer.AsMemory(0, read), cancellation).ConfigureAwait(false);
+                    await destination.WriteAsync(buffer.AsMemory(0, read), cancellationToken).ConfigureAwait(false);
                     left -= read;
                     Copied?.Invoke(read);
                 }

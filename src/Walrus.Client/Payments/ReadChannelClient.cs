@@ -48,12 +48,12 @@ public sealed class ReadChannelClient
         return effects.Events.Select(static item => item.Body).OfType<ReadChannelClosed>().Single().Amount;
     }
 
-    internal async Task<Bytes32> GetNetworkAsync(CancellationToken cancellation) =>
-        (await _ledger.GetInfoAsync(cancellation).ConfigureAwait(false)).NetworkId;
+    internal async Task<Bytes32> GetNetworkAsync(CancellationToken cancellationToken) =>
+        (await _ledger.GetInfoAsync(cancellationToken).ConfigureAwait(false)).NetworkId;
 
-    private async Task<TransactionEffects> SubmitAsync(Func<Address, Command> command, CancellationToken cancellation)
+    private async Task<TransactionEffects> SubmitAsync(Func<Address, Command> command, CancellationToken cancellationToken)
     {
-        PaymentTerms terms = await GetTermsAsync(cancellation).ConfigureAwait(false);
-        return await _account.SubmitAsync(new TransactionBuilder().Add(command(terms.Gateway)), cancellation).ConfigureAwait(false);
+        PaymentTerms terms = await GetTermsAsync(cancellationToken).ConfigureAwait(false);
+        return await _account.SubmitAsync(new TransactionBuilder().Add(command(terms.Gateway)), cancellationToken).ConfigureAwait(false);
     }
 }

@@ -81,15 +81,15 @@ public sealed class ReadPayer
 
     /// <summary>Reads one step; returns the terms for the next.</summary>
     private async Task<PaymentTerms> ReadStepAsync(
-        BlobId blob, ByteRange step, long left, PaymentTerms terms, Stream destination, CancellationToken cancellation)
+        BlobId blob, ByteRange step, long left, PaymentTerms terms, Stream destination, CancellationToken cancellationToken)
     {
         for (int attempt = 1; ; attempt++)
         {
-            terms = await FundAsync(blob, terms, (ulong)left, cancellation).ConfigureAwait(false);
+            terms = await FundAsync(blob, terms, (ulong)left, cancellationToken).ConfigureAwait(false);
             ChannelTerms channel = terms.Channel ?? throw new ReadPaymentException("The gateway does not know the channel that was opened to it.");
             SignedVoucher voucher = _signer.Sign(
-                blob, terms, channel, (ulong)step.Length, await NetworkAsync(cancellation).ConfigureAwait(false), terms.LeastExpiry.Plus(_options.SpareEpochs));
-            if (await _blobs.CopyAsync(blob, step, step.Length, voucher, destination, cancellation).ConfigureAwait(false) is not { } refusal)
+                blob, terms, channel, (ulong)step.Length, await NetworkAsync(cancellationToken).ConfigureAwait(false), terms.LeastExpiry.Plus(_options.SpareEpochs));
+            if (await _blobs.CopyAsync(blob, step, step.Length, voucher, destination, cancellationToken).ConfigureAwait(false) is not { } refusal)
                 return terms with { Channel = channel with { CoveredBytes = voucher.Voucher.CumulativeBytes, DeliveredBytes = channel.DeliveredBytes + (ulong)step.Length } };
             if (attempt == Attempts || !IsToBeTriedAgain(refusal.Reason))
                 throw new VoucherRefusedException(refusal.Reason, refusal.Message);
@@ -99,7 +99,7 @@ public sealed class ReadPayer
     }
 
     /// <summary>Pays in what the rest of the read takes and the channel lacks.</summary>
-    private async Task<PaymentTerms> FundAsync(BlobId blob, PaymentTerms terms, ulong left, CancellationToken cancellation)
+    private async Task<PaymentTerms> FundAsync(BlobId blob, PaymentTerms terms, ulong left, CancellationToken cancellationToken)
     {
         ulong needed = VoucherSigner.Cost(left, terms.PricePerMib);
         if (terms.Channel is { } open)
@@ -116,15 +116,15 @@ public sealed class ReadPayer
             throw new ReadTooDearException(blob, lacking, _options.Limit - _deposited);
         if (lacking > 0)
         {
-            await Channel.DepositAsync(lacking, cancellation).ConfigureAwait(false);
+            await Channel.DepositAsync(lacking, cancellationToken).ConfigureAwait(false);
             _deposited += lacking;
         }
 
-        return await Channel.GetTermsAsync(cancellation).ConfigureAwait(false);
+        return await Channel.GetTermsAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<NetworkId> NetworkAsync(CancellationToken cancellation) =>
-        _network ??= new NetworkId(await Channel.GetNetworkAsync(cancellation).ConfigureAwait(false));
+    private async Task<NetworkId> NetworkAsync(CancellationToken cancellationToken) =>
+        _network ??= new NetworkId(await Channel.GetNetworkAsync(cancellationToken).ConfigureAwait(false));
 
     private static bool IsToBeTriedAgain(string reason) => reason is PaymentReason.VoucherInsufficient
         or Reason.EVoucherReplayed or Reason.EVoucherShrunken or Reason.EVoucherExpired or Reason.EChannelOverdrawn or Reason.EWrongChannel;

@@ -26,13 +26,13 @@ internal sealed class ColumnFetcher(
     /// <summary>So many columns from <paramref name="first"/> on.</summary>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory for them did not come free in time, or they need more than there is.</exception>
-    public async Task<ColumnBatch> FetchAsync(SliverIndex first, int count, CancellationToken cancellation)
+    public async Task<ColumnBatch> FetchAsync(SliverIndex first, int count, CancellationToken cancellationToken)
     {
-        MemoryLease lease = await memory.TakeAsync((long)count * ColumnBytes, options.MemoryWait, cancellation).ConfigureAwait(false);
+        MemoryLease lease = await memory.TakeAsync((long)count * ColumnBytes, options.MemoryWait, cancellationToken).ConfigureAwait(false);
         ColumnBatch batch = new(count, lease);
         try
         {
-            ParallelOptions requests = new() { MaxDegreeOfParallelism = options.GatheringRequests, CancellationToken = cancellation };
+            ParallelOptions requests = new() { MaxDegreeOfParallelism = options.GatheringRequests, CancellationToken = cancellationToken };
             IEnumerable<SliverIndex> columns = Enumerable.Range(first.Value, count).Select(static column => new SliverIndex(column));
             ConcurrentQueue<SliverIndex> missing = [];
             await Parallel.ForEachAsync(fetcher.Group(columns, Axis.Secondary), requests, (group, stop) => FetchAsync(batch, first, group, missing, stop)).ConfigureAwait(false);

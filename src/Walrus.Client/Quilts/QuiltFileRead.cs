@@ -83,7 +83,7 @@ public sealed class QuiltFileRead : IDisposable
         _batch = null;
     }
 
-    private async ValueTask<ColumnBatch> BatchWithAsync(int column, CancellationToken cancellation)
+    private async ValueTask<ColumnBatch> BatchWithAsync(int column, CancellationToken cancellationToken)
     {
         if (_batch is { } here && column < _batchStart + here.Slivers.Count)
             return here;
@@ -92,7 +92,7 @@ public sealed class QuiltFileRead : IDisposable
         _batchStart = column;
         SliverIndex first = new(_columns.Start.Value + column);
         int last = (int)((_start + Length - 1) / _fetcher.ColumnBytes);
-        _batch = await _fetcher.FetchAsync(first, Math.Min(_width, last - column + 1), cancellation).ConfigureAwait(false);
+        _batch = await _fetcher.FetchAsync(first, Math.Min(_width, last - column + 1), cancellationToken).ConfigureAwait(false);
         return _batch;
     }
 }

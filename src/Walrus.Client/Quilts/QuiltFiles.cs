@@ -82,7 +82,7 @@ public sealed class QuiltFiles(
     public Task<QuiltFileRead> OpenPartAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
         OpenAsync(metadata, committee, columns, isPart: true, cancellation);
 
-    private async Task<QuiltFileRead> OpenAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, bool isPart, CancellationToken cancellation)
+    private async Task<QuiltFileRead> OpenAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
     {
         QuiltReader reader = new(metadata);
         reader.RequirePlace(columns);
@@ -90,7 +90,7 @@ public sealed class QuiltFiles(
         int window = Math.Clamp(Math.Max(_options.WindowBytes, 2 * QuiltPatchHead.MaxBytes) / fetcher.ColumnBytes, 1, columns.Count);
         for (int width = isPart ? 1 : window; ; width = window)
         {
-            ColumnBatch first = await fetcher.FetchAsync(columns.Start, width, cancellation).ConfigureAwait(false);
+            ColumnBatch first = await fetcher.FetchAsync(columns.Start, width, cancellationToken).ConfigureAwait(false);
             try
             {
                 // A long name or long tags may continue in further columns.

@@ -95,39 +95,39 @@ public sealed class BlobRead : IAsyncDisposable
         _lease?.Dispose();
     }
 
-    internal async Task StartAsync(CancellationToken cancellation)
+    internal async Task StartAsync(CancellationToken cancellationToken)
     {
         bool checkPadding = _check is ConsistencyCheck.Default or ConsistencyCheck.Strict;
         if (checkPadding)
             PaddingCheck.RequireZeroRows(Metadata, RowsOfData());
         if (_check == ConsistencyCheck.Strict)
-            await RebuildAsync(cancellation).ConfigureAwait(false);
+            await RebuildAsync(cancellationToken).ConfigureAwait(false);
         else if (Length > 0)
-            await OpenWindowAsync(checkPadding, cancellation).ConfigureAwait(false);
+            await OpenWindowAsync(checkPadding, cancellationToken).ConfigureAwait(false);
     }
 
     private int RowsOfData() => (int)((Metadata.UnencodedLength + _rowBytes - 1) / _rowBytes);
 
-    private async Task OpenWindowAsync(bool checkPadding, CancellationToken cancellation)
+    private async Task OpenWindowAsync(bool checkPadding, CancellationToken cancellationToken)
     {
         SliverIndex first = new((int)(Range.Offset / _rowBytes)), last = new((int)((Range.End - 1) / _rowBytes));
         int width = Math.Clamp(_options.WindowBytes / _rowBytes, 1, Math.Min(_options.WindowSlivers, last.Value - first.Value + 1));
-        _lease = await _memory.TakeAsync((long)_rowBytes * (width + 1), _options.MemoryWait, cancellation).ConfigureAwait(false);
+        _lease = await _memory.TakeAsync((long)_rowBytes * (width + 1), _options.MemoryWait, cancellationToken).ConfigureAwait(false);
         _window = new SliverWindow(_fetcher, _time, first, last, width, holdLast: checkPadding);
-        if (!await _window.SettleAsync(cancellation).ConfigureAwait(false))
-            await RebuildAsync(cancellation).ConfigureAwait(false);
+        if (!await _window.SettleAsync(cancellationToken).ConfigureAwait(false))
+            await RebuildAsync(cancellationToken).ConfigureAwait(false);
         else if (await _window.PeekLastAsync().ConfigureAwait(false) is { } end)
             PaddingCheck.RequireZeroTail(Metadata, end.Sliver);
     }
 
-    private async Task CopySliversAsync(Stream destination, CancellationToken cancellation)
+    private async Task CopySliversAsync(Stream destination, CancellationToken cancellationToken)
     {
         while (_position < Range.End)
         {
-            using FetchedSliver? fetched = await _window!.TakeAsync(cancellation).ConfigureAwait(false);
+            using FetchedSliver? fetched = await _window!.TakeAsync(cancellationToken).ConfigureAwait(false);
             if (fetched is null)
             {
-                await RebuildAsync(cancellation).ConfigureAwait(false);
+                await RebuildAsync(cancellationToken).ConfigureAwait(false);
                 return;
             }
 
@@ -135,9 +135,9 @@ public sealed class BlobRead : IAsyncDisposable
             int count = (int)Math.Min(_rowBytes - start, Range.End - _position);
             ReadOnlyMemory<byte> bytes = fetched.Sliver.Data.Slice(start, count);
             if (2 * _rowBytes <= JoinedBytes && Length > MaxUnjoinedSlivers * _rowBytes && _window.IsNextReady)
-                await WriteJoinedAsync(destination, bytes, _window, cancellation).ConfigureAwait(false);
+                await WriteJoinedAsync(destination, bytes, _window, cancellationToken).ConfigureAwait(false);
             else
-                await WriteAsync(destination, bytes, cancellation).ConfigureAwait(false);
+                await WriteAsync(destination, bytes, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -156,15 +156,15 @@ public sealed class BlobRead : IAsyncDisposable
         await WriteAsync(destination, joined.Memory[..(int)Math.Min(length, Range.End - _position)], cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task WriteAsync(Stream destination, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
+    private async Task WriteAsync(Stream destination, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         // Counted first: a write that fails may have got through for the most part.
         HandedOut += bytes.Length;
-        await destination.WriteAsync(bytes, cancellation).ConfigureAwait(false);
+        await destination.WriteAsync(bytes, cancellationToken).ConfigureAwait(false);
         _position += bytes.Length;
     }
 
-    private async Task RebuildAsync(CancellationToken cancellation)
+    private async Task RebuildAsync(CancellationToken cancellationToken)
     {
         List<FetchedSliver> held = [];
         try
@@ -175,7 +175,7 @@ public sealed class BlobRead : IAsyncDisposable
             // Given back first: to hold some while waiting for more could block all reads for good.
             _lease?.Dispose();
             _lease = null;
-            _lease = await _memory.TakeAsync(BlobRebuild.MemoryOf(Metadata), _options.MemoryWait, cancellation).ConfigureAwait(false);
+            _lease = await _memory.TakeAsync(BlobRebuild.MemoryOf(Metadata), _options.MemoryWait, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -185,7 +185,7 @@ public sealed class BlobRead : IAsyncDisposable
 
         BlobRebuild rebuild = new(Metadata, _fetcher, _work, _options, _time);
         // Parts are not checked when they come from their own slivers; what is computed from others always is.
-        _rebuilt = await rebuild.RunAsync(held, _check ?? ConsistencyCheck.Default, cancellation).ConfigureAwait(false);
+        _rebuilt = await rebuild.RunAsync(held, _check ?? ConsistencyCheck.Default, cancellationToken).ConfigureAwait(false);
     }
 }
 

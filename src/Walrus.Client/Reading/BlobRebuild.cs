@@ -25,19 +25,19 @@ internal sealed class BlobRebuild(
     /// <summary>The blob. Takes over <paramref name="slivers"/>, primary slivers that are already here.</summary>
     /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
-    public async Task<NativeBlobTarget> RunAsync(List<FetchedSliver> slivers, ConsistencyCheck check, CancellationToken cancellation)
+    public async Task<NativeBlobTarget> RunAsync(List<FetchedSliver> slivers, ConsistencyCheck check, CancellationToken cancellationToken)
     {
         try
         {
-            if (!await GatherAsync(slivers, Axis.Primary, inBundles: true, cancellation).ConfigureAwait(false))
+            if (!await GatherAsync(slivers, Axis.Primary, inBundles: true, cancellationToken).ConfigureAwait(false))
             {
                 slivers.ForEach(sliver => sliver.Dispose());
                 slivers.Clear();
-                if (!await GatherAsync(slivers, Axis.Secondary, inBundles: true, cancellation).ConfigureAwait(false))
+                if (!await GatherAsync(slivers, Axis.Secondary, inBundles: true, cancellationToken).ConfigureAwait(false))
                     throw new BlobUnavailableException(metadata.BlobId, "too few slivers can be had", _failures);
             }
 
-            return await DecodeAsync(slivers, check, cancellation).ConfigureAwait(false);
+            return await DecodeAsync(slivers, check, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -45,7 +45,7 @@ internal sealed class BlobRebuild(
         }
     }
 
-    private async Task<bool> GatherAsync(List<FetchedSliver> slivers, Axis axis, bool inBundles, CancellationToken cancellation)
+    private async Task<bool> GatherAsync(List<FetchedSliver> slivers, Axis axis, bool inBundles, CancellationToken cancellationToken)
     {
         int needed = SliversNeeded(axis) - slivers.Count;
         if (needed <= 0)
@@ -65,10 +65,10 @@ internal sealed class BlobRebuild(
         };
         IEnumerable<Func<CancellationToken, Task<FetchedSliver>>> candidates = absent.Except(bundles.SelectMany(static group => group))
             .Select(index => (Func<CancellationToken, Task<FetchedSliver>>)(token => fetcher.FetchAsync(index, axis, token)));
-        IReadOnlyList<FetchedSliver>? answers = await gathering.RunAsync(candidates, cancellation).ConfigureAwait(false);
+        IReadOnlyList<FetchedSliver>? answers = await gathering.RunAsync(candidates, cancellationToken).ConfigureAwait(false);
         // One wrong sliver fails its whole bundle; the others in it may be just enough.
         if (answers is null && bundles.Length > 0 && gathering.Failures.Exists(static failure => failure is InvalidNodeAnswerException))
-            return await GatherAsync(slivers, axis, inBundles: false, cancellation).ConfigureAwait(false);
+            return await GatherAsync(slivers, axis, inBundles: false, cancellationToken).ConfigureAwait(false);
         _failures.AddRange(gathering.Failures);
         slivers.AddRange(answers ?? []);
         return answers is not null;
@@ -77,15 +77,15 @@ internal sealed class BlobRebuild(
     private int SliversNeeded(Axis axis) => axis == Axis.Primary ? Parameters.PrimarySymbols : Parameters.SecondarySymbols;
 
     private async Task<NativeBlobTarget> DecodeAsync(
-        List<FetchedSliver> slivers, ConsistencyCheck check, CancellationToken cancellation)
+        List<FetchedSliver> slivers, ConsistencyCheck check, CancellationToken cancellationToken)
     {
         NativeBlobTarget target = new(metadata.UnencodedLength);
         try
         {
-            EncodingOptions encoding = new() { MaxDegreeOfParallelism = work.Slots, CancellationToken = cancellation };
+            EncodingOptions encoding = new() { MaxDegreeOfParallelism = work.Slots, CancellationToken = cancellationToken };
             await work.RunAsync(
                 () => new BlobDecoder(metadata).Decode([.. slivers.Select(sliver => sliver.Sliver)], target, check, encoding),
-                cancellation).ConfigureAwait(false);
+                cancellationToken).ConfigureAwait(false);
             return target;
         }
         catch

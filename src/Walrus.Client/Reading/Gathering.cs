@@ -23,9 +23,9 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
     public Func<CancellationToken, IEnumerable<Task<T>>> StartFirst { get; init; } = static _ => [];
 
     /// <summary>The answers, or null when the candidates do not suffice.</summary>
-    public async Task<IReadOnlyList<T>?> RunAsync(IEnumerable<Func<CancellationToken, Task<T>>> candidates, CancellationToken cancellation)
+    public async Task<IReadOnlyList<T>?> RunAsync(IEnumerable<Func<CancellationToken, Task<T>>> candidates, CancellationToken cancellationToken)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using IEnumerator<Func<CancellationToken, Task<T>>> waiting = candidates.GetEnumerator();
         bool complete = false;
         try
@@ -44,17 +44,17 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
         }
     }
 
-    private async Task TakeNextAsync(IEnumerator<Func<CancellationToken, Task<T>>> waiting, CancellationToken cancellation)
+    private async Task TakeNextAsync(IEnumerator<Func<CancellationToken, Task<T>>> waiting, CancellationToken cancellationToken)
     {
         Task<T> first;
         try
         {
-            first = await Task.WhenAny(_running).WaitAsync(slowAfter, time, cancellation).ConfigureAwait(false);
+            first = await Task.WhenAny(_running).WaitAsync(slowAfter, time, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
             // Those under way may still answer; as many again are asked beside them.
-            Ask(waiting, _running.Count + Math.Min(parallel, needed - _answers.Count), cancellation);
+            Ask(waiting, _running.Count + Math.Min(parallel, needed - _answers.Count), cancellationToken);
             return;
         }
 
@@ -68,13 +68,13 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
             Failures.Add(e);
         }
 
-        Ask(waiting, Math.Min(parallel, needed - _answers.Count), cancellation);
+        Ask(waiting, Math.Min(parallel, needed - _answers.Count), cancellationToken);
     }
 
-    private void Ask(IEnumerator<Func<CancellationToken, Task<T>>> waiting, int upTo, CancellationToken cancellation)
+    private void Ask(IEnumerator<Func<CancellationToken, Task<T>>> waiting, int upTo, CancellationToken cancellationToken)
     {
         while (_running.Count < upTo && waiting.MoveNext())
-            _running.Add(waiting.Current(cancellation));
+            _running.Add(waiting.Current(cancellationToken));
     }
 
     private async Task AbandonAsync(bool keepAnswers)

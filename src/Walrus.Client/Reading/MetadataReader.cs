@@ -13,12 +13,12 @@ namespace Walrus.Client.Reading;
 internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation reputation, TimeProvider time)
 {
     /// <exception cref="BlobUnavailableException">No node gave metadata that verify.</exception>
-    public async Task<VerifiedBlobMetadata> ReadAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellation)
+    public async Task<VerifiedBlobMetadata> ReadAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
         Gathering<VerifiedBlobMetadata> gathering = new(needed: 1, parallel: 1, reputation.SlowAfter(bytes: 0), time, discard: static _ => { });
         IEnumerable<Func<CancellationToken, Task<VerifiedBlobMetadata>>> candidates = InOrder(blob, committee)
             .Select(node => (Func<CancellationToken, Task<VerifiedBlobMetadata>>)(token => ReadAsync(blob, node, committee.Parameters, token)));
-        IReadOnlyList<VerifiedBlobMetadata>? answers = await gathering.RunAsync(candidates, cancellation).ConfigureAwait(false);
+        IReadOnlyList<VerifiedBlobMetadata>? answers = await gathering.RunAsync(candidates, cancellationToken).ConfigureAwait(false);
         return answers?[0] ?? throw new BlobUnavailableException(blob, "no node gave its metadata", gathering.Failures);
     }
 
@@ -33,12 +33,12 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
     }
 
     private async Task<VerifiedBlobMetadata> ReadAsync(
-        BlobId blob, CommitteeMember node, RedStuffParameters parameters, CancellationToken cancellation)
+        BlobId blob, CommitteeMember node, RedStuffParameters parameters, CancellationToken cancellationToken)
     {
         using NodeReputation.Watch watch = reputation.Begin(node, bytes: 0);
         try
         {
-            using PooledBytes body = await clients.For(node.Url).GetMetadataAsync(blob, cancellation).ConfigureAwait(false);
+            using PooledBytes body = await clients.For(node.Url).GetMetadataAsync(blob, cancellationToken).ConfigureAwait(false);
             VerifiedBlobMetadata metadata = Verify(blob, node, body.Memory.Span, parameters);
             watch.Succeeded();
             return metadata;

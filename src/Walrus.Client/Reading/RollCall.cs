@@ -14,10 +14,10 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
 {
     /// <summary>Completes when nodes with at least k1 shards answer.</summary>
     /// <exception cref="BlobUnavailableException">Fewer answer.</exception>
-    public async Task RequireEnoughAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, CancellationToken cancellation)
+    public async Task RequireEnoughAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(options.RollCallLimit, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         ConcurrentQueue<StorageNodeException> failures = [];
         Queue<CommitteeMember> others = new(InOrder(metadata, committee));
         List<Call> asked = [];
@@ -39,7 +39,7 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
 
         await stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(asked.Select(static call => call.Answer)).ConfigureAwait(false);
-        cancellation.ThrowIfCancellationRequested();
+        cancellationToken.ThrowIfCancellationRequested();
         if (weight < needed)
         {
             string what = $"nodes with {weight} of {committee.Parameters.Shards} shards answer, {needed} are needed";
@@ -56,11 +56,11 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
 
     /// <summary>The node's shards when it answers, else none.</summary>
     private async Task<int> WeighAsync(
-        CommitteeMember member, VerifiedBlobMetadata metadata, ConcurrentQueue<StorageNodeException> failures, CancellationToken cancellation)
+        CommitteeMember member, VerifiedBlobMetadata metadata, ConcurrentQueue<StorageNodeException> failures, CancellationToken cancellationToken)
     {
         try
         {
-            await clients.For(member.Url).GetMetadataStatusAsync(metadata.BlobId, cancellation).ConfigureAwait(false);
+            await clients.For(member.Url).GetMetadataStatusAsync(metadata.BlobId, cancellationToken).ConfigureAwait(false);
             return member.Weight;
         }
         catch (StorageNodeException failure)
@@ -68,7 +68,7 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
             failures.Enqueue(failure);
             return 0;
         }
-        catch (Exception) when (cancellation.IsCancellationRequested)
+        catch (Exception) when (cancellationToken.IsCancellationRequested)
         {
             // Too late, or no longer needed: however the request ended when it was cut off, it does not count as an answer.
             return 0;

@@ -80,13 +80,13 @@ internal sealed class SliverFetcher(
 
     /// <summary>The sliver, from the node that holds its shard, or the one to fall back on while shards are on the move.</summary>
     /// <exception cref="StorageNodeException">The node failed, or its sliver does not verify.</exception>
-    public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellation) => FetchAsync(index, axis, bundle: null, 0, cancellation);
+    public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) => FetchAsync(index, axis, bundle: null, 0, cancellationToken);
 
     private CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
 
     private int EntryLength(Axis axis) => SliverBundle.TagLength + Sliver.BcsLength(metadata.SliverLength(axis));
 
-    private async Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, Task<FetchedSliver?[]>? bundle, int position, CancellationToken cancellation)
+    private async Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, Task<FetchedSliver?[]>? bundle, int position, CancellationToken cancellationToken)
     {
         SliverPairIndex pair = Parameters.PairOf(index, axis);
         CommitteeMember holder = committee.HolderOf(pair, Blob);
@@ -96,11 +96,11 @@ internal sealed class SliverFetcher(
             if (bundle is not null && (await bundle.ConfigureAwait(false))[position] is { } bundled)
                 return bundled;
             // Also for a sliver that a bundle left out: the node then says why.
-            return await FetchAsync(holder, pair, axis, cancellation).ConfigureAwait(false);
+            return await FetchAsync(holder, pair, axis, cancellationToken).ConfigureAwait(false);
         }
         catch (StorageNodeException) when (other.NodeId != holder.NodeId)
         {
-            return await FetchAsync(other, pair, axis, cancellation).ConfigureAwait(false);
+            return await FetchAsync(other, pair, axis, cancellationToken).ConfigureAwait(false);
         }
         catch (StorageNodeException)
         {
@@ -109,13 +109,13 @@ internal sealed class SliverFetcher(
         }
     }
 
-    private async Task<FetchedSliver> FetchAsync(CommitteeMember node, SliverPairIndex pair, Axis axis, CancellationToken cancellation)
+    private async Task<FetchedSliver> FetchAsync(CommitteeMember node, SliverPairIndex pair, Axis axis, CancellationToken cancellationToken)
     {
         using NodeReputation.Watch watch = reputation.Begin(node, metadata.SliverLength(axis));
         try
         {
             PooledBytes body = await clients.For(node.Url)
-                .GetSliverAsync(Blob, pair, axis, metadata.UnencodedLength, cancellation).ConfigureAwait(false);
+                .GetSliverAsync(Blob, pair, axis, metadata.UnencodedLength, cancellationToken).ConfigureAwait(false);
             FetchedSliver sliver = await VerifyAsync(node, body, pair, axis).ConfigureAwait(false);
             watch.Succeeded();
             Served.Add(node.NodeId, body.Memory.Length);

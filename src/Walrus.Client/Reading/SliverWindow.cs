@@ -41,24 +41,24 @@ internal sealed class SliverWindow : IAsyncDisposable
 
     /// <summary>Waits until everything under way has come or failed, or one is slow.</summary>
     /// <returns>Whether everything has come.</returns>
-    public async Task<bool> SettleAsync(CancellationToken cancellation)
+    public async Task<bool> SettleAsync(CancellationToken cancellationToken)
     {
         Fetch[] underWay = UnderWay();
         Task all = Task.WhenAll(underWay.Select(fetch => fetch.Sliver));
-        await WaitAsync(all, underWay.Min(fetch => _fetcher.SlowAfter(fetch.Index, Axis.Primary)), cancellation).ConfigureAwait(false);
+        await WaitAsync(all, underWay.Min(fetch => _fetcher.SlowAfter(fetch.Index, Axis.Primary)), cancellationToken).ConfigureAwait(false);
         return all.IsCompletedSuccessfully;
     }
 
     /// <summary>The next sliver, which the caller disposes; null when it failed or is slow.</summary>
-    public async Task<FetchedSliver?> TakeAsync(CancellationToken cancellation)
+    public async Task<FetchedSliver?> TakeAsync(CancellationToken cancellationToken)
     {
         Fetch head = _ahead.Peek();
-        cancellation.ThrowIfCancellationRequested();
+        cancellationToken.ThrowIfCancellationRequested();
         if (!head.Sliver.IsCompleted)
-            await WaitAsync(head.Sliver, _fetcher.SlowAfter(head.Index, Axis.Primary), cancellation).ConfigureAwait(false);
+            await WaitAsync(head.Sliver, _fetcher.SlowAfter(head.Index, Axis.Primary), cancellationToken).ConfigureAwait(false);
         // Others on the way may come yet, and serve as well in rebuilding the blob.
         if (head.Sliver.IsCompleted && !head.Sliver.IsCompletedSuccessfully)
-            await SettleAsync(cancellation).ConfigureAwait(false);
+            await SettleAsync(cancellationToken).ConfigureAwait(false);
         if (!head.Sliver.IsCompletedSuccessfully)
             return null;
         _ahead.Dequeue();
@@ -93,11 +93,11 @@ internal sealed class SliverWindow : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task WaitAsync(Task task, TimeSpan timeout, CancellationToken cancellation)
+    private async Task WaitAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // How it ended is asked afterwards.
-        await task.WaitAsync(timeout, _time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellation.ThrowIfCancellationRequested();
+        await task.WaitAsync(timeout, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     private void FetchAhead()

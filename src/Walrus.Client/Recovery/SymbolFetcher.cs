@@ -15,7 +15,7 @@ internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients,
 {
     /// <summary>The symbols that the node has of those asked for, by their source.</summary>
     /// <exception cref="StorageNodeException">The node failed, has none, or gave something wrong.</exception>
-    public async Task<IReadOnlyList<GeneralRecoverySymbol>> FetchAsync(CommitteeMember node, IReadOnlyList<SliverIndex> sources, CancellationToken cancellation)
+    public async Task<IReadOnlyList<GeneralRecoverySymbol>> FetchAsync(CommitteeMember node, IReadOnlyList<SliverIndex> sources, CancellationToken cancellationToken)
     {
         int bytes = (int)Math.Min(int.MaxValue, sources.Count * RecoveryCost.OfSymbol(lost.Metadata));
         using NodeReputation.Watch watch = reputation.Begin(node, bytes);
@@ -24,9 +24,9 @@ internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients,
             // Proofs along the other axis: if the sliver turns out to be inconsistent, they show it (data plane 11.2).
             SymbolFilter filter = new SymbolFilter.Cells([.. sources.Select(lost.CellWith)], lost.Axis.Orthogonal());
             using PooledBytes body = await clients.For(node.Url)
-                .GetRecoverySymbolsAsync(lost.Metadata.BlobId, filter, lost.Metadata.SymbolSize, cancellation).ConfigureAwait(false);
+                .GetRecoverySymbolsAsync(lost.Metadata.BlobId, filter, lost.Metadata.SymbolSize, cancellationToken).ConfigureAwait(false);
             tally.Read(body.Memory.Length);
-            GeneralRecoverySymbol[] symbols = await work.RunAsync(() => Verify(node, sources, body.Memory.Span), cancellation).ConfigureAwait(false);
+            GeneralRecoverySymbol[] symbols = await work.RunAsync(() => Verify(node, sources, body.Memory.Span), cancellationToken).ConfigureAwait(false);
             watch.Succeeded();
             return symbols;
         }

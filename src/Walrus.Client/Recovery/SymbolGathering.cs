@@ -25,9 +25,9 @@ internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IE
     public int Count => _held.Count;
 
     /// <summary>The symbols, or null when the nodes do not give enough.</summary>
-    public async Task<IReadOnlyCollection<GeneralRecoverySymbol>?> RunAsync(CancellationToken cancellation)
+    public async Task<IReadOnlyCollection<GeneralRecoverySymbol>?> RunAsync(CancellationToken cancellationToken)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
             Ask(stop.Token);
@@ -43,18 +43,18 @@ internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IE
         }
     }
 
-    private async Task TakeNextAsync(CancellationToken cancellation)
+    private async Task TakeNextAsync(CancellationToken cancellationToken)
     {
         Task first;
         try
         {
-            first = await Task.WhenAny(_running.Select(static request => request.Answer)).WaitAsync(slowAfter, time, cancellation).ConfigureAwait(false);
+            first = await Task.WhenAny(_running.Select(static request => request.Answer)).WaitAsync(slowAfter, time, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
             // Those under way may still answer; others are asked beside them.
             _running.ForEach(static request => request.IsSlow = true);
-            Ask(cancellation);
+            Ask(cancellationToken);
             return;
         }
 
@@ -75,7 +75,7 @@ internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IE
                 GiveUp(done.Node);
         }
 
-        Ask(cancellation);
+        Ask(cancellationToken);
     }
 
     /// <summary>A node that is away or lies is not asked for its other symbols either.</summary>
@@ -91,7 +91,7 @@ internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IE
     }
 
     /// <summary>Asks for what is neither here nor under way at nodes that are not slow.</summary>
-    private void Ask(CancellationToken cancellation)
+    private void Ask(CancellationToken cancellationToken)
     {
         HashSet<SliverIndex> expected = [.. _held.Keys, .. _running.Where(static request => !request.IsSlow).SelectMany(static request => request.Sources)];
         List<SymbolSource> next = [];
@@ -109,7 +109,7 @@ internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IE
         {
             CommitteeMember holder = group.First().Node;
             foreach (SliverIndex[] chunk in group.Select(static source => source.Index).Chunk(SymbolsPerRequest))
-                _running.Add(new Request(holder, chunk, fetcher.FetchAsync(holder, chunk, cancellation)));
+                _running.Add(new Request(holder, chunk, fetcher.FetchAsync(holder, chunk, cancellationToken)));
         }
     }
 

@@ -40,14 +40,14 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
     private BlobStatus? Winner(Dictionary<BlobStatus, int> votes) =>
         votes.Where(vote => vote.Value > parameters.MaxFaulty).OrderByDescending(static vote => vote.Value).Select(static vote => vote.Key).FirstOrDefault();
 
-    private async Task<(int Weight, BlobStatus? Status)> AskAsync(LedgerMember member, BlobId blob, CancellationToken cancellation)
+    private async Task<(int Weight, BlobStatus? Status)> AskAsync(LedgerMember member, BlobId blob, CancellationToken cancellationToken)
     {
         try
         {
-            return (member.Shards.Length, await nodes.For(member.Url).GetBlobStatusAsync(blob, cancellation).ConfigureAwait(false));
+            return (member.Shards.Length, await nodes.For(member.Url).GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false));
         }
         // A question that is no longer needed may end as a broken connection, too.
-        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException || (failed is IOException && cancellation.IsCancellationRequested))
+        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException || (failed is IOException && cancellationToken.IsCancellationRequested))
         {
             return (member.Shards.Length, null);
         }

@@ -9,16 +9,16 @@ internal static class BoundedBody
 
     /// <summary>The whole body, or null when it is longer than <paramref name="limit"/> bytes.</summary>
     /// <exception cref="IOException">It ends before the length it declared.</exception>
-    public static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, CancellationToken cancellation)
+    public static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, CancellationToken cancellationToken)
     {
         long? declared = content.Headers.ContentLength;
         if (declared > limit)
             return null;
-        Stream stream = await content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
+        Stream stream = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         await using (stream.ConfigureAwait(false))
         {
             int capacity = (int?)declared ?? Math.Min(FirstBuffer, limit);
-            PooledBytes? body = await ReadAsync(stream, capacity, limit, cancellation).ConfigureAwait(false);
+            PooledBytes? body = await ReadAsync(stream, capacity, limit, cancellationToken).ConfigureAwait(false);
             if (body?.Memory.Length < declared)
             {
                 body.Dispose();
@@ -29,14 +29,14 @@ internal static class BoundedBody
         }
     }
 
-    private static async Task<PooledBytes?> ReadAsync(Stream stream, int capacity, int limit, CancellationToken cancellation)
+    private static async Task<PooledBytes?> ReadAsync(Stream stream, int capacity, int limit, CancellationToken cancellationToken)
     {
         // One byte more than expected: the end of the stream shows without growing the buffer.
         PooledBytes buffer = PooledBytes.Rent(capacity + 1);
         try
         {
             int length = 0;
-            while (await stream.ReadAsync(buffer.Memory[length..], cancellation).ConfigureAwait(false) is var read and > 0)
+            while (await stream.ReadAsync(buffer.Memory[length..], cancellationToken).ConfigureAwait(false) is var read and > 0)
             {
                 length += read;
                 if (length > limit)

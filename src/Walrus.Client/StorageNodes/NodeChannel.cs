@@ -9,14 +9,14 @@ namespace Walrus.Client.StorageNodes;
 /// <summary>Requests to one node: each has a time limit and a bounded answer, and fails with a <see cref="StorageNodeException"/>.</summary>
 internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 {
-    public Task<PooledBytes> GetBytesAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellation) =>
-        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadBytesAsync(RequireOk(response), limit, token), cancellation);
+    public Task<PooledBytes> GetBytesAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadBytesAsync(RequireOk(response), limit, token), cancellationToken);
 
-    public Task<T> GetJsonAsync<T>(string path, TimeSpan timeout, Func<JsonElement, T> read, CancellationToken cancellation) =>
-        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadJsonAsync(response, read, token), cancellation);
+    public Task<T> GetJsonAsync<T>(string path, TimeSpan timeout, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadJsonAsync(response, read, token), cancellationToken);
 
-    public Task<StoreOutcome> PutBytesAsync(string path, ReadOnlyMemory<byte> body, TimeSpan timeout, CancellationToken cancellation) =>
-        SendAsync(HttpMethod.Put, path, new UploadContent(body), timeout, (response, _) => Task.FromResult(OutcomeOf(response)), cancellation);
+    public Task<StoreOutcome> PutBytesAsync(string path, ReadOnlyMemory<byte> body, TimeSpan timeout, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Put, path, new UploadContent(body), timeout, (response, _) => Task.FromResult(OutcomeOf(response)), cancellationToken);
 
     private StoreOutcome OutcomeOf(HttpResponseMessage response) => response.StatusCode switch
     {
@@ -28,11 +28,11 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 
     public async Task<T> SendAsync<T>(
         HttpMethod method, string path, UploadContent? content, TimeSpan timeout,
-        Func<HttpResponseMessage, CancellationToken, Task<T>> read, CancellationToken cancellation,
+        Func<HttpResponseMessage, CancellationToken, Task<T>> read, CancellationToken cancellationToken,
         Action<HttpRequestHeaders>? addHeaders = null)
     {
         using CancellationTokenSource deadline = new(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         try
         {
             // Not disposed: that would dispose the content, which ends with CloseAsync below.
@@ -44,7 +44,7 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
                 throw await RefusalAsync(response, either.Token).ConfigureAwait(false);
             return await read(response, either.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (TransportFailure.Of(e, cancellation, deadline.Token) is { } kind)
+        catch (Exception e) when (TransportFailure.Of(e, cancellationToken, deadline.Token) is { } kind)
         {
             string message = kind == UnreachableKind.TimedOut ? $"{method} {path} was not answered within {timeout.TotalSeconds:0.###} s." : e.Message;
             throw new NodeUnreachableException(url, kind, message, e);
@@ -64,12 +64,12 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         VersionPolicy = HttpVersionPolicy.RequestVersionOrLower,
     };
 
-    private async Task<StorageNodeException> RefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
+    private async Task<StorageNodeException> RefusalAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         int status = (int)response.StatusCode;
         if (status < 400)
             return new InvalidNodeAnswerException(url, $"HTTP {status} is not an answer of this API.");
-        using PooledBytes? body = await BoundedBody.ReadAsync(response.Content, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false);
+        using PooledBytes? body = await BoundedBody.ReadAsync(response.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
         ErrorEnvelope? envelope = null;
         if (body is not null)
             ErrorEnvelope.TryParse(body.Memory, status, out envelope);
@@ -80,18 +80,18 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         ? response
         : throw new InvalidNodeAnswerException(url, $"HTTP {(int)response.StatusCode} is not an answer to a GET.");
 
-    private async Task<PooledBytes> ReadBytesAsync(HttpResponseMessage response, int limit, CancellationToken cancellation) =>
-        await BoundedBody.ReadAsync(response.Content, limit, cancellation).ConfigureAwait(false)
+    private async Task<PooledBytes> ReadBytesAsync(HttpResponseMessage response, int limit, CancellationToken cancellationToken) =>
+        await BoundedBody.ReadAsync(response.Content, limit, cancellationToken).ConfigureAwait(false)
             ?? throw new InvalidNodeAnswerException(url, $"The answer exceeds {limit} bytes.");
 
     /// <summary>The data of an answer with status 200.</summary>
-    public Task<T> ReadJsonAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellation) =>
-        ReadJsonBodyAsync(RequireOk(response), read, cancellation);
+    public Task<T> ReadJsonAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
+        ReadJsonBodyAsync(RequireOk(response), read, cancellationToken);
 
     /// <summary>The data of any successful answer.</summary>
-    public async Task<T> ReadJsonBodyAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellation)
+    public async Task<T> ReadJsonBodyAsync<T>(HttpResponseMessage response, Func<JsonElement, T> read, CancellationToken cancellationToken)
     {
-        using PooledBytes body = await ReadBytesAsync(response, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false);
+        using PooledBytes body = await ReadBytesAsync(response, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
         try
         {
             using JsonDocument document = JsonDocument.Parse(body.Memory);

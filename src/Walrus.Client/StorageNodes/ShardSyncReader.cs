@@ -18,36 +18,36 @@ internal sealed class ShardSyncReader(Stream answer, int sliverLimit) : IAsyncDi
 
     /// <exception cref="BcsException">The bytes are not canonical, a sliver is too long, or there are more of them than one answer has.</exception>
     /// <exception cref="EndOfStreamException">The answer ends early.</exception>
-    public async IAsyncEnumerable<SyncedSliver> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<SyncedSliver> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ShardSyncFormat.RequireVersion(await ByteAsync(cancellation).ConfigureAwait(false));
-        (int count, _) = await UlebAsync(cancellation).ConfigureAwait(false);
+        ShardSyncFormat.RequireVersion(await ByteAsync(cancellationToken).ConfigureAwait(false));
+        (int count, _) = await UlebAsync(cancellationToken).ConfigureAwait(false);
         if (count > ShardSyncFormat.MaxSlivers)
             throw new BcsException($"{count} slivers are more than an answer has.");
         for (int i = 0; i < count; i++)
-            yield return await SliverAsync(cancellation).ConfigureAwait(false);
-        if (await _bytes.ReadAsync(_one, cancellation).ConfigureAwait(false) != 0)
+            yield return await SliverAsync(cancellationToken).ConfigureAwait(false);
+        if (await _bytes.ReadAsync(_one, cancellationToken).ConfigureAwait(false) != 0)
             throw new BcsException("The answer continues after its last sliver.");
     }
 
     /// <summary>Closes the answer.</summary>
     public ValueTask DisposeAsync() => _bytes.DisposeAsync();
 
-    private async Task<SyncedSliver> SliverAsync(CancellationToken cancellation)
+    private async Task<SyncedSliver> SliverAsync(CancellationToken cancellationToken)
     {
         byte[] id = new byte[Bytes32.Length];
-        await _bytes.ReadExactlyAsync(id, cancellation).ConfigureAwait(false);
-        byte axis = await ByteAsync(cancellation).ConfigureAwait(false);
+        await _bytes.ReadExactlyAsync(id, cancellationToken).ConfigureAwait(false);
+        byte axis = await ByteAsync(cancellationToken).ConfigureAwait(false);
         if (axis > (byte)Axis.Secondary)
             throw new BcsException($"{axis} is not an axis.");
-        (int data, int prefix) = await UlebAsync(cancellation).ConfigureAwait(false);
+        (int data, int prefix) = await UlebAsync(cancellationToken).ConfigureAwait(false);
         if ((long)prefix + data + TrailerLength > sliverLimit)
             throw new BcsException($"A sliver of {data} bytes is too long for this network.");
         PooledBytes body = PooledBytes.Rent(prefix + data + TrailerLength);
         try
         {
             _number.AsSpan(0, prefix).CopyTo(body.Memory.Span);
-            await _bytes.ReadExactlyAsync(body.Memory[prefix..], cancellation).ConfigureAwait(false);
+            await _bytes.ReadExactlyAsync(body.Memory[prefix..], cancellationToken).ConfigureAwait(false);
             return new SyncedSliver(new BlobId(id), (Axis)axis, body);
         }
         catch
@@ -57,20 +57,20 @@ internal sealed class ShardSyncReader(Stream answer, int sliverLimit) : IAsyncDi
         }
     }
 
-    private async Task<byte> ByteAsync(CancellationToken cancellation)
+    private async Task<byte> ByteAsync(CancellationToken cancellationToken)
     {
-        await _bytes.ReadExactlyAsync(_one, cancellation).ConfigureAwait(false);
+        await _bytes.ReadExactlyAsync(_one, cancellationToken).ConfigureAwait(false);
         return _one[0];
     }
 
-    private async Task<(int Value, int Length)> UlebAsync(CancellationToken cancellation)
+    private async Task<(int Value, int Length)> UlebAsync(CancellationToken cancellationToken)
     {
         int length = 0;
         do
         {
             if (length == MaxUlebLength)
                 throw new BcsException("A length has too many bytes.");
-            _number[length++] = await ByteAsync(cancellation).ConfigureAwait(false);
+            _number[length++] = await ByteAsync(cancellationToken).ConfigureAwait(false);
         }
         while (_number[length - 1] >= 0x80);
         BcsReader reader = new(_number.AsSpan(0, length));

@@ -39,12 +39,12 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
     /// <summary>Closes all connections.</summary>
     public void Dispose() => _handler.Dispose();
 
-    private static async Task<Stream> ConnectAsync(DnsEndPoint place, CancellationToken cancellation)
+    private static async Task<Stream> ConnectAsync(DnsEndPoint place, CancellationToken cancellationToken)
     {
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(place, cancellation).ConfigureAwait(false);
+            await socket.ConnectAsync(place, cancellationToken).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

@@ -189,20 +189,20 @@ public sealed class StorageNodeClient
     }
 
     private async Task<int> TakeAllAsync(
-        HttpResponseMessage response, Func<SyncedSliver, CancellationToken, ValueTask> take, CancellationToken cancellation)
+        HttpResponseMessage response, Func<SyncedSliver, CancellationToken, ValueTask> take, CancellationToken cancellationToken)
     {
         if (response.StatusCode != HttpStatusCode.OK)
             throw new InvalidNodeAnswerException(Url, $"HTTP {(int)response.StatusCode} is not an answer to a POST.");
-        Stream stream = await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
+        Stream stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         ShardSyncReader reader = new(stream, StorageNodeLimits.SliverBody(_parameters));
         await using (reader.ConfigureAwait(false))
         {
             int taken = 0;
-            IAsyncEnumerator<SyncedSliver> slivers = reader.ReadAsync(cancellation).GetAsyncEnumerator(cancellation);
+            IAsyncEnumerator<SyncedSliver> slivers = reader.ReadAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
             await using (slivers.ConfigureAwait(false))
             {
                 for (; await NextAsync(slivers).ConfigureAwait(false); taken++)
-                    await take(slivers.Current, cancellation).ConfigureAwait(false);
+                    await take(slivers.Current, cancellationToken).ConfigureAwait(false);
             }
 
             return taken;
@@ -243,9 +243,9 @@ public sealed class StorageNodeClient
         return values.Memory.ToArray();
     }
 
-    private async Task<PooledBytes> GetExactlyAsync(string path, int length, CancellationToken cancellation)
+    private async Task<PooledBytes> GetExactlyAsync(string path, int length, CancellationToken cancellationToken)
     {
-        PooledBytes bytes = await _channel.GetBytesAsync(path, length, _options.TransferTimeout, cancellation).ConfigureAwait(false);
+        PooledBytes bytes = await _channel.GetBytesAsync(path, length, _options.TransferTimeout, cancellationToken).ConfigureAwait(false);
         if (bytes.Memory.Length == length)
             return bytes;
         int actual = bytes.Memory.Length;

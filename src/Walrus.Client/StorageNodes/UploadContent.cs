@@ -50,9 +50,9 @@ internal sealed class UploadContent : HttpContent
         }
     }
 
-    private async Task CopyAsync(Stream stream, CancellationToken cancellation)
+    private async Task CopyAsync(Stream stream, CancellationToken cancellationToken)
     {
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _closing.Token);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         // Then what follows is one write, and not the rest of one: a connection within the process passes it on without a copy.
         if (_pieces is [{ Length: >= LargeBody }])
             await stream.FlushAsync(linked.Token).ConfigureAwait(false);

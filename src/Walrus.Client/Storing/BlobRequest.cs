@@ -20,7 +20,7 @@ internal static class BlobRequest
     /// <exception cref="GatewayUnreachableException">The other side cannot be reached.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
     public static async Task<T> SendAsync<T>(
-        HttpClient http, HttpMethod method, Uri path, IBlobSource blob, IProgress<long>? progress, Func<HttpStatusCode, ReadOnlyMemory<byte>, T> read, CancellationToken cancellation,
+        HttpClient http, HttpMethod method, Uri path, IBlobSource blob, IProgress<long>? progress, Func<HttpStatusCode, ReadOnlyMemory<byte>, T> read, CancellationToken cancellationToken,
         string? token = null)
     {
         using BlobContent content = new(blob, progress);
@@ -31,8 +31,8 @@ internal static class BlobRequest
         request.Headers.ExpectContinue = true;
         try
         {
-            using HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation).ConfigureAwait(false);
-            using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellation).ConfigureAwait(false)
+            using HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+            using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false)
                 ?? throw new StoreRefusedException(answer.StatusCode, null, null, "The gateway's answer is too long.");
             return read(answer.StatusCode, body.Memory);
         }

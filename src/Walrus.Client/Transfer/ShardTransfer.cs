@@ -72,14 +72,14 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
             throw new InvalidNodeAnswerException(source.Url, $"Blob {sliver.Blob} is out of order among the slivers of shard {slice.Shard}.");
     }
 
-    private async Task TakeAsync(CommitteeMember source, ShardSlice slice, SyncedSliver sliver, IShardReceiver receiver, CancellationToken cancellation)
+    private async Task TakeAsync(CommitteeMember source, ShardSlice slice, SyncedSliver sliver, IShardReceiver receiver, CancellationToken cancellationToken)
     {
         // What is not certified any more in this node's sight may have been when the other one looked.
-        if (await receiver.FindMetadataAsync(sliver.Blob, cancellation).ConfigureAwait(false) is not { } metadata)
+        if (await receiver.FindMetadataAsync(sliver.Blob, cancellationToken).ConfigureAwait(false) is not { } metadata)
             return;
         try
         {
-            await work.RunAsync(() => Verify(sliver, slice, metadata), cancellation).ConfigureAwait(false);
+            await work.RunAsync(() => Verify(sliver, slice, metadata), cancellationToken).ConfigureAwait(false);
         }
         catch (ProtocolException wrong)
         {
@@ -87,7 +87,7 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
                 source.Url, $"The {slice.Axis} sliver of shard {slice.Shard} of blob {sliver.Blob} is wrong: {wrong.Message}", wrong);
         }
 
-        await receiver.KeepAsync(sliver.Blob, slice, sliver.Body.Memory, cancellation).ConfigureAwait(false);
+        await receiver.KeepAsync(sliver.Blob, slice, sliver.Body.Memory, cancellationToken).ConfigureAwait(false);
         tally.Transferred(metadata, slice.Axis);
     }
 

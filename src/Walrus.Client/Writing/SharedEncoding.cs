@@ -29,7 +29,7 @@ internal sealed class SharedEncoding(
 
     /// <summary>Batches that together hold the slivers of <paramref name="pairs"/>. Each is valid until the next is asked for.</summary>
     public async IAsyncEnumerable<SliverBatch> BatchesAsync(
-        int member, IReadOnlyCollection<SliverPairIndex> pairs, [EnumeratorCancellation] CancellationToken cancellation)
+        int member, IReadOnlyCollection<SliverPairIndex> pairs, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (blob.Slivers is { } all)
         {
@@ -41,7 +41,7 @@ internal sealed class SharedEncoding(
         try
         {
             Enter(member, consumer);
-            await foreach (SliverBatch batch in consumer.ReadAllAsync(cancellation).ConfigureAwait(false))
+            await foreach (SliverBatch batch in consumer.ReadAllAsync(cancellationToken).ConfigureAwait(false))
             {
                 using (batch)
                     yield return batch;

@@ -18,7 +18,7 @@ internal sealed class SliverConsumer(IReadOnlyCollection<SliverPairIndex> pairs)
     public Task Finished => _finished.Task;
 
     /// <summary>The batches; the receiver disposes each.</summary>
-    public IAsyncEnumerable<SliverBatch> ReadAllAsync(CancellationToken cancellation) => _batches.Reader.ReadAllAsync(cancellation);
+    public IAsyncEnumerable<SliverBatch> ReadAllAsync(CancellationToken cancellationToken) => _batches.Reader.ReadAllAsync(cancellationToken);
 
     /// <summary>Hands over a reference, if the batch is of use.</summary>
     public void Offer(SliverBatch batch)

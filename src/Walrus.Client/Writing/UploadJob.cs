@@ -41,10 +41,10 @@ internal sealed class Backoff(TimeSpan first, TimeSpan longest, TimeProvider tim
     private TimeSpan _next = first;
 
     /// <summary>The next pause.</summary>
-    public Task PauseAsync(CancellationToken cancellation)
+    public Task PauseAsync(CancellationToken cancellationToken)
     {
         TimeSpan pause = _next;
         _next = TimeSpan.FromTicks(Math.Min(longest.Ticks, pause.Ticks * 2));
-        return Task.Delay(pause, time, cancellation);
+        return Task.Delay(pause, time, cancellationToken);
     }
 }

@@ -59,23 +59,23 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         }
     }
 
-    private async Task<VerifiedBlobMetadata> FindAsync(BlobId blob, CancellationToken cancellation)
+    private async Task<VerifiedBlobMetadata> FindAsync(BlobId blob, CancellationToken cancellationToken)
     {
         (bool isCertified, ulong price) = replica.Read(machine => (machine.IsCertified(blob), machine.Prices.Read));
         if (!isCertified)
             throw new UnreadableException("The blob cannot be read.");
         if (price > 0)
             throw new UnreadableException($"Reading costs {Words.Wal(price)} per MiB in this network. A client that pays can read the blob.");
-        return await reader.ReadMetadataAsync(blob, committees.For(blob), cancellation);
+        return await reader.ReadMetadataAsync(blob, committees.For(blob), cancellationToken);
     }
 
-    private async Task<byte[]> ReadAsync(VerifiedBlobMetadata metadata, long length, CancellationToken cancellation)
+    private async Task<byte[]> ReadAsync(VerifiedBlobMetadata metadata, long length, CancellationToken cancellationToken)
     {
-        await pause.WaitAsync(metadata.BlobId, cancellation);
+        await pause.WaitAsync(metadata.BlobId, cancellationToken);
         await using BlobRead read = await reader.OpenAsync(
-            metadata, committees.For(metadata.BlobId), new ByteRange(0, length), ConsistencyCheck.Default, cancellation);
+            metadata, committees.For(metadata.BlobId), new ByteRange(0, length), ConsistencyCheck.Default, cancellationToken);
         using MemoryStream bytes = new((int)length);
-        await read.CopyToAsync(bytes, cancellation);
+        await read.CopyToAsync(bytes, cancellationToken);
         return bytes.ToArray();
     }
 

@@ -50,14 +50,14 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
         : info.Objects.Values.FirstOrDefault(static item => item.Deletable) is { } deletable ? new BlobPersistence(deletable.Id) : null;
 
     private async Task<ImmutableArray<int>?> AskAsync(
-        CommitteeSnapshot committee, CommitteeMember member, BlobId blob, BlobPersistence? persistence, CancellationToken cancellation)
+        CommitteeSnapshot committee, CommitteeMember member, BlobId blob, BlobPersistence? persistence, CancellationToken cancellationToken)
     {
         StorageNodeClient client = clients.For(member.Url);
         try
         {
-            return persistence is { } kind && await ConfirmsAsync(client, blob, kind, cancellation)
+            return persistence is { } kind && await ConfirmsAsync(client, blob, kind, cancellationToken)
                 ? [.. member.Shards.Select(static shard => (int)shard.Value)]
-                : await FindAsync(client, committee, member, blob, cancellation);
+                : await FindAsync(client, committee, member, blob, cancellationToken);
         }
         catch (StorageNodeException)
         {
@@ -65,11 +65,11 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
         }
     }
 
-    private static async Task<bool> ConfirmsAsync(StorageNodeClient client, BlobId blob, BlobPersistence persistence, CancellationToken cancellation)
+    private static async Task<bool> ConfirmsAsync(StorageNodeClient client, BlobId blob, BlobPersistence persistence, CancellationToken cancellationToken)
     {
         try
         {
-            await client.GetConfirmationAsync(blob, persistence, TimeSpan.Zero, cancellation);
+            await client.GetConfirmationAsync(blob, persistence, TimeSpan.Zero, cancellationToken);
             return true;
         }
         catch (StorageNodeRefusedException)
@@ -79,10 +79,10 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
     }
 
     private static async Task<ImmutableArray<int>?> FindAsync(
-        StorageNodeClient client, CommitteeSnapshot committee, CommitteeMember member, BlobId blob, CancellationToken cancellation)
+        StorageNodeClient client, CommitteeSnapshot committee, CommitteeMember member, BlobId blob, CancellationToken cancellationToken)
     {
         bool[] isPresent = new bool[member.Shards.Length];
-        ParallelOptions limits = new() { MaxDegreeOfParallelism = QuestionsAtOnce, CancellationToken = cancellation };
+        ParallelOptions limits = new() { MaxDegreeOfParallelism = QuestionsAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, isPresent.Length, limits, async (index, token) =>
         {
             SliverPairIndex pair = committee.Parameters.PairOf(member.Shards[index], blob);

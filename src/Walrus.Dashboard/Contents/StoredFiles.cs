@@ -67,7 +67,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         blob.Id.ToString().StartsWith(text, StringComparison.Ordinal)
         || files.Append(blob.Label.Name).Any(name => name?.Contains(text, StringComparison.OrdinalIgnoreCase) == true);
 
-    private async Task<ImmutableArray<string>> FindFilesAsync(BlobId quilt, CancellationToken cancellation)
+    private async Task<ImmutableArray<string>> FindFilesAsync(BlobId quilt, CancellationToken cancellationToken)
     {
         if (_files.TryGetValue(quilt, out ImmutableArray<string> known))
             return known;
@@ -79,7 +79,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         try
         {
             CommitteeSnapshot committee = committees.For(quilt);
-            QuiltListing listing = await quilts.ReadIndexAsync(await reader.ReadMetadataAsync(quilt, committee, cancellation), committee, cancellation);
+            QuiltListing listing = await quilts.ReadIndexAsync(await reader.ReadMetadataAsync(quilt, committee, cancellationToken), committee, cancellationToken);
             return _files[quilt] = [.. listing.Index.Patches.Select(static patch => patch.Identifier)];
         }
         catch (Exception refusal) when (refusal is BlobUnavailableException or InconsistentBlobException or InvalidQuiltException or MemoryBudgetException)
@@ -89,12 +89,12 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         }
     }
 
-    private async Task<DateTimeOffset?> FindTimeAsync(ulong position, CancellationToken cancellation)
+    private async Task<DateTimeOffset?> FindTimeAsync(ulong position, CancellationToken cancellationToken)
     {
         if (_times.TryGetValue(position, out DateTimeOffset? known))
             return known;
         if (_times.Count >= MaxRemembered)
             _times.Clear();
-        return _times[position] = await book.FindTimeAsync(position, cancellation);
+        return _times[position] = await book.FindTimeAsync(position, cancellationToken);
     }
 }

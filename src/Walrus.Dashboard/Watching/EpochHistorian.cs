@@ -46,9 +46,9 @@ public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history,
         return _writer.ToHistory(_isWhole);
     }
 
-    private async Task<DateTimeOffset?> FindTimeAsync(ulong height, CancellationToken cancellation)
+    private async Task<DateTimeOffset?> FindTimeAsync(ulong height, CancellationToken cancellationToken)
     {
-        BlockHeader? header = replica.Headers.Find(height) ?? (await archive.FindAsync(height, cancellation))?.Header;
+        BlockHeader? header = replica.Headers.Find(height) ?? (await archive.FindAsync(height, cancellationToken))?.Header;
         return header is null ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)header.TimestampMs);
     }
 }

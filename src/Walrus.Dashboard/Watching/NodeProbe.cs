@@ -49,13 +49,13 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
         return _last = signs.ToImmutableDictionary();
     }
 
-    private async Task<NodeSign> AskAsync(CommitteeMember member, CancellationToken cancellation)
+    private async Task<NodeSign> AskAsync(CommitteeMember member, CancellationToken cancellationToken)
     {
         AnswerTimes times = _times.GetValueOrDefault(member.NodeId, AnswerTimes.None);
         long start = clock.Underlying.GetTimestamp();
         try
         {
-            await clients.For(member.Url).GetHealthAsync(detailed: false, cancellation);
+            await clients.For(member.Url).GetHealthAsync(detailed: false, cancellationToken);
             times = times.With(clock.Underlying.GetElapsedTime(start));
         }
         // Whatever the cause, a node without a valid answer counts as down.
@@ -66,16 +66,16 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
 
         if (_last.GetValueOrDefault(member.NodeId) is { Report.Backlog: 0 } known)
             return known with { Times = times };
-        return (nodes.Hosts(member.Name) ? await AskForReportAsync(member, cancellation) : new NodeSign(Answers: true)) with { Times = times };
+        return (nodes.Hosts(member.Name) ? await AskForReportAsync(member, cancellationToken) : new NodeSign(Answers: true)) with { Times = times };
     }
 
-    private async Task<NodeSign> AskForReportAsync(CommitteeMember member, CancellationToken cancellation)
+    private async Task<NodeSign> AskForReportAsync(CommitteeMember member, CancellationToken cancellationToken)
     {
         try
         {
             Task<NodeReport> report = grains.GetGrain<INodeGrain>(member.Name).ReportAsync();
             Task<ScrubState> scrub = grains.GetGrain<INodeControlGrain>(member.Name).ReadScrubAsync();
-            return new NodeSign(Answers: true, await report.WaitAsync(cancellation), await scrub.WaitAsync(cancellation));
+            return new NodeSign(Answers: true, await report.WaitAsync(cancellationToken), await scrub.WaitAsync(cancellationToken));
         }
         catch (Exception unknown) when (unknown is NodeUnavailableException or NotSupportedException || LostActor.IsLost(unknown))
         {

@@ -69,7 +69,7 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
     {
         RehearsalReport? report = null;
         return NodeControlAnswers.ControlAsync(
-            http, async (index, cancellation) => (report = await nodes.RehearseAsync(index, cancellation)) is not null, Refusal, _ => http.RecordAsync(ToBody(report!)));
+            http, async (index, cancellationToken) => (report = await nodes.RehearseAsync(index, cancellationToken)) is not null, Refusal, _ => http.RecordAsync(ToBody(report!)));
     }
 
     private static RehearsalBody ToBody(RehearsalReport report) =>

@@ -23,11 +23,11 @@ internal sealed class Aggregator(
     /// <summary>Completes when the blob is known to be certified.</summary>
     /// <exception cref="RefusalException">It is not certified; or it is blocked.</exception>
     /// <exception cref="LedgerBehindException">Whether it is cannot be said yet.</exception>
-    public async ValueTask RequireCertifiedAsync(BlobId blob, CancellationToken cancellation)
+    public async ValueTask RequireCertifiedAsync(BlobId blob, CancellationToken cancellationToken)
     {
         if (IsCertified(blob))
             return;
-        await replica.RequireCaughtUpAsync(cancellation);
+        await replica.RequireCaughtUpAsync(cancellationToken);
         if (!IsCertified(blob))
             throw Refusals.BlobNotFound($"the blob {blob} is unknown, expired, not certified or invalid");
     }
@@ -36,10 +36,10 @@ internal sealed class Aggregator(
     /// <exception cref="RefusalException">It is not certified; or it is blocked; or it is larger than this gateway reads.</exception>
     /// <exception cref="LedgerBehindException">Whether it is certified cannot be said yet.</exception>
     /// <exception cref="BlobUnavailableException">No node has metadata that verify.</exception>
-    public async Task<VerifiedBlobMetadata> FindAsync(BlobId blob, CancellationToken cancellation)
+    public async Task<VerifiedBlobMetadata> FindAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        await RequireCertifiedAsync(blob, cancellation);
-        VerifiedBlobMetadata metadata = await AskAsync(blob, nodes => reader.ReadMetadataAsync(blob, nodes, cancellation));
+        await RequireCertifiedAsync(blob, cancellationToken);
+        VerifiedBlobMetadata metadata = await AskAsync(blob, nodes => reader.ReadMetadataAsync(blob, nodes, cancellationToken));
         return options.Reading.MaxBlobSize is { } most && metadata.UnencodedLength > most
             ? throw new RefusalException(
                 ErrorStatus.SizeExceeded, "BLOB_TOO_LARGE", $"the blob has {metadata.UnencodedLength} bytes; this gateway reads blobs of up to {most}")
@@ -48,49 +48,49 @@ internal sealed class Aggregator(
 
     /// <summary>The blob object, shared or not; null if the ledger has none.</summary>
     /// <exception cref="LedgerBehindException">Whether there is one cannot be said yet.</exception>
-    public async ValueTask<BlobObject?> FindObjectAsync(ObjectId id, CancellationToken cancellation)
+    public async ValueTask<BlobObject?> FindObjectAsync(ObjectId id, CancellationToken cancellationToken)
     {
         if (FindObject(id) is { } known)
             return known;
-        await replica.RequireCaughtUpAsync(cancellation);
+        await replica.RequireCaughtUpAsync(cancellationToken);
         return FindObject(id);
     }
 
     /// <summary>Starts a read of the blob, or of a part of it.</summary>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
-    public async Task<BlobRead> OpenAsync(VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, CancellationToken cancellation)
+    public async Task<BlobRead> OpenAsync(VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, CancellationToken cancellationToken)
     {
-        await pause.WaitAsync(metadata.BlobId, cancellation);
-        return await AskAsync(metadata.BlobId, nodes => reader.OpenAsync(metadata, nodes, part, check, cancellation));
+        await pause.WaitAsync(metadata.BlobId, cancellationToken);
+        return await AskAsync(metadata.BlobId, nodes => reader.OpenAsync(metadata, nodes, part, check, cancellationToken));
     }
 
     /// <summary>Lists the files of a quilt.</summary>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
-    public async Task<QuiltListing> ListAsync(VerifiedBlobMetadata metadata, CancellationToken cancellation)
+    public async Task<QuiltListing> ListAsync(VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
     {
-        await pause.WaitAsync(metadata.BlobId, cancellation);
-        return await AskAsync(metadata.BlobId, nodes => quilts.ReadIndexAsync(metadata, nodes, cancellation));
+        await pause.WaitAsync(metadata.BlobId, cancellationToken);
+        return await AskAsync(metadata.BlobId, nodes => quilts.ReadIndexAsync(metadata, nodes, cancellationToken));
     }
 
     /// <summary>Where the file of this name lies in a quilt; null if there is none.</summary>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
-    public async Task<QuiltPatch?> FindFileAsync(VerifiedBlobMetadata metadata, string identifier, CancellationToken cancellation)
+    public async Task<QuiltPatch?> FindFileAsync(VerifiedBlobMetadata metadata, string identifier, CancellationToken cancellationToken)
     {
-        await pause.WaitAsync(metadata.BlobId, cancellation);
-        return await AskAsync(metadata.BlobId, nodes => quilts.FindAsync(metadata, nodes, identifier, cancellation));
+        await pause.WaitAsync(metadata.BlobId, cancellationToken);
+        return await AskAsync(metadata.BlobId, nodes => quilts.FindAsync(metadata, nodes, identifier, cancellationToken));
     }
 
     /// <summary>Starts a read of the file in these columns of a quilt, or of a part of it that is still to be selected.</summary>
     /// <exception cref="InvalidQuiltException">There is none.</exception>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
-    public async Task<QuiltFileRead> OpenFileAsync(VerifiedBlobMetadata metadata, QuiltColumns columns, bool isPart, CancellationToken cancellation)
+    public async Task<QuiltFileRead> OpenFileAsync(VerifiedBlobMetadata metadata, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
     {
-        await pause.WaitAsync(metadata.BlobId, cancellation);
+        await pause.WaitAsync(metadata.BlobId, cancellationToken);
         return await AskAsync(metadata.BlobId, nodes => isPart
-            ? quilts.OpenPartAsync(metadata, nodes, columns, cancellation)
-            : quilts.OpenAsync(metadata, nodes, columns, cancellation));
+            ? quilts.OpenPartAsync(metadata, nodes, columns, cancellationToken)
+            : quilts.OpenAsync(metadata, nodes, columns, cancellationToken));
     }
 
     private async Task<T> AskAsync<T>(BlobId blob, Func<CommitteeSnapshot, Task<T>> ask)

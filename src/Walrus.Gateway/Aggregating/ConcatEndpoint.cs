@@ -62,13 +62,13 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
     }
 
     /// <summary>Resolves a blob id or an object id.</summary>
-    private async ValueTask<(BlobId Blob, BlobObject? Object)> ResolveAsync(string item, CancellationToken cancellation)
+    private async ValueTask<(BlobId Blob, BlobObject? Object)> ResolveAsync(string item, CancellationToken cancellationToken)
     {
         if (BlobId.TryParse(item, out BlobId blob))
             return (blob, null);
         if (!ObjectId.TryParse(item, out ObjectId id))
             throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_ID_FORMAT", $"'{item}' is neither a blob id nor an object id");
-        BlobObject found = await aggregator.FindObjectAsync(id, cancellation)
+        BlobObject found = await aggregator.FindObjectAsync(id, cancellationToken)
             ?? throw new RefusalException(ErrorStatus.NotFound, "OBJECT_ID_RESOLUTION_FAILED", $"the ledger has no blob object {id}");
         return (found.BlobId, found);
     }

@@ -81,11 +81,11 @@ internal sealed class QuiltEndpoints(Aggregator aggregator, ReadPayments payment
             await file.CopyToAsync(http.Response.Body, http.RequestAborted);
     }
 
-    private async Task<QuiltFileRead> OpenAsync(VerifiedBlobMetadata quilt, QuiltColumns columns, bool isPart, CancellationToken cancellation)
+    private async Task<QuiltFileRead> OpenAsync(VerifiedBlobMetadata quilt, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
     {
         try
         {
-            return await aggregator.OpenFileAsync(quilt, columns, isPart, cancellation);
+            return await aggregator.OpenFileAsync(quilt, columns, isPart, cancellationToken);
         }
         catch (InvalidQuiltException nothing)
         {

@@ -54,7 +54,7 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
     {
         Quilt? quilt = null;
         // Others wait for it too: it does not end with its first client.
-        StoreOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, CancellationToken.None);
+        PublishOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, CancellationToken.None);
         return new StoredBatch(outcome, quilt!.Index);
 
         Task<IBlobSource> PackAsync()
@@ -74,7 +74,7 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
 /// <summary>The result of a batch.</summary>
 /// <param name="Outcome">The outcome for its quilt.</param>
 /// <param name="Index">Where each file lies.</param>
-internal sealed record StoredBatch(StoreOutcome Outcome, QuiltIndex Index);
+internal sealed record StoredBatch(PublishOutcome Outcome, QuiltIndex Index);
 
 /// <summary>Small files of several clients on their way into one quilt.</summary>
 /// <param name="maxFiles">How many one quilt holds.</param>

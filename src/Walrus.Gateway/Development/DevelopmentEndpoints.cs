@@ -52,7 +52,7 @@ internal sealed class DevelopmentEndpoints(
     {
         using JsonDocument body = await ReadBodyAsync(http);
         NodeFault fault = ReadFault(body.RootElement);
-        await SwitchAsync(http, (index, cancellation) => nodes.InjectAsync(index, fault, cancellation));
+        await SwitchAsync(http, (index, cancellationToken) => nodes.InjectAsync(index, fault, cancellationToken));
     }
 
     private static NodeFault ReadFault(JsonElement body)

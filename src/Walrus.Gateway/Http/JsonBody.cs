@@ -9,7 +9,7 @@ internal static class JsonBody
     private const int MaxBytes = 1 << 20;
 
     /// <exception cref="RefusalException">There is no JSON.</exception>
-    public static async Task<JsonDocument> ReadAsync(HttpRequest request, CancellationToken cancellation)
+    public static async Task<JsonDocument> ReadAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         if (!request.HasJsonContentType())
             throw new RefusalException(StatusCodes.Status415UnsupportedMediaType, "the body must be JSON, with Content-Type: application/json");
@@ -17,7 +17,7 @@ internal static class JsonBody
         ServerBodyLimit.Lift(request.HttpContext);
         using MemoryStream body = new();
         byte[] piece = new byte[16 << 10];
-        for (int count; (count = await request.Body.ReadAsync(piece, cancellation)) > 0;)
+        for (int count; (count = await request.Body.ReadAsync(piece, cancellationToken)) > 0;)
         {
             if (body.Length + count > MaxBytes)
                 throw new RefusalException(StatusCodes.Status413PayloadTooLarge, $"the body exceeds the limit of {MaxBytes} bytes");

@@ -40,14 +40,14 @@ internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, Le
     }
 
     /// <summary>The block's events, or null when they are not kept here.</summary>
-    private async Task<IReadOnlyList<LedgerEvent>?> EventsAsync(Block block, List<TransactionEffects?> effects, CancellationToken cancellation)
+    private async Task<IReadOnlyList<LedgerEvent>?> EventsAsync(Block block, List<TransactionEffects?> effects, CancellationToken cancellationToken)
     {
         // Block 0 has events without transactions.
         if (block.Header.Height > 0 && !effects.Contains(null))
             return [.. effects.SelectMany(static known => known!.Events)];
         try
         {
-            return await history.OfBlockAsync(block.Header.Height, cancellation);
+            return await history.OfBlockAsync(block.Header.Height, cancellationToken);
         }
         catch (EventsUnreadableException unreadable)
         {

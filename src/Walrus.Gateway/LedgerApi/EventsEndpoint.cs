@@ -55,11 +55,11 @@ internal sealed class EventQuery
 
     /// <summary>Up to <paramref name="limit"/> events from a position on, and the position to continue from.</summary>
     /// <exception cref="RefusalException">They are not kept here, or cannot be read.</exception>
-    public async Task<(List<LedgerEvent> Events, ulong Next)> PageAsync(LedgerHistory history, ulong from, int limit, CancellationToken cancellation)
+    public async Task<(List<LedgerEvent> Events, ulong Next)> PageAsync(LedgerHistory history, ulong from, int limit, CancellationToken cancellationToken)
     {
         List<LedgerEvent> page = [];
         ulong next = from;
-        foreach (LedgerEvent item in await ReadAsync(history, from, _kinds is null ? limit : MaxScanned, cancellation))
+        foreach (LedgerEvent item in await ReadAsync(history, from, _kinds is null ? limit : MaxScanned, cancellationToken))
         {
             if (page.Count == limit)
                 break;
@@ -71,11 +71,11 @@ internal sealed class EventQuery
         return (page, next);
     }
 
-    private static async Task<IReadOnlyList<LedgerEvent>> ReadAsync(LedgerHistory history, ulong from, int limit, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<LedgerEvent>> ReadAsync(LedgerHistory history, ulong from, int limit, CancellationToken cancellationToken)
     {
         try
         {
-            return await history.ReadAsync(from, limit, cancellation);
+            return await history.ReadAsync(from, limit, cancellationToken);
         }
         catch (EventsNotKeptException gone)
         {

@@ -56,22 +56,22 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
         }
     }
 
-    private async Task<SubmissionReply> SendAsync(LedgerSubmission submission, CancellationToken cancellation)
+    private async Task<SubmissionReply> SendAsync(LedgerSubmission submission, CancellationToken cancellationToken)
     {
         long started = clock.GetTimestamp();
         while (true)
         {
             try
             {
-                return await ledger.SubmitAsync(submission).WaitAsync(cancellation);
+                return await ledger.SubmitAsync(submission).WaitAsync(cancellationToken);
             }
-            catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellation.IsCancellationRequested)
+            catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
                 if (clock.GetElapsedTime(started) > UnknownOutcomeLimit)
                     throw Refusals.Ledger(ErrorStatus.Unavailable, "OUTCOME_UNKNOWN", $"the ledger did not answer; send the same transaction again to learn what became of it ({unknown.Message})");
             }
 
-            await Task.Delay(RetryPause, clock.Underlying, cancellation);
+            await Task.Delay(RetryPause, clock.Underlying, cancellationToken);
         }
     }
 

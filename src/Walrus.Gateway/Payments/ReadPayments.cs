@@ -23,40 +23,40 @@ internal sealed class ReadPayments(
 
     /// <summary>Lets a read of <paramref name="bytes"/> unencoded bytes in; to be disposed when it has ended, however it did.</summary>
     /// <exception cref="RefusalException">No voucher covers it; or too much stands unpaid, and the ledger does not take the settlement.</exception>
-    public async ValueTask<PaidRead> AdmitAsync(HttpRequest request, long bytes, CancellationToken cancellation)
+    public async ValueTask<PaidRead> AdmitAsync(HttpRequest request, long bytes, CancellationToken cancellationToken)
     {
         if (bytes == 0 || Now().Price == 0)
             return PaidRead.Free;
         SignedVoucher voucher = VoucherOf(request, (ulong)bytes);
         try
         {
-            return await AdmitAsync(voucher, (ulong)bytes, cancellation);
+            return await AdmitAsync(voucher, (ulong)bytes, cancellationToken);
         }
         catch (RefusalException refused) when (refused.Reason is Reason.EChannelNotFound or Reason.EWrongChannel or Reason.EChannelOverdrawn)
         {
             // The reader may have paid in a moment ago: a miss is only a miss after catching up (interfaces 7.3).
-            await replica.RequireCaughtUpAsync(cancellation);
+            await replica.RequireCaughtUpAsync(cancellationToken);
         }
 
-        return await AdmitAsync(voucher, (ulong)bytes, cancellation);
+        return await AdmitAsync(voucher, (ulong)bytes, cancellationToken);
     }
 
     /// <summary>This gateway's terms and the state of a reader's channel.</summary>
-    public async ValueTask<PaymentTerms> TermsForAsync(Address reader, CancellationToken cancellation)
+    public async ValueTask<PaymentTerms> TermsForAsync(Address reader, CancellationToken cancellationToken)
     {
         if (accounts.Find(reader) is null)
-            await replica.RequireCaughtUpAsync(cancellation);
+            await replica.RequireCaughtUpAsync(cancellationToken);
         return TermsFor(accounts.Find(reader), 0);
     }
 
-    private async Task<PaidRead> AdmitAsync(SignedVoucher voucher, ulong bytes, CancellationToken cancellation)
+    private async Task<PaidRead> AdmitAsync(SignedVoucher voucher, ulong bytes, CancellationToken cancellationToken)
     {
         ReaderAccount account = accounts.Find(voucher.Reader) ?? throw Refuse(Reason.EChannelNotFound, null, bytes);
-        await account.Turn.WaitAsync(cancellation);
+        await account.Turn.WaitAsync(cancellationToken);
         try
         {
             Accept(account, voucher, bytes);
-            await ReserveAsync(account, bytes, cancellation);
+            await ReserveAsync(account, bytes, cancellationToken);
             PaidRead read = new(account, bytes);
             try
             {
@@ -93,7 +93,7 @@ internal sealed class ReadPayments(
         }
     }
 
-    private async Task ReserveAsync(ReaderAccount account, ulong bytes, CancellationToken cancellation)
+    private async Task ReserveAsync(ReaderAccount account, ulong bytes, CancellationToken cancellationToken)
     {
         for (int attempt = 1; !account.TryReserve(bytes); attempt++)
         {
@@ -102,7 +102,7 @@ internal sealed class ReadPayments(
             try
             {
                 // Settling continues if this reader gives up: others wait for it too.
-                await settler.SettleAsync(CancellationToken.None).WaitAsync(SettlementLimit, clock.Underlying, cancellation);
+                await settler.SettleAsync(CancellationToken.None).WaitAsync(SettlementLimit, clock.Underlying, cancellationToken);
             }
             catch (Exception failed) when (failed is not OperationCanceledException)
             {

@@ -18,30 +18,30 @@ internal sealed partial class ReadSettlement(LedgerReplica replica, ReaderAccoun
 {
     /// <summary>Settles those that can be settled.</summary>
     /// <exception cref="LedgerRefusedException">The ledger refuses the transaction, and not for one of the vouchers.</exception>
-    public async Task RunAsync(IReadOnlyList<UnsettledVoucher> vouchers, CancellationToken cancellation)
+    public async Task RunAsync(IReadOnlyList<UnsettledVoucher> vouchers, CancellationToken cancellationToken)
     {
         List<UnsettledVoucher> good = [.. vouchers.Where(IsGood)];
         if (good.Count == 0)
             return;
         try
         {
-            await SubmitAsync(good, cancellation);
+            await SubmitAsync(good, cancellationToken);
         }
         catch (LedgerRefusedException refused) when (IsOfVoucher(refused.Reason))
         {
             // Something moved between the check and the block: one of them is to blame.
             foreach (UnsettledVoucher voucher in good)
-                await RunSinglyAsync(voucher, cancellation);
+                await RunSinglyAsync(voucher, cancellationToken);
         }
     }
 
-    private async Task RunSinglyAsync(UnsettledVoucher voucher, CancellationToken cancellation)
+    private async Task RunSinglyAsync(UnsettledVoucher voucher, CancellationToken cancellationToken)
     {
         if (!IsGood(voucher))
             return;
         try
         {
-            await SubmitAsync([voucher], cancellation);
+            await SubmitAsync([voucher], cancellationToken);
         }
         catch (LedgerRefusedException refused) when (IsOfVoucher(refused.Reason))
         {
@@ -49,10 +49,10 @@ internal sealed partial class ReadSettlement(LedgerReplica replica, ReaderAccoun
         }
     }
 
-    private async Task SubmitAsync(IReadOnlyList<UnsettledVoucher> vouchers, CancellationToken cancellation)
+    private async Task SubmitAsync(IReadOnlyList<UnsettledVoucher> vouchers, CancellationToken cancellationToken)
     {
         SettleReads command = new([.. vouchers.Select(static unsettled => unsettled.Voucher)], [.. Claim(vouchers)]);
-        await submitter.SubmitAsync(new TransactionBuilder().Add(command), cancellation);
+        await submitter.SubmitAsync(new TransactionBuilder().Add(command), cancellationToken);
         foreach (UnsettledVoucher settled in vouchers)
             settled.Account.Settled(settled, accounts.FindChannel(settled.Account));
         // All are counted as settled before any is kept: a full disk must not have them settled again.

@@ -28,15 +28,15 @@ internal sealed partial class ReadSettler(
 
     /// <summary>Settles every voucher that is accepted when the call begins.</summary>
     /// <exception cref="LedgerRefusedException">The ledger refuses the settlement, and not for one of its vouchers.</exception>
-    public Task SettleAsync(CancellationToken cancellation) => SettleAsync(whileReading: true, cancellation);
+    public Task SettleAsync(CancellationToken cancellationToken) => SettleAsync(whileReading: true, cancellationToken);
 
-    private async Task SettleAsync(bool whileReading, CancellationToken cancellation)
+    private async Task SettleAsync(bool whileReading, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellation);
+        await _turn.WaitAsync(cancellationToken);
         try
         {
             foreach (UnsettledVoucher[] batch in accounts.Unsettled(whileReading).Chunk(options.BatchVouchers))
-                await settlement.RunAsync(batch, cancellation);
+                await settlement.RunAsync(batch, cancellationToken);
         }
         finally
         {
@@ -109,13 +109,13 @@ internal sealed partial class ReadSettler(
     }
 
     /// <summary>Runs a step that may fail without stopping the settler: stored vouchers are tried again.</summary>
-    private async Task TryAsync(Func<CancellationToken, Task> work, CancellationToken cancellation)
+    private async Task TryAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         try
         {
-            await work(cancellation);
+            await work(cancellationToken);
         }
-        catch (Exception failed) when (!cancellation.IsCancellationRequested)
+        catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
         {
             Log.Failed(logger, failed);
         }

@@ -17,9 +17,9 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
     public UnpaidTotal Unpaid { get; } = new(options.BatchBytes);
 
     /// <summary>Takes up what an earlier process kept.</summary>
-    public async Task LoadAsync(CancellationToken cancellation)
+    public async Task LoadAsync(CancellationToken cancellationToken)
     {
-        foreach (StoredVoucher voucher in await store.LoadAsync(cancellation))
+        foreach (StoredVoucher voucher in await store.LoadAsync(cancellationToken))
             _stored[voucher.Latest.Reader] = voucher;
     }
 

@@ -17,22 +17,22 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
     /// <summary>Returns the result of the first attempt that finishes within its epoch.</summary>
     /// <param name="work">One attempt.</param>
     /// <param name="noteEpochEnd">Called for every epoch that ended too early.</param>
-    /// <param name="cancellation">Gives up.</param>
-    public async Task<T> RunAsync<T>(Func<CommitteeSnapshot, CancellationToken, Task<T>> work, Action<Epoch> noteEpochEnd, CancellationToken cancellation)
+    /// <param name="cancellationToken">Gives up.</param>
+    public async Task<T> RunAsync<T>(Func<CommitteeSnapshot, CancellationToken, Task<T>> work, Action<Epoch> noteEpochEnd, CancellationToken cancellationToken)
     {
         while (true)
         {
             CommitteeSnapshot committee = committees.Current;
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             Task watching = CancelAtEndAsync(committee.Epoch, stop);
             try
             {
                 return await work(committee, stop.Token);
             }
-            catch (Exception stale) when (!cancellation.IsCancellationRequested && MayBeStale(stale))
+            catch (Exception stale) when (!cancellationToken.IsCancellationRequested && MayBeStale(stale))
             {
                 // Nodes may know of the next epoch before this process does.
-                await replica.CatchUpAsync(cancellation);
+                await replica.CatchUpAsync(cancellationToken);
                 if (!IsOver(committee.Epoch))
                     throw;
                 noteEpochEnd(committee.Epoch);

@@ -43,11 +43,11 @@ internal sealed partial class Publisher(
 
     /// <summary>Stores the bytes, which are in use until the task completes. Equal stores that overlap, at any gateway, are carried out once.</summary>
     /// <exception cref="RefusalException">The ledger does not sell so many epochs, the blob is blocked here, or an equal store failed.</exception>
-    public Task<StoreOutcome> StoreAsync(IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken) =>
+    public Task<PublishOutcome> StoreAsync(IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken) =>
         StoreAsync(() => Task.FromResult(source), request, arrival, cancellationToken);
 
     /// <summary>Stores bytes that are assembled only when the limiter admits the store.</summary>
-    public async Task<StoreOutcome> StoreAsync(Func<Task<IBlobSource>> assemble, StoreRequest request, Arrival arrival, CancellationToken cancellationToken)
+    public async Task<PublishOutcome> StoreAsync(Func<Task<IBlobSource>> assemble, StoreRequest request, Arrival arrival, CancellationToken cancellationToken)
     {
         RequireLifetime(request.Epochs);
         IBlobSource source;
@@ -91,7 +91,7 @@ internal sealed partial class Publisher(
     }
 
     /// <summary>A waiting store holds only its body. If it gets the lead, it encodes what the nodes still lack.</summary>
-    private async Task<StoreOutcome> WaitAsync(StoreTicket store, IBlobSource source, CancellationToken cancellationToken)
+    private async Task<PublishOutcome> WaitAsync(StoreTicket store, IBlobSource source, CancellationToken cancellationToken)
     {
         while (!store.Leads)
         {
@@ -107,7 +107,7 @@ internal sealed partial class Publisher(
     }
 
     /// <summary>The leader's work. Each step returns null if the ledger has overtaken its plan.</summary>
-    private async Task<StoreOutcome> RunAsync(StoreTicket store, SendSlivers send, CancellationToken cancellationToken)
+    private async Task<PublishOutcome> RunAsync(StoreTicket store, SendSlivers send, CancellationToken cancellationToken)
     {
         for (int plans = 0; plans < MaxPlans; plans++)
         {
@@ -121,9 +121,9 @@ internal sealed partial class Publisher(
                 step = await RegisterAsync(store, registration, fence);
             if (step is StoreStep.Certify certification)
                 step = await UploadAndCertifyAsync(store, certification, send, cancellationToken);
-            if (step is not StoreStep.Done(StoreOutcome outcome))
+            if (step is not StoreStep.Done(PublishOutcome outcome))
                 continue;
-            if (store.Burns && outcome is StoreOutcome.NewlyCreated created)
+            if (store.Burns && outcome is PublishOutcome.NewlyCreated created)
                 await BurnAsync(created.Blob.Id);
             return outcome;
         }
@@ -134,7 +134,7 @@ internal sealed partial class Publisher(
     private async Task<StoreStep?> ExtendAsync(StoreTicket store, StoreStep.Extend step, PaymentFence fence)
     {
         BlobObject blob = step.Blob;
-        StoreStep.Done unchanged = new(new StoreOutcome.AlreadyCertified(blob.BlobId, null, blob.Id, blob.End));
+        StoreStep.Done unchanged = new(new PublishOutcome.AlreadyCertified(blob.BlobId, null, blob.Id, blob.End));
         List<Command> commands = [.. store.Request.Attributes.Pairs
             .Where(pair => blob.Attributes?.Find(pair.Key) != pair.Value)
             .Select(pair => new SetAttribute(blob.Id, pair.Key, pair.Value))];
@@ -228,7 +228,7 @@ internal sealed partial class Publisher(
     {
         BlobObject found = replica.Read(machine => machine.FindBlobObject(shared ?? id))
             ?? throw new InvalidOperationException($"The blob object {id} is certified, but not on the ledger.");
-        return new StoreStep.Done(StoreOutcome.NewlyCreated.Of(found, operation, cost, shared));
+        return new StoreStep.Done(PublishOutcome.NewlyCreated.Of(found, operation, cost, shared));
     }
 
     /// <summary>The blob is stored whether or not the ledger accepts this.</summary>

@@ -54,8 +54,8 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
                 return;
             }
 
-            StoreOutcome outcome = await publisher.StoreAsync(upload.Spool, request, arrival, http.RequestAborted);
-            await http.JsonAsync(json => StoreOutcomeJson.Write(json, outcome), StoreOutcomeJson.CodeOf(outcome));
+            PublishOutcome outcome = await publisher.StoreAsync(upload.Spool, request, arrival, http.RequestAborted);
+            await http.JsonAsync(json => PublishOutcomeJson.Write(json, outcome), PublishOutcomeJson.CodeOf(outcome));
         });
     }
 
@@ -72,8 +72,8 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
             await using Upload upload = await ReceiveAsync(http, body);
             Quilt? quilt = null;
             // Packed when its turn comes: until then a quilt takes nothing but the room of its body.
-            StoreOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, http.RequestAborted);
-            await http.JsonAsync(json => QuiltAnswer.Write(json, outcome, quilt!.Index.Patches), StoreOutcomeJson.CodeOf(outcome));
+            PublishOutcome outcome = await publisher.StoreAsync(PackAsync, request, arrival, http.RequestAborted);
+            await http.JsonAsync(json => QuiltAnswer.Write(json, outcome, quilt!.Index.Patches), PublishOutcomeJson.CodeOf(outcome));
 
             async Task<IBlobSource> PackAsync()
             {
@@ -87,7 +87,7 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
     private async Task StoreBatchedAsync(HttpContext http, Upload upload, StoreRequest request, Arrival arrival)
     {
         (StoredBatch batch, string name) = await batches.StoreAsync(upload.Spool, request, arrival);
-        await http.JsonAsync(json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), StoreOutcomeJson.CodeOf(batch.Outcome));
+        await http.JsonAsync(json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), PublishOutcomeJson.CodeOf(batch.Outcome));
     }
 
     /// <summary>With a <c>Content-Disposition</c>, the blob object gets the name and type of the file.</summary>

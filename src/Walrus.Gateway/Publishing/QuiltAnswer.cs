@@ -15,6 +15,6 @@ internal static class QuiltAnswer
     /// <param name="json">Where to.</param>
     /// <param name="outcome">The outcome for the blob.</param>
     /// <param name="files">Those that the client stored.</param>
-    public static void Write(Utf8JsonWriter json, StoreOutcome outcome, IEnumerable<QuiltPatch> files) =>
-        ApiJson.Write(json, new QuiltStoreResultBody(StoreOutcomeJson.ToBody(outcome), StoredPatchBody.Of(outcome.BlobId, files)));
+    public static void Write(Utf8JsonWriter json, PublishOutcome outcome, IEnumerable<QuiltPatch> files) =>
+        ApiJson.Write(json, new QuiltStoreResultBody(PublishOutcomeJson.ToBody(outcome), StoredPatchBody.Of(outcome.BlobId, files)));
 }

@@ -37,11 +37,11 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
     /// <summary>The files, in the order of the form.</summary>
     /// <exception cref="RefusalException">The form is damaged, has no file, or more than a quilt can hold.</exception>
     /// <exception cref="QuiltRefusedException">Tags are too long, or name a key twice.</exception>
-    public async Task<IReadOnlyList<QuiltInput>> ReadAsync(IBlobSource body, string boundary, CancellationToken cancellation)
+    public async Task<IReadOnlyList<QuiltInput>> ReadAsync(IBlobSource body, string boundary, CancellationToken cancellationToken)
     {
         List<(string Name, IBlobSource Contents)> files = [];
         QuiltFormTags tags = QuiltFormTags.None;
-        await foreach ((string name, IBlobSource contents) in PartsAsync(body, boundary, cancellation))
+        await foreach ((string name, IBlobSource contents) in PartsAsync(body, boundary, cancellationToken))
         {
             if (name == Metadata)
                 tags = QuiltFormTags.Read(contents);
@@ -57,23 +57,23 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
     }
 
     private static async IAsyncEnumerable<(string Name, IBlobSource Contents)> PartsAsync(
-        IBlobSource body, string boundary, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)
+        IBlobSource body, string boundary, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await using SourceStream stream = new(body);
         MultipartReader reader = new(boundary, stream) { HeadersLengthLimit = MaxHeaderBytes };
-        while (await NextAsync(reader, cancellation) is { } part)
+        while (await NextAsync(reader, cancellationToken) is { } part)
         {
             string name = PartName.Read(part.ContentDisposition) ?? throw Refusals.Invalid("a part of the form has no name");
-            long length = await LengthOfAsync(part, cancellation);
+            long length = await LengthOfAsync(part, cancellationToken);
             yield return (name, new SourceSlice(body, part.BaseStreamOffset!.Value, length));
         }
     }
 
-    private static async Task<MultipartSection?> NextAsync(MultipartReader reader, CancellationToken cancellation)
+    private static async Task<MultipartSection?> NextAsync(MultipartReader reader, CancellationToken cancellationToken)
     {
         try
         {
-            return await reader.ReadNextSectionAsync(cancellation);
+            return await reader.ReadNextSectionAsync(cancellationToken);
         }
         catch (Exception damaged) when (damaged is IOException or InvalidDataException)
         {
@@ -81,11 +81,11 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
         }
     }
 
-    private static async Task<long> LengthOfAsync(MultipartSection part, CancellationToken cancellation)
+    private static async Task<long> LengthOfAsync(MultipartSection part, CancellationToken cancellationToken)
     {
         try
         {
-            await part.Body.DrainAsync(cancellation);
+            await part.Body.DrainAsync(cancellationToken);
             return part.Body.Position;
         }
         catch (Exception damaged) when (damaged is IOException or InvalidDataException)

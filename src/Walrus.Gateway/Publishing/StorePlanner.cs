@@ -12,7 +12,7 @@ namespace Walrus.Gateway.Publishing;
 internal abstract record StoreStep
 {
     /// <summary>None: the ledger has the answer.</summary>
-    public sealed record Done(StoreOutcome Outcome) : StoreStep;
+    public sealed record Done(PublishOutcome Outcome) : StoreStep;
 
     /// <summary>Extend a certified object of the account. The nodes have its data.</summary>
     public sealed record Extend(BlobObject Blob, uint Epochs) : StoreStep;
@@ -54,16 +54,16 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
         return new StoreStep.Certify(owned.Id, operation, Cost: 0);
     }
 
-    private StoreOutcome? FindOutcome(BlobInfo info)
+    private PublishOutcome? FindOutcome(BlobInfo info)
     {
         if (_request.Key?.Find(machine, store.Blob) is { } retried)
-            return new StoreOutcome.AlreadyCertified(store.Blob, null, retried.Id, retried.Blob.End);
+            return new PublishOutcome.AlreadyCertified(store.Blob, null, retried.Id, retried.Blob.End);
         if (info.Invalid is { } invalid)
-            return new StoreOutcome.MarkedInvalid(store.Blob, Reference(invalid.Event));
+            return new PublishOutcome.MarkedInvalid(store.Blob, Reference(invalid.Event));
         if (info.Objects.Values.Select(AsUnreportedResult).FirstOrDefault(static result => result is not null) is { } unreported)
             return unreported;
         return _request is { Permanent: true, Force: false } && info.PermanentCertified is { } copy && copy.End >= _end
-            ? new StoreOutcome.AlreadyCertified(store.Blob, Reference(copy.Event), null, copy.End)
+            ? new PublishOutcome.AlreadyCertified(store.Blob, Reference(copy.Event), null, copy.End)
             : null;
     }
 
@@ -71,7 +71,7 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
     /// The result of an equal store whose gateway died between the certificate and its report: an object exactly as requested, certified
     /// after this request arrived, that the blob's grain does not know.
     /// </summary>
-    private StoreOutcome.NewlyCreated? AsUnreportedResult(BlobObjectInfo known)
+    private PublishOutcome.NewlyCreated? AsUnreportedResult(BlobObjectInfo known)
     {
         if (known.CertifiedEpoch is null || known.Deletable == _request.Permanent || !IsRequestedEnd(known.End)
             || FindEffectsSinceArrival(known.Event) is not { } effects || store.Taken.Contains(known.Id)
@@ -84,7 +84,7 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
         return machine.FindBlobObject(shared ?? known.Id) is { } found && found.Id == known.Id
             && (_request.Share ? shared is not null && shared != known.Id : found.Owner == (_request.Receiver ?? store.Account))
             && _request.Attributes.Equals(found.Attributes ?? BlobAttributes.Empty)
-                ? StoreOutcome.NewlyCreated.Of(found, FromScratch, cost: 0, shared)
+                ? PublishOutcome.NewlyCreated.Of(found, FromScratch, cost: 0, shared)
                 : null;
     }
 

@@ -56,7 +56,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
 
     /// <summary>Returns the result of an equal store; null if this one <see cref="Leads"/> or has to ask again.</summary>
     /// <exception cref="RefusalException">An equal store has failed.</exception>
-    public async Task<StoreOutcome?> JoinAsync(bool wait, CancellationToken cancellationToken)
+    public async Task<PublishOutcome?> JoinAsync(bool wait, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         // An abandoned call could be given the lead and block the blob until the lease expires.
@@ -75,16 +75,16 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     }
 
     /// <summary>Runs the store while it renews the lease, then reports to the grain.</summary>
-    public async Task<StoreOutcome> LeadAsync(Func<Task<StoreOutcome>> store)
+    public async Task<PublishOutcome> LeadAsync(Func<Task<PublishOutcome>> store)
     {
         PeriodicTimer timer = new(RenewalPeriod, time);
         Task renewing = RenewAsync(timer);
         SharedResult? result = null;
         try
         {
-            StoreOutcome outcome = await store();
+            PublishOutcome outcome = await store();
             // The next leader reads any other outcome from the ledger.
-            if (outcome is StoreOutcome.NewlyCreated created)
+            if (outcome is PublishOutcome.NewlyCreated created)
                 result = new SharedResult(ToShared(created));
             return outcome;
         }
@@ -122,7 +122,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
 
     private bool Exists(CreatedBlob created) => replica.Read(machine => machine.FindBlobObject(created.SharedBlob ?? created.Id)) is { CertifiedEpoch: not null };
 
-    private static CreatedBlob ToShared(StoreOutcome.NewlyCreated created)
+    private static CreatedBlob ToShared(PublishOutcome.NewlyCreated created)
     {
         (LedgerBlob blob, LedgerStorage space) = (created.Blob, created.Blob.Storage);
         uint extended = (created.Operation as ResourceOperation.ReuseAndExtend)?.EpochsExtended ?? 0;
@@ -130,7 +130,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
             blob.Id, blob.RegisteredEpoch, blob.CertifiedEpoch, space.Id, space.Start, space.End, space.Size, created.Operation.Name, extended, created.Cost, created.SharedBlob);
     }
 
-    private StoreOutcome.NewlyCreated ToOutcome(CreatedBlob created)
+    private PublishOutcome.NewlyCreated ToOutcome(CreatedBlob created)
     {
         ResourceOperation[] operations =
         [
@@ -143,7 +143,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         LedgerBlob blob = new(
             created.Id, Blob, (ulong)Metadata.UnencodedLength, created.RegisteredEpoch, created.CertifiedEpoch, Deletable: !Request.Permanent,
             new LedgerStorage(created.Storage, created.Start, created.End, created.StorageSize), Attributes: []);
-        return new StoreOutcome.NewlyCreated(blob, operations.Single(operation => operation.Name == created.Operation), created.Cost, created.SharedBlob);
+        return new PublishOutcome.NewlyCreated(blob, operations.Single(operation => operation.Name == created.Operation), created.Cost, created.SharedBlob);
     }
 
     [LoggerMessage(3, LogLevel.Information, "The grain of blob {Blob} did not answer, so waiting stores will read this one's progress from the ledger: {Cause}")]

@@ -18,11 +18,11 @@ internal sealed partial class UploadRelay(
     /// <summary>Refuses what no node would confirm. It needs no body, so that none is sent for nothing.</summary>
     /// <exception cref="RefusalException">The blob is not registered in this way.</exception>
     /// <exception cref="LedgerBehindException">The replica is too far behind to tell.</exception>
-    public async ValueTask RequireRegisteredAsync(RelayRequest request, CancellationToken cancellation)
+    public async ValueTask RequireRegisteredAsync(RelayRequest request, CancellationToken cancellationToken)
     {
         if (IsRegistered(request))
             return;
-        await replica.RequireCaughtUpAsync(cancellation);
+        await replica.RequireCaughtUpAsync(cancellationToken);
         if (!IsRegistered(request))
             throw request.NotRegistered();
     }
@@ -30,16 +30,16 @@ internal sealed partial class UploadRelay(
     /// <summary>The quorum's confirmations.</summary>
     /// <exception cref="RefusalException">The body is another blob.</exception>
     /// <exception cref="InsufficientConfirmationsException">Too few nodes confirmed.</exception>
-    public async Task<ConfirmationCertificate> StoreAsync(IBlobSource source, RelayRequest request, CancellationToken cancellation)
+    public async Task<ConfirmationCertificate> StoreAsync(IBlobSource source, RelayRequest request, CancellationToken cancellationToken)
     {
-        using IDisposable lease = await limiter.AcquireAsync(1, cancellation);
-        using PreparedBlob prepared = await uploader.PrepareAsync(committees.Current.Parameters, source, cancellation);
+        using IDisposable lease = await limiter.AcquireAsync(1, cancellationToken);
+        using PreparedBlob prepared = await uploader.PrepareAsync(committees.Current.Parameters, source, cancellationToken);
         if (prepared.Metadata.BlobId != request.Blob)
             throw RefusalException.Malformed($"the body is blob {prepared.Metadata.BlobId}, not {request.Blob}");
         return await _committeeWork.RunAsync(
             async (committee, stop) => (await uploader.UploadAsync(prepared, committee, request.Persistence, uploader.Deadline, stop)).Certificate,
             ended => Log.EpochChanged(logger, request.Blob, ended),
-            cancellation);
+            cancellationToken);
     }
 
     private bool IsRegistered(RelayRequest request) => replica.Read(

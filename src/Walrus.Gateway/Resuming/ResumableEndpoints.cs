@@ -154,8 +154,8 @@ internal sealed class ResumableEndpoints(
         try
         {
             // It continues without its client, which finds the answer when it returns.
-            StoreOutcome outcome = await publisher.StoreAsync(turn, request with { Key = key, Attributes = key.AddTo(BlobAttributes.Empty) }, publisher.Now(), CancellationToken.None);
-            turn.End(StoreOutcomeJson.CodeOf(outcome), Encoding.UTF8.GetString(WalrusJson.ToUtf8(json => StoreOutcomeJson.Write(json, outcome))));
+            PublishOutcome outcome = await publisher.StoreAsync(turn, request with { Key = key, Attributes = key.AddTo(BlobAttributes.Empty) }, publisher.Now(), CancellationToken.None);
+            turn.End(PublishOutcomeJson.CodeOf(outcome), Encoding.UTF8.GetString(WalrusJson.ToUtf8(json => PublishOutcomeJson.Write(json, outcome))));
         }
         finally
         {

@@ -146,7 +146,7 @@ internal sealed class UploadTurn(ResumableUpload upload, SafeFileHandle body, Sp
 
     /// <summary>Appends bytes.</summary>
     /// <exception cref="SpoolFullException">There is no room for them.</exception>
-    public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
+    public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         IsTooLong |= Length + bytes.Length > upload.Record.Length;
         if (IsTooLong)
@@ -154,7 +154,7 @@ internal sealed class UploadTurn(ResumableUpload upload, SafeFileHandle body, Sp
         space.TakeDisk(bytes.Length);
         try
         {
-            await RandomAccess.WriteAsync(body, bytes, Length, cancellation);
+            await RandomAccess.WriteAsync(body, bytes, Length, cancellationToken);
         }
         catch
         {

@@ -85,14 +85,14 @@ public sealed class AccountSubmitter
     }
 
     private async Task<SubmissionReply> SignAndSendAsync(
-        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellation)
+        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellationToken)
     {
         SignedTransaction signed = await SignAsync(commands);
         try
         {
-            SubmissionReply reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellation);
+            SubmissionReply reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellationToken);
             // A nonce is free again when the replica knows whether it was used.
-            await _replica.WaitForPositionAsync(reply.Head, cancellation);
+            await _replica.WaitForPositionAsync(reply.Head, cancellationToken);
             return reply;
         }
         finally
@@ -152,18 +152,18 @@ public sealed class AccountSubmitter
     }
 
     private async Task<SubmissionReply> SendAsync(
-        LedgerSubmission submission, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellation)
+        LedgerSubmission submission, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellationToken)
     {
         long started = _time.GetTimestamp();
         while (true)
         {
             try
             {
-                SubmissionReply reply = await by(submission).WaitAsync(cancellation);
+                SubmissionReply reply = await by(submission).WaitAsync(cancellationToken);
                 _replica.Answering.Clear();
                 return reply;
             }
-            catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellation.IsCancellationRequested)
+            catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
                 TimeSpan waited = _time.GetElapsedTime(started);
                 if (waited > NormalPause)
@@ -172,7 +172,7 @@ public sealed class AccountSubmitter
                     throw new LedgerSilentException(unknown);
             }
 
-            await Task.Delay(RetryPause, _time, cancellation);
+            await Task.Delay(RetryPause, _time, cancellationToken);
         }
     }
 }

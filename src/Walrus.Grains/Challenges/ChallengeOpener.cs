@@ -47,7 +47,7 @@ internal sealed partial class ChallengeOpener(
     }
 
     /// <summary>Opens the round that waits for it. Returns when to look again; null: when the ledger moves.</summary>
-    private async Task<TimeSpan?> TryOpenAsync(CancellationToken cancellation)
+    private async Task<TimeSpan?> TryOpenAsync(CancellationToken cancellationToken)
     {
         if (replica.Read(FindUnopened) is not { } round)
             return null;
@@ -56,10 +56,10 @@ internal sealed partial class ChallengeOpener(
             return round.WithoutChainMs > now ? TimeSpan.FromMilliseconds(round.WithoutChainMs - now) : null;
         try
         {
-            await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new OpenChallenge(round.Epoch, round.Number, preimage)), cancellation);
+            await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new OpenChallenge(round.Epoch, round.Number, preimage)), cancellationToken);
             return null;
         }
-        catch (Exception failure) when (!cancellation.IsCancellationRequested)
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             // Another process opened it, or it is over: the next attempt shows which.
             Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);

@@ -24,17 +24,17 @@ public sealed class ChallengePace(LedgerReplica replica, CommitteeDirectory comm
     }
 
     /// <summary>Waits until the nodes have done what is due.</summary>
-    internal async Task SettleAsync(CancellationToken cancellation)
+    internal async Task SettleAsync(CancellationToken cancellationToken)
     {
         long position;
         do
         {
-            await WaitForOpeningAsync(cancellation);
+            await WaitForOpeningAsync(cancellationToken);
             position = replica.Position;
             IEnumerable<string> here = committees.Current.Members.Select(static member => member.Name).Where(nodes.Hosts);
-            bool[] waiting = await Task.WhenAll(here.Select(node => SettleAsync(node, position))).WaitAsync(cancellation);
+            bool[] waiting = await Task.WhenAll(here.Select(node => SettleAsync(node, position))).WaitAsync(cancellationToken);
             _isWaiting = waiting.Any(static isWaiting => isWaiting);
-            await replica.CatchUpAsync(cancellation);
+            await replica.CatchUpAsync(cancellationToken);
         }
         while (replica.Position != position);
     }
@@ -53,16 +53,16 @@ public sealed class ChallengePace(LedgerReplica replica, CommitteeDirectory comm
     }
 
     /// <summary>A round that has its nonces is opened in a moment, unless the process that can do it is away.</summary>
-    private async Task WaitForOpeningAsync(CancellationToken cancellation)
+    private async Task WaitForOpeningAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(OpeningLimit, clock.Underlying);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
             for (Task moved = replica.NextMove(); replica.Read(HasNonces); moved = replica.NextMove())
                 await moved.WaitAsync(either.Token);
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return;
         }

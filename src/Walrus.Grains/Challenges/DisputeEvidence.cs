@@ -45,11 +45,11 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
     }
 
     private async Task<byte[]?> FindValuesAsync(
-        CommitteeMember holder, ShardIndex shard, ShardIndex other, ChallengeQuestion question, CancellationToken cancellation)
+        CommitteeMember holder, ShardIndex shard, ShardIndex other, ChallengeQuestion question, CancellationToken cancellationToken)
     {
         try
         {
-            return await clients.For(holder.Url).GetChallengeValuesAsync(committees.Current.Epoch, shard, other, question.ValuesLength, cancellation);
+            return await clients.For(holder.Url).GetChallengeValuesAsync(committees.Current.Epoch, shard, other, question.ValuesLength, cancellationToken);
         }
         catch (StorageNodeException)
         {
@@ -59,14 +59,14 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
     }
 
     private async Task<TranscriptSymbol?> FindSymbolAsync(
-        CommitteeMember holder, ShardIndex prover, ChallengedCell cell, ChallengeQuestion question, CancellationToken cancellation)
+        CommitteeMember holder, ShardIndex prover, ChallengedCell cell, ChallengeQuestion question, CancellationToken cancellationToken)
     {
         try
         {
             StorageNodeClient client = clients.For(holder.Url);
             SymbolFilter.Cells filter = new([cell.SymbolIn(question.Parameters)], cell.AxisOf(prover));
-            using PooledBytes symbols = await client.GetRecoverySymbolsAsync(cell.Blob.Id, filter, cell.Blob.SymbolSize, cancellation);
-            using PooledBytes metadata = await client.GetMetadataAsync(cell.Blob.Id, cancellation);
+            using PooledBytes symbols = await client.GetRecoverySymbolsAsync(cell.Blob.Id, filter, cell.Blob.SymbolSize, cancellationToken);
+            using PooledBytes metadata = await client.GetMetadataAsync(cell.Blob.Id, cancellationToken);
             BcsReader reader = new(symbols.Memory.Span);
             return reader.Vector<GeneralRecoverySymbol>() is [{ } symbol, ..]
                 ? new TranscriptSymbol(cell.Blob.Id, BcsFormat.ToBytes(symbol), metadata.Memory[Bytes32.Length..].ToArray())

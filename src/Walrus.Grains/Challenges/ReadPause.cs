@@ -42,17 +42,17 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
         _ => replica.Read(machine => machine.IsEligible(blob)),
     };
 
-    private async Task WaitWhileAsync(Func<bool> isHeld, CancellationToken cancellation)
+    private async Task WaitWhileAsync(Func<bool> isHeld, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(MaxWait, clock.Underlying);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
             // While a round runs there is a block every second.
             for (Task moved = replica.NextMove(); isHeld(); moved = replica.NextMove())
                 await moved.WaitAsync(either.Token);
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new ReadsPausedException();
         }

@@ -55,10 +55,10 @@ public sealed class TranscriptGatherer(
             round.Number, round.Opening!.Seed, [.. machine.ChallengedBlobs(round.Number)!.Select(blob => new TranscriptBlob(blob, machine.LengthOf(blob)))])),
     ];
 
-    private async Task<List<LedgerEvent>> ReadEventsAsync(ulong from, CancellationToken cancellation)
+    private async Task<List<LedgerEvent>> ReadEventsAsync(ulong from, CancellationToken cancellationToken)
     {
         List<LedgerEvent> found = [];
-        while (await history.ReadAsync(from, EventPage, cancellation) is { Count: > 0 } page)
+        while (await history.ReadAsync(from, EventPage, cancellationToken) is { Count: > 0 } page)
         {
             found.AddRange(page.Where(static entry => entry.Body is ChallengeNonceRevealed or ChallengeOpened or ChallengeAnswersCommitted or ChallengeDisputed));
             from = page[^1].Position + 1;
@@ -67,12 +67,12 @@ public sealed class TranscriptGatherer(
         return found;
     }
 
-    private async Task<List<TranscriptCommand>> ReadCommandsAsync(IEnumerable<LedgerEvent> events, CancellationToken cancellation)
+    private async Task<List<TranscriptCommand>> ReadCommandsAsync(IEnumerable<LedgerEvent> events, CancellationToken cancellationToken)
     {
         List<TranscriptCommand> commands = [];
         foreach (IGrouping<ulong, LedgerEvent> ofBlock in events.GroupBy(static entry => entry.Height))
         {
-            Block block = await archive.FindAsync(ofBlock.Key, cancellation) ?? throw new IOException($"The journal has no block {ofBlock.Key}.");
+            Block block = await archive.FindAsync(ofBlock.Key, cancellationToken) ?? throw new IOException($"The journal has no block {ofBlock.Key}.");
             IEnumerable<uint> transactions = ofBlock.Select(static entry => entry.TransactionIndex).Distinct();
             commands.AddRange(transactions
                 .SelectMany(index => block.Transactions[(int)index].Transaction.Commands).Select(Describe).OfType<TranscriptCommand>());
@@ -92,14 +92,14 @@ public sealed class TranscriptGatherer(
     };
 
     private async Task<TranscriptRound> GatherAsync(
-        OpenedQuestion opened, EpochChallenge challenge, CommitteeSnapshot committee, List<TranscriptCommand> commands, CancellationToken cancellation)
+        OpenedQuestion opened, EpochChallenge challenge, CommitteeSnapshot committee, List<TranscriptCommand> commands, CancellationToken cancellationToken)
     {
         Dictionary<ShardIndex, ShardAnswers> answers = [];
         foreach (CommitteeMember member in committee.Members.Where(member => challenge.Answered.TryGetValue(member.NodeId, out byte answered) && answered == opened.Round))
         {
             foreach (ShardIndex shard in member.Shards.Where(challenge.Commitments.ContainsKey))
             {
-                if (await FindAnswersAsync(committee.Epoch, member, shard, challenge.Commitments[shard], cancellation) is { } shown)
+                if (await FindAnswersAsync(committee.Epoch, member, shard, challenge.Commitments[shard], cancellationToken) is { } shown)
                     answers.Add(shard, shown);
             }
         }
@@ -111,7 +111,7 @@ public sealed class TranscriptGatherer(
         {
             foreach (ShardIndex shard in disputed.Shards.Where(answers.ContainsKey))
             {
-                if (await evidence.GatherAsync(question, answers, disputed.Node, answers[shard], cancellation) is { } found)
+                if (await evidence.GatherAsync(question, answers, disputed.Node, answers[shard], cancellationToken) is { } found)
                     disputes.Add(found);
             }
         }
@@ -122,11 +122,11 @@ public sealed class TranscriptGatherer(
     }
 
     /// <summary>The answers that a shard committed to; null when its node does not show them.</summary>
-    private async Task<ShardAnswers?> FindAnswersAsync(Epoch epoch, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, CancellationToken cancellation)
+    private async Task<ShardAnswers?> FindAnswersAsync(Epoch epoch, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, CancellationToken cancellationToken)
     {
         try
         {
-            ShardAnswers shown = await clients.For(holder.Url).GetChallengeAnswersAsync(epoch, shard, cancellation);
+            ShardAnswers shown = await clients.For(holder.Url).GetChallengeAnswersAsync(epoch, shard, cancellationToken);
             return shown.ComputeCommitment() == commitment ? shown : null;
         }
         catch (StorageNodeException)

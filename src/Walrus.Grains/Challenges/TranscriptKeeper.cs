@@ -60,9 +60,9 @@ public sealed partial class TranscriptKeeper(TranscriptGatherer gatherer, Ledger
     }
 
     /// <summary>Gathers what is due, and says when there is more; null: when the ledger moves.</summary>
-    private async Task<TimeSpan?> TryGatherAsync(CancellationToken cancellation)
+    private async Task<TimeSpan?> TryGatherAsync(CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellation);
+        await _turn.WaitAsync(cancellationToken);
         try
         {
             (Epoch epoch, ulong? endMs) = replica.Read(static machine => (machine.Epoch, machine.ChallengeSchedule?.EndMs));
@@ -73,7 +73,7 @@ public sealed partial class TranscriptKeeper(TranscriptGatherer gatherer, Ledger
                 return null;
             if (now < end)
                 return TimeSpan.FromMilliseconds(Math.Min(end - now, int.MaxValue));
-            if (await gatherer.GatherAsync(cancellation) is { } transcript)
+            if (await gatherer.GatherAsync(cancellationToken) is { } transcript)
                 _files.Write(_last = transcript);
             return null;
         }

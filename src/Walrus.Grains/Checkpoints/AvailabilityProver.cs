@@ -52,11 +52,11 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
         }
     }
 
-    private async Task<AvailabilityProof> ProveRemotelyAsync(RemoteProofs source, BlobId blob, Epoch from, CancellationToken cancellation)
+    private async Task<AvailabilityProof> ProveRemotelyAsync(RemoteProofs source, BlobId blob, Epoch from, CancellationToken cancellationToken)
     {
         (ulong height, Epoch epoch) = replica.Read(static machine => (machine.Head.Height, machine.Epoch));
-        (Checkpoint checkpoint, AvailabilityEvidence evidence) = await source.ProveAsync(blob, height, epoch, cancellation);
-        return new AvailabilityProof(checkpoint, evidence, await HandoversAsync(from, checkpoint.Header.Epoch, cancellation));
+        (Checkpoint checkpoint, AvailabilityEvidence evidence) = await source.ProveAsync(blob, height, epoch, cancellationToken);
+        return new AvailabilityProof(checkpoint, evidence, await HandoversAsync(from, checkpoint.Header.Epoch, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -91,14 +91,14 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
         }
     }
 
-    private async Task<ImmutableArray<CommitteeHandover>> HandoversAsync(Epoch from, Epoch to, CancellationToken cancellation)
+    private async Task<ImmutableArray<CommitteeHandover>> HandoversAsync(Epoch from, Epoch to, CancellationToken cancellationToken)
     {
         long asked = clock.GetTimestamp();
         ImmutableArray<CommitteeHandover>.Builder handovers = ImmutableArray.CreateBuilder<CommitteeHandover>();
         for (Epoch epoch = from.Value == 0 ? new Epoch(1) : from; epoch < to; epoch = epoch.Plus(1))
         {
             TimeSpan left = ProofTimeout - clock.GetElapsedTime(asked);
-            handovers.Add(await keeper.WaitForHandoverAsync(epoch, left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellation)
+            handovers.Add(await keeper.WaitForHandoverAsync(epoch, left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken)
                 ?? throw new ProofUnavailableException($"the hand-over of the committee of epoch {epoch} is not signed yet"));
         }
 

@@ -26,9 +26,9 @@ public static class HeaderWaiting
 
     /// <summary>The header at <paramref name="height"/>, if this process has executed it when <paramref name="limit"/> has passed.</summary>
     internal static async Task<BlockHeader?> WaitForHeaderAsync(
-        this LedgerReplica replica, ulong height, TimeSpan limit, TimeProvider time, CancellationToken cancellation = default)
+        this LedgerReplica replica, ulong height, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken = default)
     {
-        await replica.WaitForHeightAsync(height, limit, time, cancellation);
+        await replica.WaitForHeightAsync(height, limit, time, cancellationToken);
         return replica.Headers.Find(height);
     }
 }

@@ -78,44 +78,44 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
     public void Dispose() => _turn.Dispose();
 
     /// <summary>To the next deadline of the epoch or of its storage challenge, or to <paramref name="target"/>, whichever is first.</summary>
-    private async Task StepAsync(DateTimeOffset target, CancellationToken cancellation)
+    private async Task StepAsync(DateTimeOffset target, CancellationToken cancellationToken)
     {
         Stage stage = Inspect();
         DateTimeOffset next = stage.Deadline is { } due && due < target ? due : target;
         if (stage.Deadline is not null && challenge?.FindNext(clock.GetUtcNow()) is { } step && step < next)
         {
-            await MoveToAsync(step, cancellation);
-            await challenge.SettleAsync(cancellation);
+            await MoveToAsync(step, cancellationToken);
+            await challenge.SettleAsync(cancellationToken);
         }
         else if (stage.Deadline is { } deadline && deadline <= target)
         {
-            await MoveToAsync(deadline, cancellation);
-            await WaitUntilPastAsync(stage, cancellation);
+            await MoveToAsync(deadline, cancellationToken);
+            await WaitUntilPastAsync(stage, cancellationToken);
         }
         else if (stage.Deadline is null)
         {
-            await WaitUntilPastAsync(stage, cancellation);
+            await WaitUntilPastAsync(stage, cancellationToken);
         }
         else
         {
-            await MoveToAsync(target, cancellation);
+            await MoveToAsync(target, cancellationToken);
         }
     }
 
-    private async Task MoveToAsync(DateTimeOffset instant, CancellationToken cancellation)
+    private async Task MoveToAsync(DateTimeOffset instant, CancellationToken cancellationToken)
     {
         TimeSpan by = instant - clock.GetUtcNow();
         if (by <= TimeSpan.Zero)
             return;
         // The journal keeps whole milliseconds; rounding up never stops short of the deadline.
         long head = await ledger.AdvanceClockAsync(TimeSpan.FromMilliseconds(Math.Ceiling(by.TotalMilliseconds)));
-        await replica.WaitForPositionAsync(head, cancellation);
+        await replica.WaitForPositionAsync(head, cancellationToken);
     }
 
-    private async Task WaitUntilPastAsync(Stage stage, CancellationToken cancellation)
+    private async Task WaitUntilPastAsync(Stage stage, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(StageTimeout, clock.Underlying);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
             for (Task moved = replica.NextMove(); Inspect() == stage; moved = replica.NextMove())

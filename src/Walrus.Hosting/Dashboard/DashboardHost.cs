@@ -85,11 +85,11 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         return application.MapDefaultEndpoints().MapWalrusDashboard();
     }
 
-    private static async Task<WebApplication> ListenAsync(WebApplication application, CancellationToken cancellation)
+    private static async Task<WebApplication> ListenAsync(WebApplication application, CancellationToken cancellationToken)
     {
         try
         {
-            await application.StartAsync(cancellation);
+            await application.StartAsync(cancellationToken);
             return application;
         }
         catch

@@ -14,18 +14,18 @@ internal static class OpenApiCommand
     {
         Argument<DirectoryInfo> folder = new("folder") { Description = "Where they go." };
         Command command = new("openapi", "Writes the OpenAPI documents of gateway and storage node into a folder, and starts nothing.") { folder };
-        command.SetAction((parsed, cancellation) => WriteAsync(parsed.GetRequiredValue(folder), cancellation));
+        command.SetAction((parsed, cancellationToken) => WriteAsync(parsed.GetRequiredValue(folder), cancellationToken));
         return command;
     }
 
     /// <returns>The exit code.</returns>
-    private static async Task<int> WriteAsync(DirectoryInfo folder, CancellationToken cancellation)
+    private static async Task<int> WriteAsync(DirectoryInfo folder, CancellationToken cancellationToken)
     {
         try
         {
             folder.Create();
             foreach ((string file, Func<ApiDocument> describe) in Documents)
-                await File.WriteAllBytesAsync(Path.Combine(folder.FullName, file), describe().ToUtf8(), cancellation);
+                await File.WriteAllBytesAsync(Path.Combine(folder.FullName, file), describe().ToUtf8(), cancellationToken);
             return 0;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -68,11 +68,11 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
             _answers = answers;
     }
 
-    private async Task<bool> AnswersAsync(CommitteeMember member, CancellationToken cancellation)
+    private async Task<bool> AnswersAsync(CommitteeMember member, CancellationToken cancellationToken)
     {
         try
         {
-            await clients.For(member.Url).GetHealthAsync(detailed: false, cancellation);
+            await clients.For(member.Url).GetHealthAsync(detailed: false, cancellationToken);
             return true;
         }
         // Whatever it is, a node of which nothing sensible comes back does not serve this gateway.

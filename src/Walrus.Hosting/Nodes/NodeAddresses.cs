@@ -27,7 +27,7 @@ internal sealed class NodeAddresses(IReadOnlyList<HostedNode> nodes, LedgerRepli
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private async Task RegisterAsync(HostedNode hosted, CancellationToken cancellation)
+    private async Task RegisterAsync(HostedNode hosted, CancellationToken cancellationToken)
     {
         string url = hosted.Node.Url.ToString().TrimEnd('/');
         StorageNode? known = replica.Read(machine => machine.Nodes().FirstOrDefault(node => node.Account == hosted.Node.Account.Address && node.Name == hosted.Node.Name));
@@ -36,7 +36,7 @@ internal sealed class NodeAddresses(IReadOnlyList<HostedNode> nodes, LedgerRepli
             return;
         try
         {
-            await accounts.For(hosted.Node.Account).SubmitAsync(new TransactionBuilder().Add(new ChangeNodeProfile(known.Id, known.Profile with { Url = url })), cancellation);
+            await accounts.For(hosted.Node.Account).SubmitAsync(new TransactionBuilder().Add(new ChangeNodeProfile(known.Id, known.Profile with { Url = url })), cancellationToken);
         }
         catch (Exception refused) when (refused is LedgerRefusedException or LedgerSilentException)
         {

@@ -22,39 +22,39 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         .DistinctBy(static node => node.Index)
         .ToDictionary(static node => node.Index, static node => (node.Name, node.Url)));
 
-    public async Task<IReadOnlyList<ControlledNode>> ListAsync(CancellationToken cancellation) =>
+    public async Task<IReadOnlyList<ControlledNode>> ListAsync(CancellationToken cancellationToken) =>
         await Task.WhenAll(_nodes.Select(node => DescribeAsync(node.Key, node.Value.Name, node.Value.Url)));
 
-    public Task<bool> StopAsync(int index, CancellationToken cancellation) => ControlAsync(index, static node => node.StopAsync(), cancellation);
+    public Task<bool> StopAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.StopAsync(), cancellationToken);
 
-    public Task<bool> StartAsync(int index, CancellationToken cancellation) => ControlAsync(index, static node => node.StartAsync(), cancellation);
+    public Task<bool> StartAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.StartAsync(), cancellationToken);
 
-    public Task<bool> InjectAsync(int index, NodeFault fault, CancellationToken cancellation) =>
-        ControlAsync(index, node => node.InjectAsync(fault.Name, fault.Rate, fault.Seed), cancellation);
+    public Task<bool> InjectAsync(int index, NodeFault fault, CancellationToken cancellationToken) =>
+        ControlAsync(index, node => node.InjectAsync(fault.Name, fault.Rate, fault.Seed), cancellationToken);
 
-    public Task<bool> DrainAsync(int index, CancellationToken cancellation) => ControlAsync(index, static node => node.DrainAsync(), cancellation);
+    public Task<bool> DrainAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.DrainAsync(), cancellationToken);
 
-    public Task<bool> ResumeAsync(int index, CancellationToken cancellation) => ControlAsync(index, static node => node.ResumeAsync(), cancellation);
+    public Task<bool> ResumeAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.ResumeAsync(), cancellationToken);
 
-    public Task<bool> ScrubAsync(int index, CancellationToken cancellation) => ControlAsync(index, static node => node.ScrubAsync(), cancellation);
+    public Task<bool> ScrubAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.ScrubAsync(), cancellationToken);
 
-    public async Task<RehearsalReport?> RehearseAsync(int index, CancellationToken cancellation)
+    public async Task<RehearsalReport?> RehearseAsync(int index, CancellationToken cancellationToken)
     {
         RehearsalReport? report = null;
-        await ControlAsync(index, async node => report = await node.RehearseAsync(), cancellation);
+        await ControlAsync(index, async node => report = await node.RehearseAsync(), cancellationToken);
         return report;
     }
 
-    private async Task<bool> ControlAsync(int index, Func<INodeControlGrain, Task> control, CancellationToken cancellation)
+    private async Task<bool> ControlAsync(int index, Func<INodeControlGrain, Task> control, CancellationToken cancellationToken)
     {
         if (!_nodes.TryGetValue(index, out (string Name, Uri Url) node))
             return false;
         try
         {
-            await control(grains.GetGrain<INodeControlGrain>(node.Name)).WaitAsync(cancellation);
+            await control(grains.GetGrain<INodeControlGrain>(node.Name)).WaitAsync(cancellationToken);
             return true;
         }
-        catch (Exception lost) when (IsGone(lost) && !cancellation.IsCancellationRequested)
+        catch (Exception lost) when (IsGone(lost) && !cancellationToken.IsCancellationRequested)
         {
             throw new NotSupportedException(await FindReportAsync(node.Name) is null
                 ? $"The process of storage node '{node.Name}' does not run."

@@ -21,7 +21,7 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
 
     /// <summary>Injects a fault, replacing the previous one.</summary>
     /// <exception cref="NotSupportedException">The node's store cannot be made to rot.</exception>
-    public async Task InjectAsync(NodeFault fault, CancellationToken cancellation)
+    public async Task InjectAsync(NodeFault fault, CancellationToken cancellationToken)
     {
         _answers = fault.Kind is NodeFaultKind.Lie or NodeFaultKind.Slow or NodeFaultKind.RefuseWrites ? new Dice(fault) : null;
         node.Conduct = fault.Kind switch
@@ -34,9 +34,9 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
         if (fault.Kind == NodeFaultKind.DropSlivers)
             await DropAsync(fault);
         if (fault.Kind == NodeFaultKind.Wipe)
-            await node.Store.DropAllAsync(cancellation);
+            await node.Store.DropAllAsync(cancellationToken);
         if (fault.Kind == NodeFaultKind.BitRot)
-            await Rotting().RotAsync(fault.Rate, fault.Seed, cancellation);
+            await Rotting().RotAsync(fault.Rate, fault.Seed, cancellationToken);
     }
 
     /// <summary>Middleware before the node's endpoints.</summary>

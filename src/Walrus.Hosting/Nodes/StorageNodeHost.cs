@@ -48,15 +48,15 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
     public async Task StopAsync(CancellationToken cancellationToken) => await CloseAsync();
 
     /// <summary>Listens, follows the ledger again and heals. Nothing happens when it runs already.</summary>
-    public async Task OpenAsync(CancellationToken cancellation)
+    public async Task OpenAsync(CancellationToken cancellationToken)
     {
-        await _switch.WaitAsync(cancellation);
+        await _switch.WaitAsync(cancellationToken);
         try
         {
             if (_application is not null)
                 return;
             _application = Build();
-            await _application.StartAsync(cancellation);
+            await _application.StartAsync(cancellationToken);
             hosted.Node.Stopped = false;
             _transport.Opened(hosted, _application.Services);
         }

@@ -29,11 +29,11 @@ internal static class OptionFiles
 
     /// <summary>Reads a genesis.</summary>
     /// <exception cref="OptionException">There is no such file, it cannot be read, or it holds something else.</exception>
-    public static async Task<Genesis> ReadGenesisAsync(string file, CancellationToken cancellation)
+    public static async Task<Genesis> ReadGenesisAsync(string file, CancellationToken cancellationToken)
     {
         try
         {
-            return BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(file, cancellation));
+            return BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(file, cancellationToken));
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -21,12 +21,12 @@ internal sealed class LedgerComparison(ServerOptions options)
     /// <summary>Returns whether to continue with a ledger that lacks blocks which the data followed, because the options say that it was restored.</summary>
     /// <exception cref="OptionException">The ledger is not that of the data. Nothing was changed.</exception>
     /// <exception cref="IOException">The ledger cannot be read.</exception>
-    public async Task<bool> RunAsync(CancellationToken cancellation)
+    public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         // Read the data first: a growing ledger then has at least the blocks that they followed.
-        IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellation);
+        IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
         await using ILedgerJournal? journal = OpenJournal();
-        if (journal is null || await LedgerFounding.FindAsync(journal, cancellation) is not { } genesis)
+        if (journal is null || await LedgerFounding.FindAsync(journal, cancellationToken) is not { } genesis)
         {
             RequireNew(traces);
             return false;
@@ -38,16 +38,16 @@ internal sealed class LedgerComparison(ServerOptions options)
         List<LedgerTrace> ahead = [];
         foreach (LedgerTrace trace in traces)
         {
-            if (trace.Last is { Height: > 0 } last && (await JournalBlocks.FindAsync(journal, last.Height, cancellation))?.Header != last)
+            if (trace.Last is { Height: > 0 } last && (await JournalBlocks.FindAsync(journal, last.Height, cancellationToken))?.Header != last)
                 ahead.Add(trace);
         }
 
         if (ahead.Count == 0)
             return false;
-        BlockHeader? end = (await JournalBlocks.FindLastAsync(journal, cancellation))?.Header;
+        BlockHeader? end = (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header;
         if (!options.LedgerWasRestored)
             throw Refuse(ahead[0], end?.Height ?? 0);
-        await ContinueFromAsync(end, ahead, cancellation);
+        await ContinueFromAsync(end, ahead, cancellationToken);
         return true;
     }
 
@@ -94,7 +94,7 @@ internal sealed class LedgerComparison(ServerOptions options)
     }
 
     /// <summary>Takes back what was noted and signed of blocks that the ledger lost.</summary>
-    private async Task ContinueFromAsync(BlockHeader? end, List<LedgerTrace> ahead, CancellationToken cancellation)
+    private async Task ContinueFromAsync(BlockHeader? end, List<LedgerTrace> ahead, CancellationToken cancellationToken)
     {
         if (options.DataFolder is { } data)
         {
@@ -108,6 +108,6 @@ internal sealed class LedgerComparison(ServerOptions options)
 
         // Last, so that a start that is cut short is refused and repeated.
         foreach (ILedgerBookmark bookmark in ahead.Select(static trace => trace.Bookmark).OfType<ILedgerBookmark>())
-            await bookmark.WriteAsync(end is null ? default : BcsFormat.ToBytes(end), cancellation);
+            await bookmark.WriteAsync(end is null ? default : BcsFormat.ToBytes(end), cancellationToken);
     }
 }

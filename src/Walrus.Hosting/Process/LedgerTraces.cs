@@ -15,15 +15,15 @@ internal sealed class LedgerTraces(ServerOptions options)
     private const int SegmentHeaderLength = 64;
 
     /// <summary>Everything that followed a ledger, or shows that there was one.</summary>
-    public async Task<IReadOnlyList<LedgerTrace>> ReadAsync(CancellationToken cancellation)
+    public async Task<IReadOnlyList<LedgerTrace>> ReadAsync(CancellationToken cancellationToken)
     {
-        List<LedgerTrace> traces = options.Slivers == StorageKind.Azure ? await OfAzureAsync(cancellation) : await OfFoldersAsync(cancellation);
-        if (await OfCheckpointsAsync(cancellation) is { } signed)
+        List<LedgerTrace> traces = options.Slivers == StorageKind.Azure ? await OfAzureAsync(cancellationToken) : await OfFoldersAsync(cancellationToken);
+        if (await OfCheckpointsAsync(cancellationToken) is { } signed)
             traces.Add(signed);
         return traces;
     }
 
-    private async Task<List<LedgerTrace>> OfFoldersAsync(CancellationToken cancellation)
+    private async Task<List<LedgerTrace>> OfFoldersAsync(CancellationToken cancellationToken)
     {
         List<LedgerTrace> traces = [];
         if (options.Slivers != StorageKind.Local || !Directory.Exists(StorageFactory.SliverFolder(options)))
@@ -32,7 +32,7 @@ internal sealed class LedgerTraces(ServerOptions options)
         {
             try
             {
-                if (await TraceAsync($"the slivers in {store}", new LocalLedgerBookmark(store), () => HoldsAnything(store), cancellation) is { } trace)
+                if (await TraceAsync($"the slivers in {store}", new LocalLedgerBookmark(store), () => HoldsAnything(store), cancellationToken) is { } trace)
                     traces.Add(trace);
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
@@ -45,7 +45,7 @@ internal sealed class LedgerTraces(ServerOptions options)
     }
 
     /// <summary>A container may serve many nodes: those of this process are looked at.</summary>
-    private async Task<List<LedgerTrace>> OfAzureAsync(CancellationToken cancellation)
+    private async Task<List<LedgerTrace>> OfAzureAsync(CancellationToken cancellationToken)
     {
         List<LedgerTrace> traces = [];
         IEnumerable<string> nodes = options.HostsOneNode
@@ -53,27 +53,27 @@ internal sealed class LedgerTraces(ServerOptions options)
             : Enumerable.Range(0, options.Nodes ?? ServerOptions.DefaultNodes).Select(NetworkFounder.NodeName);
         foreach (string node in nodes)
         {
-            if (await TraceAsync($"the slivers of {node} in the blob storage", new StorageFactory(options).CreateBookmark(node), static () => false, cancellation) is { } trace)
+            if (await TraceAsync($"the slivers of {node} in the blob storage", new StorageFactory(options).CreateBookmark(node), static () => false, cancellationToken) is { } trace)
                 traces.Add(trace);
         }
 
         return traces;
     }
 
-    private async Task<LedgerTrace?> OfCheckpointsAsync(CancellationToken cancellation)
+    private async Task<LedgerTrace?> OfCheckpointsAsync(CancellationToken cancellationToken)
     {
         string? folder = options.DataFolder is { } data ? Path.Combine(data, "checkpoints") : null;
         if (!Directory.Exists(folder))
             return null;
         await using LocalCheckpointStore checkpoints = new(folder);
-        return await checkpoints.FindNewestAsync(cancellation) is { } newest
+        return await checkpoints.FindNewestAsync(cancellationToken) is { } newest
             ? new LedgerTrace($"the checkpoints in {folder}", BcsFormat.FromBytes<Checkpoint>(newest).Header)
             : null;
     }
 
-    private static async Task<LedgerTrace?> TraceAsync(string data, ILedgerBookmark bookmark, Func<bool> holdsAnything, CancellationToken cancellation)
+    private static async Task<LedgerTrace?> TraceAsync(string data, ILedgerBookmark bookmark, Func<bool> holdsAnything, CancellationToken cancellationToken)
     {
-        if (await bookmark.ReadAsync(cancellation) is not { } place)
+        if (await bookmark.ReadAsync(cancellationToken) is not { } place)
             return holdsAnything() ? new LedgerTrace(data, null, bookmark) : null;
         // An empty one was left by a ledger that was kept in memory, and is gone for good.
         return place.IsEmpty ? null : new LedgerTrace(data, BcsFormat.FromBytes<BlockHeader>(place.Span), bookmark);

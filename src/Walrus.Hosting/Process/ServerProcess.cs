@@ -95,14 +95,14 @@ public sealed class ServerProcess : IAsyncDisposable
         _transport.Dispose();
     }
 
-    private async Task OpenAsync(TimeProvider time, CancellationToken cancellation)
+    private async Task OpenAsync(TimeProvider time, CancellationToken cancellationToken)
     {
-        Genesis genesis = await ResolveGenesisAsync(cancellation);
+        Genesis genesis = await ResolveGenesisAsync(cancellationToken);
         MemberKeys members = new(_keys, genesis);
         IReadOnlyList<(int Index, string Name, Uri Url)> planned = _options.Roles.HasFlag(ServerRoles.Node) ? PlanNodes(genesis) : [];
         RequirePorts(planned.Select(static node => node.Index));
         SweepSpool();
-        List<HostedNode> nodes = await OpenNodesAsync(planned, genesis, members, cancellation);
+        List<HostedNode> nodes = await OpenNodesAsync(planned, genesis, members, cancellationToken);
         Ed25519Account account = nodes.Count == 0 || _options.Roles.HasFlag(ServerRoles.Gateway) ? members.Account(_options.Account, GatewayJoins()) : nodes[0].Node.Account;
         string? ledgerFolder = _options.DataFolder is { } folder && _options.Journal != StorageKind.Memory ? Path.Combine(folder, "ledger") : null;
         if (ledgerFolder is not null)
@@ -110,7 +110,7 @@ public sealed class ServerProcess : IAsyncDisposable
         LedgerFounding founding = new(genesis, new RememberingAggregateVerifier(new BlsAggregateVerifier()));
         if (_options.DataFolder is { } data && FoundingNote.Exists(data))
         {
-            await founding.FoundAsync(_journal, cancellation);
+            await founding.FoundAsync(_journal, cancellationToken);
             FoundingNote.Remove(data);
         }
 
@@ -142,16 +142,16 @@ public sealed class ServerProcess : IAsyncDisposable
         };
 
     /// <summary>The genesis in the journal if there is one, else the file, else a new one from the options.</summary>
-    private async Task<Genesis> ResolveGenesisAsync(CancellationToken cancellation)
+    private async Task<Genesis> ResolveGenesisAsync(CancellationToken cancellationToken)
     {
         if (_remote is not null)
             return _given!;
         if (_journal is PostgresLedgerJournal database)
-            await database.CheckConnectionAsync(cancellation);
+            await database.CheckConnectionAsync(cancellationToken);
         // Among several processes the one that orders the ledger writes the journal, whichever that is.
         if (!_options.IsCluster)
-            await _journal.AcquireWriterAsync(cancellation);
-        if (await LedgerFounding.FindAsync(_journal, cancellation) is not { } found)
+            await _journal.AcquireWriterAsync(cancellationToken);
+        if (await LedgerFounding.FindAsync(_journal, cancellationToken) is not { } found)
             return _given ?? (_options.IsCluster ? throw Unfounded() : Found());
         Require(_given is null || NetworkId.Of(_given) == NetworkId.Of(found), "--genesis", "another network's genesis");
         Require(_options.Shards is null || _options.Shards == found.Shards, "--shards", $"{found.Shards} shards");
@@ -258,10 +258,10 @@ public sealed class ServerProcess : IAsyncDisposable
 
     /// <summary>Opens all nodes at once, since each waits for its disk. One whose disk fails is left out, unless none would remain.</summary>
     private async Task<List<HostedNode>> OpenNodesAsync(
-        IReadOnlyList<(int Index, string Name, Uri Url)> planned, Genesis genesis, MemberKeys members, CancellationToken cancellation)
+        IReadOnlyList<(int Index, string Name, Uri Url)> planned, Genesis genesis, MemberKeys members, CancellationToken cancellationToken)
     {
         Task<HostedNode>[] openings =
-            [.. planned.Select(node => OpenNodeAsync(node.Index, node.Name, node.Url, members, joins: node.Index >= genesis.Nodes.Length, cancellation))];
+            [.. planned.Select(node => OpenNodeAsync(node.Index, node.Name, node.Url, members, joins: node.Index >= genesis.Nodes.Length, cancellationToken))];
         // A failure must not leave a store that opens later and is never closed.
         await Task.WhenAll((Task[])openings).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         List<HostedNode> nodes = [];
@@ -288,12 +288,12 @@ public sealed class ServerProcess : IAsyncDisposable
             ? $"its folder {folder} is a link to {target}, which does not exist. Is the disk mounted?"
             : $"its folder {folder} cannot be used. {failure.Message}";
 
-    private async Task<HostedNode> OpenNodeAsync(int index, string name, Uri url, MemberKeys members, bool joins, CancellationToken cancellation)
+    private async Task<HostedNode> OpenNodeAsync(int index, string name, Uri url, MemberKeys members, bool joins, CancellationToken cancellationToken)
     {
         // One that joined before has a store, whose folder is made below.
         joins = joins && !(_options.Slivers == StorageKind.Local && Directory.Exists(StorageFactory.SliverFolder(_options, name)));
         (BlsSecretKey protocolKey, Ed25519Account account) = (members.Protocol(name, joins), members.Account(name, joins));
-        ISliverStore store = await new StorageFactory(_options).OpenSliversAsync(name, cancellation);
+        ISliverStore store = await new StorageFactory(_options).OpenSliversAsync(name, cancellationToken);
         _stores.Add(store);
         LocalNode local = new()
         {
@@ -303,7 +303,7 @@ public sealed class ServerProcess : IAsyncDisposable
             ProtocolKey = protocolKey,
             Account = account,
             Store = store,
-            Bookmark = await OpenBookmarkAsync(name, cancellation),
+            Bookmark = await OpenBookmarkAsync(name, cancellationToken),
             LedgerWasRestored = _ledgerWasRestored,
         };
         return new HostedNode(local, EndpointOf(index));
@@ -313,13 +313,13 @@ public sealed class ServerProcess : IAsyncDisposable
     private bool GatewayJoins() =>
         !Directory.Exists(VoucherFolder) && (_remote is not null || _options.Account != NetworkFounder.GatewayAccount);
 
-    private async Task<ILedgerBookmark> OpenBookmarkAsync(string node, CancellationToken cancellation)
+    private async Task<ILedgerBookmark> OpenBookmarkAsync(string node, CancellationToken cancellationToken)
     {
         ILedgerBookmark bookmark = new StorageFactory(_options).CreateBookmark(node);
         if (_options.Journal != StorageKind.Memory)
             return bookmark;
         // The slivers outlive a ledger in memory: the next start must not look for it.
-        await bookmark.WriteAsync(default, cancellation);
+        await bookmark.WriteAsync(default, cancellationToken);
         return new MemoryLedgerBookmark();
     }
 

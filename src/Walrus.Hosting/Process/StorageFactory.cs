@@ -25,11 +25,11 @@ internal sealed class StorageFactory(ServerOptions options)
 
     /// <summary>The sliver store of a node.</summary>
     /// <exception cref="OptionException">A connection string is not of its form.</exception>
-    public async ValueTask<ISliverStore> OpenSliversAsync(string node, CancellationToken cancellation) => options.Slivers switch
+    public async ValueTask<ISliverStore> OpenSliversAsync(string node, CancellationToken cancellationToken) => options.Slivers switch
     {
         StorageKind.Local => await EmbeddedSliverStore.OpenAsync(
-            SliverFolder(options, node), cancellationToken: cancellation),
-        StorageKind.Azure => await AzureSliverStore.OpenAsync(Container(SliverContainer), node + "/", cancellationToken: cancellation),
+            SliverFolder(options, node), cancellationToken: cancellationToken),
+        StorageKind.Azure => await AzureSliverStore.OpenAsync(Container(SliverContainer), node + "/", cancellationToken: cancellationToken),
         _ => new MemorySliverStore(),
     };
 

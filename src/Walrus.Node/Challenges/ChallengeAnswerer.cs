@@ -48,11 +48,11 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
     internal SliverBlocks StartReading() => new(store, parameters, new ReadPace(_pace));
 
     internal async Task<NodeAnswers> AnswerAsync(
-        ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, SliverBlocks blocks, CancellationToken cancellation)
+        ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, SliverBlocks blocks, CancellationToken cancellationToken)
     {
         ConcurrentBag<SliverKey> lacking = [];
         ShardAnswers?[] answers = new ShardAnswers?[shards.Count];
-        ParallelOptions options = new() { MaxDegreeOfParallelism = ShardsAtOnce, CancellationToken = cancellation };
+        ParallelOptions options = new() { MaxDegreeOfParallelism = ShardsAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, shards.Count, options, async (i, stopping) =>
             answers[i] = await AnswerAsync(question, shards[i], isExcused, blocks, lacking, sink: null, stopping));
         return new NodeAnswers(
@@ -61,12 +61,12 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
 
     /// <summary>Has the values of one shard with all shards written to <paramref name="sink"/>; null if it lacks a sliver.</summary>
     internal Task<ShardAnswers?> WriteValuesAsync(
-        ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused, IPairValuesSink sink, CancellationToken cancellation) =>
-        AnswerAsync(question, shard, isExcused, StartReading(), [], sink, cancellation);
+        ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused, IPairValuesSink sink, CancellationToken cancellationToken) =>
+        AnswerAsync(question, shard, isExcused, StartReading(), [], sink, cancellationToken);
 
     private async Task<ShardAnswers?> AnswerAsync(
         ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused, SliverBlocks blocks, ConcurrentBag<SliverKey> lacking,
-        IPairValuesSink? sink, CancellationToken cancellation)
+        IPairValuesSink? sink, CancellationToken cancellationToken)
     {
         using ShardAnswering answering = new(question, shard, sink);
         using BlocksInMemory read = new(parameters);
@@ -79,7 +79,7 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
                 foreach (Axis axis in (Axis[])[Axis.Primary, Axis.Secondary])
                 {
                     Memory<byte> target = read.Next(blocks.LengthOf(blob, axis));
-                    if (await blocks.TryReadAsync(blob, shard, axis, target, cancellation))
+                    if (await blocks.TryReadAsync(blob, shard, axis, target, cancellationToken))
                         continue;
                     read.DropLast();
                     if (isExcused(blob.Id))
@@ -91,10 +91,10 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
             }
 
             if (isWhole)
-                await work.RunAsync(() => read.AddTo(answering), cancellation);
+                await work.RunAsync(() => read.AddTo(answering), cancellationToken);
         }
 
-        return isWhole ? await work.RunAsync(answering.Finish, cancellation) : null;
+        return isWhole ? await work.RunAsync(answering.Finish, cancellationToken) : null;
     }
 
     private int? FindSymbolSize(BlobId blob)
@@ -162,15 +162,15 @@ internal sealed class SliverBlocks(ISliverStore store, RedStuffParameters parame
     public int LengthOf(ChallengedBlob blob, Axis axis) => parameters.SymbolsPerSliver(axis) * blob.BlockLength;
 
     /// <summary>Reads the blocks of all symbols of a sliver; false when it is not held, or damaged.</summary>
-    public async ValueTask<bool> TryReadAsync(ChallengedBlob blob, ShardIndex shard, Axis axis, Memory<byte> target, CancellationToken cancellation)
+    public async ValueTask<bool> TryReadAsync(ChallengedBlob blob, ShardIndex shard, Axis axis, Memory<byte> target, CancellationToken cancellationToken)
     {
         SliverKey key = new(blob.Id, shard, axis);
         int symbols = parameters.SymbolsPerSliver(axis), length = symbols * blob.SymbolSize;
         SliverPieces pieces = new(Sliver.BcsLength(length), Sliver.DataOffset(length) + blob.BlockOffset, blob.BlockLength, blob.SymbolSize, symbols);
         try
         {
-            bool isHeld = await store.ReadPiecesAsync(key, pieces, target, cancellation);
-            await pace.KeepAsync(Math.Min(length, (long)symbols * PageSize), cancellation);
+            bool isHeld = await store.ReadPiecesAsync(key, pieces, target, cancellationToken);
+            await pace.KeepAsync(Math.Min(length, (long)symbols * PageSize), cancellationToken);
             return isHeld;
         }
         catch (SliverCorruptedException)

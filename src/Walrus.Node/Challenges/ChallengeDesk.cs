@@ -31,7 +31,7 @@ public sealed class ChallengeDesk(LocalNode node, LedgerReplica replica, Committ
         return await round.Values.FindAsync(shard, other, cancellation) is { } values ? values : throw Unanswered(shard);
     }
 
-    private async Task<(RoundAnswers Round, ShardAnswers Shard)> FindAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
+    private async Task<(RoundAnswers Round, ShardAnswers Shard)> FindAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellationToken)
     {
         if (pause.IsOn)
             throw Refuse(StorageNodeReason.Unavailable, "answers are shown when the round is over");
@@ -41,7 +41,7 @@ public sealed class ChallengeDesk(LocalNode node, LedgerReplica replica, Committ
         if (committees.Find(node.Name) is not { } me || !me.Shards.Contains(shard))
             throw Refuse(StorageNodeReason.ShardNotAssigned, $"shard {shard} is not assigned to this node");
         byte? committed = replica.Read(machine => machine.Challenge.Answered.TryGetValue(me.NodeId, out byte round) ? round : default(byte?));
-        if (committed is not { } number || await answers.FindAsync(number).WaitAsync(cancellation) is not { } found)
+        if (committed is not { } number || await answers.FindAsync(number).WaitAsync(cancellationToken) is not { } found)
             throw Unanswered(shard);
         return found.Own.Shards.FirstOrDefault(own => own.Shard == shard) is { } shown ? (found, shown) : throw Unanswered(shard);
     }

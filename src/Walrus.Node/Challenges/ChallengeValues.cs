@@ -56,12 +56,12 @@ public sealed class ChallengeValues(ChallengeAnswerer answerer, ChallengeQuestio
         _disposing.Dispose();
     }
 
-    private async Task<byte[]> ReadAsync(SafeFileHandle file, ShardIndex other, CancellationToken cancellation)
+    private async Task<byte[]> ReadAsync(SafeFileHandle file, ShardIndex other, CancellationToken cancellationToken)
     {
         byte[] values = new byte[question.ValuesLength];
         for (int read = 0, more; read < values.Length; read += more)
         {
-            more = await RandomAccess.ReadAsync(file, values.AsMemory(read), (long)other.Value * values.Length + read, cancellation);
+            more = await RandomAccess.ReadAsync(file, values.AsMemory(read), (long)other.Value * values.Length + read, cancellationToken);
             if (more == 0)
                 throw new EndOfStreamException($"The file with the values of the challenge ends before those of shard {other}.");
         }

@@ -87,32 +87,32 @@ public sealed partial class BlobRebuilder(
         ];
     }
 
-    private async Task RecoverAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellation)
+    private async Task RecoverAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellationToken)
     {
         CommitteeSnapshot committee = reading.For(metadata.BlobId);
         long symbolBytes = lost.Sum(key => RecoveryCost.OfSliver(metadata, key.Axis));
         bool isWholeCheaper = RecoveryCost.OfBlob(metadata) < symbolBytes;
-        if (isWholeCheaper && await TryWholeAsync(node, metadata, lost, cancellation))
+        if (isWholeCheaper && await TryWholeAsync(node, metadata, lost, cancellationToken))
             return;
         try
         {
-            await bySymbols.RecoverAsync(node, metadata, lost, committee, cancellation);
+            await bySymbols.RecoverAsync(node, metadata, lost, committee, cancellationToken);
         }
         catch (BlobUnavailableException few) when (!isWholeCheaper)
         {
             // Primary slivers take symbols of two thirds of the shards; the blob as a whole takes the slivers of one third.
             Log.FewSymbols(logger, node.Name, metadata.BlobId, few.Message);
-            if (!await TryWholeAsync(node, metadata, lost, cancellation))
+            if (!await TryWholeAsync(node, metadata, lost, cancellationToken))
                 throw;
         }
     }
 
     /// <summary>False when the blob is inconsistent: then only symbols give what there is, or the proof.</summary>
-    private async Task<bool> TryWholeAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellation)
+    private async Task<bool> TryWholeAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellationToken)
     {
         try
         {
-            await byBlob.RebuildAsync(node, metadata, [.. lost.Select(static key => key.Shard).Distinct()], cancellation);
+            await byBlob.RebuildAsync(node, metadata, [.. lost.Select(static key => key.Shard).Distinct()], cancellationToken);
             return true;
         }
         catch (Exception wrong) when (wrong is InconsistentBlobException or InvalidSliverException)

@@ -42,11 +42,11 @@ public sealed partial class InconsistencyReporter(
 
     /// <summary>The certificate, or null when another node was faster.</summary>
     private async Task<Certificate?> CollectAsync(
-        LocalNode node, BlobId blob, InconsistencyProof proof, CommitteeSnapshot committee, CancellationToken cancellation)
+        LocalNode node, BlobId blob, InconsistencyProof proof, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
         InvalidBlobIdMessage statement = new(blob);
         ConfirmationAggregator collected = new(committee.Certifying, new ProtocolMessage(committee.Epoch, statement));
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<SignedMessage?>> asked = [.. committee.Members.Select(member => member.Name == node.Name
             ? SignAsync(node, committee.Epoch, statement, stop.Token)
             : AskAsync(member, blob, proof, stop.Token))];
@@ -59,7 +59,7 @@ public sealed partial class InconsistencyReporter(
                 asked.Remove(answer);
                 if (await answer is { } signed)
                     Take(collected, indices[answer], committee, blob, signed);
-                if (await work.RunAsync(collected.TryCertify, cancellation) is { } certificate)
+                if (await work.RunAsync(collected.TryCertify, cancellationToken) is { } certificate)
                     return certificate.ForLedger(committee.Members.Length);
             }
         }
@@ -72,14 +72,14 @@ public sealed partial class InconsistencyReporter(
         return IsInvalid(blob) ? null : throw new InconsistencyNotCertifiedException(blob, collected.Weight, committee.Parameters.Shards);
     }
 
-    private Task<SignedMessage?> SignAsync(LocalNode node, Epoch epoch, InvalidBlobIdMessage statement, CancellationToken cancellation) =>
-        work.RunAsync<SignedMessage?>(() => SignedMessage.Sign(node.ProtocolKey, epoch, statement), cancellation);
+    private Task<SignedMessage?> SignAsync(LocalNode node, Epoch epoch, InvalidBlobIdMessage statement, CancellationToken cancellationToken) =>
+        work.RunAsync<SignedMessage?>(() => SignedMessage.Sign(node.ProtocolKey, epoch, statement), cancellationToken);
 
-    private async Task<SignedMessage?> AskAsync(CommitteeMember member, BlobId blob, InconsistencyProof proof, CancellationToken cancellation)
+    private async Task<SignedMessage?> AskAsync(CommitteeMember member, BlobId blob, InconsistencyProof proof, CancellationToken cancellationToken)
     {
         try
         {
-            return await clients.For(member.Url).PostInconsistencyProofAsync(blob, proof, cancellation);
+            return await clients.For(member.Url).PostInconsistencyProofAsync(blob, proof, cancellationToken);
         }
         catch (StorageNodeException failure)
         {

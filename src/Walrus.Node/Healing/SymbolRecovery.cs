@@ -58,14 +58,14 @@ internal sealed class OwnSymbols
 
     /// <summary>Expands what is held, as far as memory for it goes.</summary>
     public static async Task<OwnSymbols> OfAsync(
-        ISliverStore store, VerifiedBlobMetadata metadata, Axis lostAxis, BoundedWork work, CancellationToken cancellation)
+        ISliverStore store, VerifiedBlobMetadata metadata, Axis lostAxis, BoundedWork work, CancellationToken cancellationToken)
     {
         long each = (long)metadata.Parameters.Shards * (metadata.SymbolSize + 2 * Bytes32.Length);
         int maxSources = (int)Math.Min(metadata.Parameters.SymbolsPerSliver(lostAxis), ExpansionBytes / each);
         List<SliverExpansion> sources = [];
         foreach (SliverKey key in store.ListSlivers(metadata.BlobId).Where(key => key.Axis == lostAxis.Orthogonal()).Take(maxSources))
         {
-            if (await ExpandAsync(store, key, metadata, work, cancellation) is { } expansion)
+            if (await ExpandAsync(store, key, metadata, work, cancellationToken) is { } expansion)
                 sources.Add(expansion);
         }
 
@@ -76,15 +76,15 @@ internal sealed class OwnSymbols
     public IReadOnlyList<GeneralRecoverySymbol> Of(SliverIndex lost) => [.. _sources.Select(source => source.RecoverySymbol(lost))];
 
     private static async Task<SliverExpansion?> ExpandAsync(
-        ISliverStore store, SliverKey key, VerifiedBlobMetadata metadata, BoundedWork work, CancellationToken cancellation)
+        ISliverStore store, SliverKey key, VerifiedBlobMetadata metadata, BoundedWork work, CancellationToken cancellationToken)
     {
         try
         {
-            using IMemoryOwner<byte>? bytes = await store.ReadSliverAsync(key, cancellation);
+            using IMemoryOwner<byte>? bytes = await store.ReadSliverAsync(key, cancellationToken);
             if (bytes is null)
                 return null;
             Sliver sliver = Sliver.FromBytes(bytes.Memory, key.Axis);
-            SliverExpansion expansion = await work.RunAsync(() => new SliverExpansion(sliver, metadata.Parameters), cancellation);
+            SliverExpansion expansion = await work.RunAsync(() => new SliverExpansion(sliver, metadata.Parameters), cancellationToken);
             return expansion.Root == metadata.RootOf(sliver.Index, key.Axis) ? expansion : null;
         }
         catch (SliverCorruptedException)

@@ -36,7 +36,7 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
             await EncodeAsync(node, metadata, group, spool, cancellation);
     }
 
-    private async Task EncodeAsync(LocalNode node, VerifiedBlobMetadata metadata, ShardIndex[] shards, BlobSpool spool, CancellationToken cancellation)
+    private async Task EncodeAsync(LocalNode node, VerifiedBlobMetadata metadata, ShardIndex[] shards, BlobSpool spool, CancellationToken cancellationToken)
     {
         RedStuffParameters parameters = metadata.Parameters;
         BlobId blob = metadata.BlobId;
@@ -45,21 +45,21 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         await work.RunAsync(
             () =>
             {
-                new BlobEncoder(parameters).EncodeSlivers(spool, pairs, slivers, new EncodingOptions { CancellationToken = cancellation });
+                new BlobEncoder(parameters).EncodeSlivers(spool, pairs, slivers, new EncodingOptions { CancellationToken = cancellationToken });
                 foreach (SliverPairIndex pair in pairs)
                 {
                     SliverVerifier.Verify(slivers[pair, Axis.Primary], metadata);
                     SliverVerifier.Verify(slivers[pair, Axis.Secondary], metadata);
                 }
             },
-            cancellation);
+            cancellationToken);
         foreach (SliverPairIndex[] batch in pairs.Chunk(PairsIn(WriteBytes, metadata)))
         {
             IEnumerable<SliverPayload> payloads =
                 from axis in Enum.GetValues<Axis>()
                 from pair in batch
                 select new SliverPayload(parameters.ShardOf(pair, blob), axis, slivers[pair, axis].ToBytes());
-            await node.Store.PutSliversAsync(blob, metadata: default, [.. payloads], cancellation);
+            await node.Store.PutSliversAsync(blob, metadata: default, [.. payloads], cancellationToken);
         }
     }
 

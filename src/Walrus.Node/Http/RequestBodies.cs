@@ -71,11 +71,11 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
             feature.MaxRequestBodySize = limit;
     }
 
-    private async ValueTask<MemoryLease> TakeMemoryAsync(int bytes, CancellationToken cancellation)
+    private async ValueTask<MemoryLease> TakeMemoryAsync(int bytes, CancellationToken cancellationToken)
     {
         try
         {
-            return await budget.TakeAsync(bytes, budgetWait, cancellation);
+            return await budget.TakeAsync(bytes, budgetWait, cancellationToken);
         }
         catch (MemoryBudgetException)
         {

@@ -17,11 +17,11 @@ internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedW
     /// <exception cref="StorageNodeRefusalException">InvalidProof (also: bytes that do not decode).</exception>
     /// <exception cref="NodeUnavailableException">The node was stopped during verification.</exception>
     public async ValueTask<SignedMessage> JudgeAsync(
-        VerifiedBlobMetadata metadata, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellation)
+        VerifiedBlobMetadata metadata, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellationToken)
     {
         try
         {
-            await work.RunAsync(() => InconsistencyProof.FromBytes(proof.Span, axis).Verify(metadata), cancellation);
+            await work.RunAsync(() => InconsistencyProof.FromBytes(proof.Span, axis).Verify(metadata), cancellationToken);
         }
         catch (ProtocolException invalid)
         {
@@ -32,6 +32,6 @@ internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedW
         if (node.Stopped)
             throw new NodeUnavailableException(node.Name);
         Epoch epoch = replica.Read(static machine => machine.Epoch);
-        return await work.RunAsync(() => SignedMessage.Sign(node.ProtocolKey, epoch, new InvalidBlobIdMessage(metadata.BlobId)), cancellation);
+        return await work.RunAsync(() => SignedMessage.Sign(node.ProtocolKey, epoch, new InvalidBlobIdMessage(metadata.BlobId)), cancellationToken);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class SliverExpansions(ISliverSource held, BoundedWork work, lon
     public long Bytes => _cache.Weight;
 
     /// <summary>The expansion of a held sliver, or null when it is not held, or no longer.</summary>
-    public async ValueTask<SliverExpansion?> FindAsync(SliverKey key, VerifiedBlobMetadata metadata, CancellationToken cancellation)
+    public async ValueTask<SliverExpansion?> FindAsync(SliverKey key, VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
     {
         if (!held.Contains(key))
             return null;
@@ -30,7 +30,7 @@ internal sealed class SliverExpansions(ISliverSource held, BoundedWork work, lon
         SliverExpansion? expansion = null;
         try
         {
-            expansion = await entry.Value.WaitAsync(cancellation);
+            expansion = await entry.Value.WaitAsync(cancellationToken);
             return expansion;
         }
         finally
@@ -85,7 +85,7 @@ internal interface ISliverSource
     bool Contains(SliverKey key);
 
     /// <summary>The sliver, or null when it is not held, or no longer.</summary>
-    ValueTask<IMemoryOwner<byte>?> ReadAsync(SliverKey key, CancellationToken cancellation);
+    ValueTask<IMemoryOwner<byte>?> ReadAsync(SliverKey key, CancellationToken cancellationToken);
 
     /// <summary>A sliver was found not to be the blob's, whatever the store's checksum says: it is dropped and recovered.</summary>
     ValueTask DropAsync(SliverKey key);

@@ -18,7 +18,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
 {
     /// <summary>Symbols with proofs.</summary>
     /// <exception cref="StorageNodeRefusalException">InvalidFilter, NoSymbolsSpecified, RecoverySymbolOutOfRange, SymbolNotPresentAtShards, SliverNotFound.</exception>
-    public async ValueTask<IMemoryOwner<byte>> ProveAsync(VerifiedBlobMetadata metadata, SymbolFilter filter, CancellationToken cancellation)
+    public async ValueTask<IMemoryOwner<byte>> ProveAsync(VerifiedBlobMetadata metadata, SymbolFilter filter, CancellationToken cancellationToken)
     {
         IReadOnlyList<SymbolId> cells = filter switch
         {
@@ -28,16 +28,16 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         };
         Axis preferred = filter is SymbolFilter.Target { Axis: var axis } ? axis.Orthogonal() : Axis.Primary;
         Axis[] sources = filter.ProofAxis is { } wanted ? [wanted] : [preferred, preferred.Orthogonal()];
-        return await held.AnswerAsync(RequireSize(cells.Count, metadata), () => ProveAsync(cells, sources, metadata, cancellation), cancellation);
+        return await held.AnswerAsync(RequireSize(cells.Count, metadata), () => ProveAsync(cells, sources, metadata, cancellationToken), cancellationToken);
     }
 
     private async ValueTask<byte[]> ProveAsync(
-        IReadOnlyList<SymbolId> cells, Axis[] sources, VerifiedBlobMetadata metadata, CancellationToken cancellation)
+        IReadOnlyList<SymbolId> cells, Axis[] sources, VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
     {
         List<GeneralRecoverySymbol> symbols = [];
         foreach (SymbolId cell in cells)
         {
-            if (await FindAsync(cell, sources, metadata, cancellation) is { } symbol)
+            if (await FindAsync(cell, sources, metadata, cancellationToken) is { } symbol)
                 symbols.Add(symbol);
         }
 
@@ -51,7 +51,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
     /// <summary>Symbols without proofs, for systematic slivers: the receiver verifies the recovered sliver as a whole.</summary>
     /// <exception cref="StorageNodeRefusalException">NoTargetSliversSpecified, RecoverySymbolOutOfRange, InvalidFilter, SliverNotFound.</exception>
     public async ValueTask<IMemoryOwner<byte>> ListAsync(
-        VerifiedBlobMetadata metadata, Axis axis, IReadOnlyList<SliverIndex> targets, CancellationToken cancellation)
+        VerifiedBlobMetadata metadata, Axis axis, IReadOnlyList<SliverIndex> targets, CancellationToken cancellationToken)
     {
         SortedSet<SliverIndex> wanted = [.. targets];
         if (wanted.Count == 0)
@@ -61,17 +61,17 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
             throw Refuse(StorageNodeReason.RecoverySymbolOutOfRange, $"there are no decoding symbols for {axis.WireName()} sliver {wanted.Max}: only slivers 0 to {systematic - 1} have them");
         SliverKey[] sources = [.. held.Of(metadata.BlobId).Where(key => key.Axis == axis.Orthogonal())];
         long bytes = RequireSize((long)wanted.Count * sources.Length, metadata);
-        return await held.AnswerAsync(bytes, () => ListAsync(metadata, axis, wanted, sources, cancellation), cancellation);
+        return await held.AnswerAsync(bytes, () => ListAsync(metadata, axis, wanted, sources, cancellationToken), cancellationToken);
     }
 
     private async ValueTask<byte[]> ListAsync(
-        VerifiedBlobMetadata metadata, Axis axis, SortedSet<SliverIndex> wanted, SliverKey[] sources, CancellationToken cancellation)
+        VerifiedBlobMetadata metadata, Axis axis, SortedSet<SliverIndex> wanted, SliverKey[] sources, CancellationToken cancellationToken)
     {
         Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing = [];
         foreach (SliverIndex target in wanted)
             listing[target] = new List<TaggedDecodingSymbol>(sources.Length);
         foreach (SliverKey key in sources)
-            await AddSymbolsAsync(key, metadata.SymbolSize, listing, cancellation);
+            await AddSymbolsAsync(key, metadata.SymbolSize, listing, cancellationToken);
         if (listing[wanted.Min].Count == 0)
             throw Refuse(StorageNodeReason.SliverNotFound, $"this node has no {axis.Orthogonal().WireName()} slivers of blob {metadata.BlobId}");
         return DecodingSymbolListing.ToBytes(listing);
@@ -110,11 +110,11 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
     }
 
     private async ValueTask<GeneralRecoverySymbol?> FindAsync(
-        SymbolId cell, Axis[] sources, VerifiedBlobMetadata metadata, CancellationToken cancellation)
+        SymbolId cell, Axis[] sources, VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
     {
         foreach (Axis axis in sources)
         {
-            if (await expansions.FindAsync(SourceOf(cell, axis, metadata), metadata, cancellation) is { } expansion)
+            if (await expansions.FindAsync(SourceOf(cell, axis, metadata), metadata, cancellationToken) is { } expansion)
                 return expansion.RecoverySymbol(axis == Axis.Primary ? cell.Secondary : cell.Primary);
         }
 
@@ -135,9 +135,9 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
 
     /// <summary>Symbols of systematic slivers stand in the source's own data: nothing has to be expanded.</summary>
     private async ValueTask AddSymbolsAsync(
-        SliverKey key, int symbolSize, Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing, CancellationToken cancellation)
+        SliverKey key, int symbolSize, Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing, CancellationToken cancellationToken)
     {
-        using IMemoryOwner<byte>? bytes = await held.ReadAsync(key, cancellation);
+        using IMemoryOwner<byte>? bytes = await held.ReadAsync(key, cancellationToken);
         if (bytes is null)
             return;
         Sliver source = Sliver.FromBytes(bytes.Memory, key.Axis);

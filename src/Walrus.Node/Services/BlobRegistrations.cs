@@ -10,9 +10,9 @@ namespace Walrus.Node.Services;
 internal sealed class BlobRegistrations(LedgerReplica replica, PendingUploads pending, TimeProvider time)
 {
     /// <exception cref="StorageNodeRefusalException">NotRegistered, InvalidBlob.</exception>
-    public async ValueTask RequireRegisteredAsync(BlobId blob, CancellationToken cancellation)
+    public async ValueTask RequireRegisteredAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        if (await IsRegisteredAsync(blob, cancellation))
+        if (await IsRegisteredAsync(blob, cancellationToken))
             return;
         throw replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null)
             ? new StorageNodeRefusalException(StorageNodeReason.InvalidBlob, $"blob {blob} was found to be inconsistent")
@@ -21,9 +21,9 @@ internal sealed class BlobRegistrations(LedgerReplica replica, PendingUploads pe
 
     /// <summary>Whether the blob is live, for readers.</summary>
     /// <exception cref="StorageNodeRefusalException">ForbiddenBlob: it was denied network-wide.</exception>
-    public async ValueTask<bool> IsServedAsync(BlobId blob, CancellationToken cancellation)
+    public async ValueTask<bool> IsServedAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        if (await IsRegisteredAsync(blob, cancellation) || replica.Read(machine => machine.IsShown(blob)))
+        if (await IsRegisteredAsync(blob, cancellationToken) || replica.Read(machine => machine.IsShown(blob)))
             return true;
         return replica.Read(machine => machine.FindBlob(blob)?.Denied is null)
             ? false
@@ -31,11 +31,11 @@ internal sealed class BlobRegistrations(LedgerReplica replica, PendingUploads pe
     }
 
     /// <summary>Whether the blob is live on the ledger; before "no" the replica catches up once (interfaces 7.3).</summary>
-    public async ValueTask<bool> IsRegisteredAsync(BlobId blob, CancellationToken cancellation)
+    public async ValueTask<bool> IsRegisteredAsync(BlobId blob, CancellationToken cancellationToken)
     {
         if (!replica.Read(machine => machine.IsRegistered(blob)))
         {
-            await CatchUpAsync(replica, cancellation);
+            await CatchUpAsync(replica, cancellationToken);
             if (!replica.Read(machine => machine.IsRegistered(blob)))
                 return false;
         }
@@ -47,11 +47,11 @@ internal sealed class BlobRegistrations(LedgerReplica replica, PendingUploads pe
 
     /// <summary>Before any "no" that rests on the ledger.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: what the ledger says is unknown yet.</exception>
-    public static async ValueTask CatchUpAsync(LedgerReplica replica, CancellationToken cancellation)
+    public static async ValueTask CatchUpAsync(LedgerReplica replica, CancellationToken cancellationToken)
     {
         try
         {
-            await replica.RequireCaughtUpAsync(cancellation);
+            await replica.RequireCaughtUpAsync(cancellationToken);
         }
         catch (LedgerBehindException behind)
         {
@@ -60,16 +60,16 @@ internal sealed class BlobRegistrations(LedgerReplica replica, PendingUploads pe
     }
 
     /// <summary>Completes when the blob is registered or the time is up.</summary>
-    public async Task WaitForRegistrationAsync(BlobId blob, TimeSpan wait, CancellationToken cancellation)
+    public async Task WaitForRegistrationAsync(BlobId blob, TimeSpan wait, CancellationToken cancellationToken)
     {
         using CancellationTokenSource deadline = new(wait, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellation);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
             for (Task moved = replica.NextMove(); !replica.Read(machine => machine.IsRegistered(blob)); moved = replica.NextMove())
                 await moved.WaitAsync(either.Token);
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             // Waited long enough: the answer is the one that there is now.
             return;

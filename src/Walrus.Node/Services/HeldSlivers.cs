@@ -29,11 +29,11 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     public IReadOnlyList<SliverKey> Of(BlobId blob) => node.Store.ListSlivers(blob);
 
     /// <inheritdoc/>
-    public async ValueTask<IMemoryOwner<byte>?> ReadAsync(SliverKey key, CancellationToken cancellation)
+    public async ValueTask<IMemoryOwner<byte>?> ReadAsync(SliverKey key, CancellationToken cancellationToken)
     {
         try
         {
-            return await node.Store.ReadSliverAsync(key, cancellation);
+            return await node.Store.ReadSliverAsync(key, cancellationToken);
         }
         catch (SliverCorruptedException)
         {
@@ -44,15 +44,15 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
 
     /// <summary>As <see cref="ReadAsync"/>, for an answer: the memory counts until it is disposed.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: too many answers are on their way.</exception>
-    public async ValueTask<IMemoryOwner<byte>?> ReadForAnswerAsync(SliverKey key, CancellationToken cancellation)
+    public async ValueTask<IMemoryOwner<byte>?> ReadForAnswerAsync(SliverKey key, CancellationToken cancellationToken)
     {
         if (node.Store.FindSliverLength(key) is not { } length)
             return null;
-        MemoryLease lease = await LeaseAsync(length, cancellation);
+        MemoryLease lease = await LeaseAsync(length, cancellationToken);
         IMemoryOwner<byte>? bytes = null;
         try
         {
-            bytes = await ReadAsync(key, cancellation);
+            bytes = await ReadAsync(key, cancellationToken);
             return bytes is null ? null : new LeasedBytes(bytes.Memory, bytes, lease);
         }
         finally
@@ -111,9 +111,9 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
 
     /// <summary>Builds an answer of at most so many bytes; they count until it is disposed.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: too many answers are on their way.</exception>
-    public async ValueTask<IMemoryOwner<byte>> AnswerAsync(long bytesMax, Func<ValueTask<byte[]>> build, CancellationToken cancellation)
+    public async ValueTask<IMemoryOwner<byte>> AnswerAsync(long bytesMax, Func<ValueTask<byte[]>> build, CancellationToken cancellationToken)
     {
-        MemoryLease lease = await LeaseAsync(bytesMax, cancellation);
+        MemoryLease lease = await LeaseAsync(bytesMax, cancellationToken);
         byte[]? bytes = null;
         try
         {
@@ -128,11 +128,11 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     }
 
     /// <summary>The blob's metadata, or null when they are not held, or no longer.</summary>
-    public async ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellation)
+    public async ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken)
     {
         try
         {
-            return await node.Store.ReadMetadataAsync(blob, cancellation);
+            return await node.Store.ReadMetadataAsync(blob, cancellationToken);
         }
         catch (SliverCorruptedException)
         {
@@ -153,11 +153,11 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard)).MarkMissingAsync(blob);
     }
 
-    private async ValueTask<MemoryLease> LeaseAsync(long bytes, CancellationToken cancellation)
+    private async ValueTask<MemoryLease> LeaseAsync(long bytes, CancellationToken cancellationToken)
     {
         try
         {
-            return await _answers.TakeAsync(bytes, AnswerWait, cancellation);
+            return await _answers.TakeAsync(bytes, AnswerWait, cancellationToken);
         }
         catch (MemoryBudgetException exhausted)
         {

@@ -18,11 +18,11 @@ internal sealed class MetadataCache(HeldSlivers held, RedStuffParameters paramet
     private readonly LruCache<BlobId, VerifiedBlobMetadata> _parsed = new(Capacity);
 
     /// <summary>The blob's metadata, or null when the store does not hold them.</summary>
-    public async ValueTask<VerifiedBlobMetadata?> FindAsync(BlobId blob, CancellationToken cancellation)
+    public async ValueTask<VerifiedBlobMetadata?> FindAsync(BlobId blob, CancellationToken cancellationToken)
     {
         if (_parsed.Find(blob) is { } cached && held.ContainsMetadata(blob))
             return cached;
-        using IMemoryOwner<byte>? bytes = await held.ReadMetadataAsync(blob, cancellation);
+        using IMemoryOwner<byte>? bytes = await held.ReadMetadataAsync(blob, cancellationToken);
         if (bytes is null)
             return null;
         // Verified again although the store checks its own sums: what slivers are judged by must hash to the blob id.

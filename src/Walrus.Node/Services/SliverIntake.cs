@@ -150,9 +150,9 @@ internal sealed partial class SliverIntake
     }
 
     /// <summary>Whether the blob can still be registered, and the node waits for that.</summary>
-    private async ValueTask<bool> MayWaitAsync(BlobId blob, CancellationToken cancellation) =>
+    private async ValueTask<bool> MayWaitAsync(BlobId blob, CancellationToken cancellationToken) =>
         Pending.Retention > TimeSpan.Zero
-        && !await Registrations.IsRegisteredAsync(blob, cancellation)
+        && !await Registrations.IsRegisteredAsync(blob, cancellationToken)
         && !_replica.Read(machine => machine.FindBlob(blob) is { IsClosed: true });
 
     /// <summary>Stores the blob when it is registered, unless a request has done so by then, or gives it up.</summary>

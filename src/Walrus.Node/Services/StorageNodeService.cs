@@ -193,11 +193,11 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
 
     /// <summary>Waits while a storage challenge asks for the blob, or for any (proof of storage 4).</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: that takes too long.</exception>
-    private async ValueTask HoldAsync(BlobId? blob, CancellationToken cancellation)
+    private async ValueTask HoldAsync(BlobId? blob, CancellationToken cancellationToken)
     {
         try
         {
-            await (blob is { } one ? _pause.WaitAsync(one, cancellation) : _pause.WaitForAllAsync(cancellation));
+            await (blob is { } one ? _pause.WaitAsync(one, cancellationToken) : _pause.WaitForAllAsync(cancellationToken));
         }
         catch (ReadsPausedException paused)
         {
@@ -205,9 +205,9 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
         }
     }
 
-    private async ValueTask<VerifiedBlobMetadata> RequireMetadataAsync(BlobId blob, CancellationToken cancellation)
+    private async ValueTask<VerifiedBlobMetadata> RequireMetadataAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        if (await _registrations.IsServedAsync(blob, cancellation) && await _metadata.FindAsync(blob, cancellation) is { } metadata)
+        if (await _registrations.IsServedAsync(blob, cancellationToken) && await _metadata.FindAsync(blob, cancellationToken) is { } metadata)
             return metadata;
         throw Refuse(StorageNodeReason.MetadataNotFound, $"this node has no metadata of blob {blob}");
     }

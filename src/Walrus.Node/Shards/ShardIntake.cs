@@ -101,21 +101,21 @@ internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica,
         machine.CertifiedBlobs(after, PageSize).Select(blob => (blob, machine.MovesWithShards(blob))).ToList());
 
     /// <summary>Metadata that the node does not hold come from any node, and are held from then on.</summary>
-    public async ValueTask<VerifiedBlobMetadata?> FindMetadataAsync(BlobId blob, CancellationToken cancellation)
+    public async ValueTask<VerifiedBlobMetadata?> FindMetadataAsync(BlobId blob, CancellationToken cancellationToken)
     {
         if (!replica.Read(machine => machine.MovesWithShards(blob)))
             return null;
         CommitteeSnapshot committee = committees.For(blob);
-        if (await FindHeldAsync(blob, committee, cancellation) is { } held)
+        if (await FindHeldAsync(blob, committee, cancellationToken) is { } held)
             return held;
-        VerifiedBlobMetadata metadata = await reader.ReadMetadataAsync(blob, committee, cancellation);
-        await node.Store.PutMetadataAsync(blob, BcsFormat.ToBytes(metadata.Metadata), cancellation);
+        VerifiedBlobMetadata metadata = await reader.ReadMetadataAsync(blob, committee, cancellationToken);
+        await node.Store.PutMetadataAsync(blob, BcsFormat.ToBytes(metadata.Metadata), cancellationToken);
         return await node.DropIfEndedAsync(replica, blob) ? null : metadata;
     }
 
-    public async ValueTask KeepAsync(BlobId blob, ShardSlice slice, ReadOnlyMemory<byte> bcs, CancellationToken cancellation)
+    public async ValueTask KeepAsync(BlobId blob, ShardSlice slice, ReadOnlyMemory<byte> bcs, CancellationToken cancellationToken)
     {
-        await node.Store.PutSliverAsync(new SliverKey(blob, slice.Shard, slice.Axis), bcs, cancellation);
+        await node.Store.PutSliverAsync(new SliverKey(blob, slice.Shard, slice.Axis), bcs, cancellationToken);
         await node.DropIfEndedAsync(replica, blob);
     }
 
@@ -134,10 +134,10 @@ internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica,
     }
 
     /// <summary>Returns the number of blobs whose metadata are unavailable.</summary>
-    private async Task<int> FetchMetadataAsync(CancellationToken cancellation)
+    private async Task<int> FetchMetadataAsync(CancellationToken cancellationToken)
     {
         int unavailable = 0;
-        ParallelOptions options = new() { MaxDegreeOfParallelism = ConcurrentBlobs, CancellationToken = cancellation };
+        ParallelOptions options = new() { MaxDegreeOfParallelism = ConcurrentBlobs, CancellationToken = cancellationToken };
         BlobId? after = null;
         while (replica.Read(machine => machine.CertifiedBlobs(after, PageSize)) is { Count: > 0 } page)
         {
@@ -159,11 +159,11 @@ internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica,
         return unavailable;
     }
 
-    private async Task<VerifiedBlobMetadata?> FindHeldAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellation)
+    private async Task<VerifiedBlobMetadata?> FindHeldAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
         try
         {
-            using IMemoryOwner<byte>? bytes = await node.Store.ReadMetadataAsync(blob, cancellation);
+            using IMemoryOwner<byte>? bytes = await node.Store.ReadMetadataAsync(blob, cancellationToken);
             return bytes is null ? null : VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadata>(bytes.Memory.Span), committee.Parameters);
         }
         catch (SliverCorruptedException)

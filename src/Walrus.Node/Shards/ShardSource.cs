@@ -28,19 +28,19 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
     /// <exception cref="StorageNodeRefusalException">
     /// SliverCountExceedsLimit, InvalidEpoch, RequestUnauthorized, MessageVerificationFailed; ShardNotAssigned when the node never had the shard.
     /// </exception>
-    public async ValueTask<ShardAnswer> OpenAsync(SignedMessage signed, BlsPublicKey sender, CancellationToken cancellation)
+    public async ValueTask<ShardAnswer> OpenAsync(SignedMessage signed, BlsPublicKey sender, CancellationToken cancellationToken)
     {
         SyncShardRequest request = Parse(signed);
         if (request.SliverCount > ShardSyncFormat.MaxSlivers)
             throw Refuse(StorageNodeReason.SliverCountExceedsLimit, $"the request asks for {request.SliverCount} slivers; at most {ShardSyncFormat.MaxSlivers} are allowed");
         if (request.Epoch > committees.Current.Epoch)
-            await BlobRegistrations.CatchUpAsync(replica, cancellation);
+            await BlobRegistrations.CatchUpAsync(replica, cancellationToken);
         CommitteeSnapshot committee = committees.Current;
         if (request.Epoch != committee.Epoch)
             throw WrongEpoch(request.Epoch, committee.Epoch);
         if (request.Shard.Value >= committee.Parameters.Shards || !committee.HolderOf(request.Shard).PublicKey.Span.SequenceEqual(sender.Bytes.Span))
             throw Refuse(StorageNodeReason.RequestUnauthorized, $"the sender does not own shard {request.Shard} in epoch {committee.Epoch}");
-        await VerifyAsync(signed, sender, cancellation);
+        await VerifyAsync(signed, sender, cancellationToken);
         List<(SliverKey, int)> slivers = List(request);
         if (slivers.Count == 0 && !HasHad(request.Shard))
             throw Refuse(StorageNodeReason.ShardNotAssigned, $"shard {request.Shard} is not assigned to this node, and was not in the previous epoch");
@@ -60,11 +60,11 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
         }
     }
 
-    private async Task VerifyAsync(SignedMessage signed, BlsPublicKey sender, CancellationToken cancellation)
+    private async Task VerifyAsync(SignedMessage signed, BlsPublicKey sender, CancellationToken cancellationToken)
     {
         try
         {
-            await work.RunAsync(() => signed.Verify(sender), cancellation);
+            await work.RunAsync(() => signed.Verify(sender), cancellationToken);
         }
         catch (ProtocolException invalid)
         {

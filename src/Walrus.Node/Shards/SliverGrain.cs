@@ -258,9 +258,9 @@ internal sealed class TransferRetry(TimeProvider time)
     };
 
     /// <summary>Waits, each time longer.</summary>
-    public async Task PauseAsync(CancellationToken cancellation)
+    public async Task PauseAsync(CancellationToken cancellationToken)
     {
-        await Task.Delay(_pause, time, cancellation);
+        await Task.Delay(_pause, time, cancellationToken);
         _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, MaxPause.Ticks));
     }
 }

@@ -29,13 +29,13 @@ internal static class EvidenceFile
 
     /// <summary>The number and the bytes; null when the file is not whole.</summary>
     /// <exception cref="StorageFormatException">Another version wrote it.</exception>
-    public static async ValueTask<(ulong Number, byte[] Bytes)?> ReadAsync(IStorageDevice device, string name, CancellationToken cancellation)
+    public static async ValueTask<(ulong Number, byte[] Bytes)?> ReadAsync(IStorageDevice device, string name, CancellationToken cancellationToken)
     {
         if (!device.List().Contains(name))
             return null;
         using IStorageFile file = device.Open(name, FileAccess.Read);
         byte[] header = new byte[HeaderLength];
-        if (await file.ReadAsync(0, header, cancellation) < HeaderLength || !IsWhole(header))
+        if (await file.ReadAsync(0, header, cancellationToken) < HeaderLength || !IsWhole(header))
             return null;
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(8));
         if (version != FormatVersion)
@@ -44,7 +44,7 @@ internal static class EvidenceFile
         if (length > LengthMax)
             return null;
         byte[] bytes = new byte[length];
-        int read = await file.ReadAsync(HeaderLength, bytes, cancellation);
+        int read = await file.ReadAsync(HeaderLength, bytes, cancellationToken);
         return read == length && Checksum.Of(bytes) == BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(24))
             ? (BinaryPrimitives.ReadUInt64LittleEndian(header.AsSpan(16)), bytes)
             : null;

@@ -17,12 +17,12 @@ internal sealed class EvidenceSlots(IStorageDevice device, string name)
 
     /// <summary>The piece with the greatest number; null if there is none that is whole.</summary>
     /// <exception cref="StorageFormatException">Another version wrote it.</exception>
-    public async ValueTask<(ulong Number, byte[] Bytes)?> FindNewestAsync(CancellationToken cancellation)
+    public async ValueTask<(ulong Number, byte[] Bytes)?> FindNewestAsync(CancellationToken cancellationToken)
     {
         (ulong Number, byte[] Bytes)? newest = null;
         for (int slot = 0; slot < _names.Length; slot++)
         {
-            if (await EvidenceFile.ReadAsync(device, _names[slot], cancellation) is not { } found || found.Number < newest?.Number)
+            if (await EvidenceFile.ReadAsync(device, _names[slot], cancellationToken) is not { } found || found.Number < newest?.Number)
                 continue;
             newest = found;
             _newest = new Place(found.Number, slot);

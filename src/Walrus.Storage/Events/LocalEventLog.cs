@@ -218,13 +218,13 @@ public sealed class LocalEventLog : ILedgerEventLog
     /// The segments that belong together, oldest first. A last one without a good header is a creation that was cut short; one in the middle
     /// takes all before it with it. They are removed.
     /// </summary>
-    private async ValueTask<List<EventSegment>> FindSegmentsAsync(CancellationToken cancellation)
+    private async ValueTask<List<EventSegment>> FindSegmentsAsync(CancellationToken cancellationToken)
     {
         List<string> names = [.. _device.List().Where(EventSegment.IsName)];
         List<EventSegment> segments = [];
         foreach (string name in names)
         {
-            if (await ReadHeaderAsync(name, cancellation) is { } segment && segment.FileName == name && segment.Ledger == _ledger)
+            if (await ReadHeaderAsync(name, cancellationToken) is { } segment && segment.FileName == name && segment.Ledger == _ledger)
             {
                 segments.Add(segment);
                 continue;
@@ -238,21 +238,21 @@ public sealed class LocalEventLog : ILedgerEventLog
         return segments;
     }
 
-    private async ValueTask<EventSegment?> ReadHeaderAsync(string name, CancellationToken cancellation)
+    private async ValueTask<EventSegment?> ReadHeaderAsync(string name, CancellationToken cancellationToken)
     {
         using IStorageFile file = _device.Open(name, FileAccess.Read);
         byte[] header = new byte[EventSegment.HeaderLength];
-        int read = await file.ReadAsync(0, header, cancellation);
+        int read = await file.ReadAsync(0, header, cancellationToken);
         return EventSegment.Read(header.AsSpan(0, read), Path.Combine(_device.Location, name));
     }
 
     /// <summary>Cuts the last segment at <paramref name="start"/> and continues there; false when its events do not reach up to there.</summary>
-    private async ValueTask<bool> CutAsync(List<EventSegment> segments, EventLogStart start, CancellationToken cancellation)
+    private async ValueTask<bool> CutAsync(List<EventSegment> segments, EventLogStart start, CancellationToken cancellationToken)
     {
         EventSegment last = segments[^1];
         IStorageFile file = _device.Open(last.FileName, FileAccess.ReadWrite);
         using EventWalk walk = new(file, last.Seed, EventPoint.StartOf(last));
-        while (walk.Point.Position < start.Position && await walk.NextAsync(cancellation))
+        while (walk.Point.Position < start.Position && await walk.NextAsync(cancellationToken))
             _index.Add(last, walk.Point);
         if (walk.Point.Position != start.Position)
         {
@@ -282,7 +282,7 @@ public sealed class LocalEventLog : ILedgerEventLog
     /// <summary>All runs that are wanted: from the last segment on that begins before the first of them.</summary>
     private async IAsyncEnumerable<EventRun> ReadAsync(
         Extent extent, Func<EventSegment, bool> beginsBefore, Func<EventPoint, bool> isBefore, Predicate<EventRun> isWanted,
-        [EnumeratorCancellation] CancellationToken cancellation)
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         IReadOnlyList<EventSegment> segments = extent.Segments;
         int first = Enumerable.Range(0, segments.Count).LastOrDefault(i => beginsBefore(segments[i]));
@@ -293,7 +293,7 @@ public sealed class LocalEventLog : ILedgerEventLog
             using EventWalk walk = new(file, segments[i].Seed, _index.Find(segments[i], isBefore));
             while (walk.Point.Position < end)
             {
-                if (!await walk.NextAsync(cancellation))
+                if (!await walk.NextAsync(cancellationToken))
                     throw new EventLogDamagedException(Path.Combine(_device.Location, file.Name), $"event {walk.Point.Position}, at byte {walk.Point.Offset}, is not as it was written");
                 _index.Add(segments[i], walk.Point);
                 if (isWanted(walk.Run))
@@ -326,13 +326,13 @@ internal sealed class EventWalk(IStorageFile file, uint seed, EventPoint start) 
     public EventRun Run { get; private set; }
 
     /// <summary>Reads the next run; false where none holds.</summary>
-    public async ValueTask<bool> NextAsync(CancellationToken cancellation)
+    public async ValueTask<bool> NextAsync(CancellationToken cancellationToken)
     {
-        ReadOnlyMemory<byte> bytes = await _window.ReadAsync(Point.Offset, EventRecord.HeaderLength, cancellation);
+        ReadOnlyMemory<byte> bytes = await _window.ReadAsync(Point.Offset, EventRecord.HeaderLength, cancellationToken);
         if (EventRecord.Read(bytes.Span) is not { } record || record.First != Point.Position || record.Height < Point.Height)
             return false;
         int length = EventRecord.HeaderLength + record.Length;
-        bytes = await _window.ReadAsync(Point.Offset, length, cancellation);
+        bytes = await _window.ReadAsync(Point.Offset, length, cancellationToken);
         if (bytes.Length < length || EventRecord.SumOf(bytes.Span[..EventRecord.HeaderLength], bytes.Span[EventRecord.HeaderLength..], seed) != record.Sum)
             return false;
         Run = new EventRun(record.First, record.Count, record.Height, bytes[EventRecord.HeaderLength..]);

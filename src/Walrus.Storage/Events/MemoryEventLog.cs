@@ -103,13 +103,13 @@ public sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private async IAsyncEnumerable<EventRun> ReadAsync(Predicate<EventRun> isWanted, [EnumeratorCancellation] CancellationToken cancellation)
+    private async IAsyncEnumerable<EventRun> ReadAsync(Predicate<EventRun> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         EventRun? found = Find(isWanted);
         while (found is { } run)
         {
             await Task.CompletedTask;
-            cancellation.ThrowIfCancellationRequested();
+            cancellationToken.ThrowIfCancellationRequested();
             yield return run;
             // Reading ends at events that have been dropped since; the next call reports that they are gone.
             found = Find(next => next.End > run.End) is { } next && next.First == run.End ? next : null;

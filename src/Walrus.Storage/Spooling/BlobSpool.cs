@@ -132,7 +132,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
         }
     }
 
-    private async ValueTask SpillAsync(CancellationToken cancellation)
+    private async ValueTask SpillAsync(CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(_space.Folder);
         string path = Path.Combine(_space.Folder, Path.GetRandomFileName());
@@ -142,18 +142,18 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
         foreach (NativeMemoryBlock chunk in _chunks)
         {
             int count = (int)Math.Min(ChunkSize, Length - written);
-            await AppendToFileAsync(_file, chunk.Slice(0, count), written, cancellation);
+            await AppendToFileAsync(_file, chunk.Slice(0, count), written, cancellationToken);
             written += count;
         }
 
         ReturnChunks();
     }
 
-    private async ValueTask AppendToFileAsync(SafeFileHandle file, ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancellation)
+    private async ValueTask AppendToFileAsync(SafeFileHandle file, ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancellationToken)
     {
         for (; _disk < offset + bytes.Length; _disk += DiskStep)
             _space.TakeDisk(DiskStep);
-        await RandomAccess.WriteAsync(file, bytes, offset, cancellation);
+        await RandomAccess.WriteAsync(file, bytes, offset, cancellationToken);
     }
 
     private void ReturnChunks()

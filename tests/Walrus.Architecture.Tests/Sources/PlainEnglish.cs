@@ -31,6 +31,7 @@ internal static class PlainEnglish
         new(new("[Pp]atience"), "Timeout or GracePeriod"),
         new(new("Begun"), "Started"),
         new(new("Anew"), "Again"),
+        Name("cancellation", "cancellationToken"),
         Name("RequireAlive", "ThrowIfExpired"),
         Name("LifetimeOverException", "BlobExpiredException"),
         Name("Places", "ConcurrencyLimiter"),

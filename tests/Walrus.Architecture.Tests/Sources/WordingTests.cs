@@ -74,6 +74,7 @@ public sealed partial class WordingTests
     [InlineData("private void Run(int patience) { }", "patience (Timeout or GracePeriod)")]
     [InlineData("private record Round(bool HasBegun);", "HasBegun (Started)")]
     [InlineData("private class Index { public void OpenAnew() { } }", "OpenAnew (Again)")]
+    [InlineData("void Run(CancellationToken cancellation) { }", "cancellation (cancellationToken)")]
     [InlineData("void RequireAlive() { }", "RequireAlive (ThrowIfExpired)")]
     [InlineData("void Look() { }", "Look (Lookup)")]
     [InlineData("void Disown() { }", "Disown (Invalidate)")]

@@ -21,7 +21,7 @@ public sealed class EarlyAnswerTests
             request => request.RequestUri!.Host == $"{late.Name}.test" ? inFlight.Task : Task.FromResult<HttpResponseMessage?>(null),
             new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) });
         byte[] bytes = GatewayFixture.Bytes(56, 30_000);
-        BlobId blob = Assert.IsType<StoreOutcome.NewlyCreated>(await gateway.StoreAsync(bytes)).Blob.BlobId;
+        BlobId blob = Assert.IsType<PublishOutcome.NewlyCreated>(await gateway.StoreAsync(bytes)).Blob.BlobId;
 
         // From here on nothing leaves this gateway; the reads go through the network's own.
         inFlight.SetException(new HttpRequestException(HttpRequestError.ConnectionError, "The gateway has ended."));

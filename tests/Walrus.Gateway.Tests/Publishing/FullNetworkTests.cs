@@ -24,7 +24,7 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
     {
         TestPublisher publisher = new(fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 3) ? WatchedConnector.Unwritable() : null));
         byte[] bytes = GatewayFixture.Bytes(32, 9_000);
-        StoredBlob stored = new(Assert.IsType<Gateway.Publishing.StoreOutcome.NewlyCreated>(await publisher.StoreAsync(bytes)).Blob.BlobId, null, default);
+        StoredBlob stored = new(Assert.IsType<Gateway.Publishing.PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes)).Blob.BlobId, null, default);
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(stored.BlobId));
     }
 

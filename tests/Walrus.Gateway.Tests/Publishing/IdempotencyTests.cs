@@ -32,8 +32,8 @@ public sealed class IdempotencyTests(GatewayFixture fixture)
         string id = created.TryGetProperty("sharedBlobObject", out JsonElement shared) ? shared.GetString()! : created.GetProperty("blobObject").GetProperty("id").GetString()!;
         TestPublisher restarted = new(fixture.Network) { Activation = "restarted" };
         ulong balance = restarted.Balance;
-        StoreOutcome outcome = await restarted.StoreAsync(bytes, key: "restart" + query);
-        Assert.Equal(ObjectId.Parse(id), Assert.IsType<StoreOutcome.AlreadyCertified>(outcome).Object);
+        PublishOutcome outcome = await restarted.StoreAsync(bytes, key: "restart" + query);
+        Assert.Equal(ObjectId.Parse(id), Assert.IsType<PublishOutcome.AlreadyCertified>(outcome).Object);
         Assert.Equal(balance, restarted.Balance);
     }
 

@@ -95,7 +95,7 @@ public sealed class OvertakenUploadTests
             request.Method == HttpMethod.Put ? new HttpResponseMessage(System.Net.HttpStatusCode.BadRequest) : null));
         await Assert.ThrowsAsync<Client.Writing.InsufficientConfirmationsException>(() => failing.StoreAsync(bytes, epochs: 1));
         TestPublisher publisher = PublisherWithChangeAt(network, Moment.SomeConfirmed, static network => network.Clock.AdvanceEpochsAsync(1, Test));
-        StoreOutcome.NewlyCreated created = Assert.IsType<StoreOutcome.NewlyCreated>(await publisher.StoreAsync(bytes, epochs: 3, reuse: true));
+        PublishOutcome.NewlyCreated created = Assert.IsType<PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes, epochs: 3, reuse: true));
         Assert.IsType<ResourceOperation.FromScratch>(created.Operation);
         Assert.Equal((2U, 5U), (created.Blob.CertifiedEpoch?.Value, created.Blob.Storage.End.Value));
     }
@@ -135,7 +135,7 @@ public sealed class OvertakenUploadTests
     {
         byte[] bytes = GatewayFixture.Bytes((int)certifiedIn, Length);
         ulong before = publisher.Balance;
-        StoreOutcome.NewlyCreated created = Assert.IsType<StoreOutcome.NewlyCreated>(await publisher.StoreAsync(bytes));
+        PublishOutcome.NewlyCreated created = Assert.IsType<PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes));
         Assert.Equal((1U, certifiedIn), (created.Blob.RegisteredEpoch.Value, created.Blob.CertifiedEpoch?.Value));
         Assert.Equal(1, publisher.Registrations);
         ulong price = (ulong)RedStuffParameters.StorageUnits(new RedStuffParameters(31).EncodedLength(Length)) * (5 * 100 + 2000);

@@ -25,7 +25,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         byte[] bytes = await RegisterOnlyAsync(seed: 51, epochs: 5);
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
-        Gateway.Publishing.StoreOutcome.NewlyCreated reused = Created(await publisher.StoreAsync(bytes, epochs: 5, reuse: true));
+        Gateway.Publishing.PublishOutcome.NewlyCreated reused = Created(await publisher.StoreAsync(bytes, epochs: 5, reuse: true));
         Assert.IsType<ResourceOperation.ReuseRegistration>(reused.Operation);
         Assert.Equal((0ul, balance), (reused.Cost, publisher.Balance));
     }
@@ -36,7 +36,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         byte[] bytes = await RegisterOnlyAsync(seed: 56, epochs: 2);
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
-        Gateway.Publishing.StoreOutcome.NewlyCreated extended = Created(await publisher.StoreAsync(bytes, epochs: 6, reuse: true));
+        Gateway.Publishing.PublishOutcome.NewlyCreated extended = Created(await publisher.StoreAsync(bytes, epochs: 6, reuse: true));
         Assert.Equal(new ResourceOperation.ReuseAndExtend(Encoded, 4, WasCertified: false), extended.Operation);
         Assert.Equal(0, publisher.Registrations);
         AssertLasts(extended.Blob.Id, 6);
@@ -98,8 +98,8 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
 
         async Task<ObjectId> StoreWithKeyAsync(string key) => await new TestPublisher(fixture.Network).StoreAsync(bytes, epochs: 5, reuse: true, key: key) switch
         {
-            Gateway.Publishing.StoreOutcome.NewlyCreated created => created.Blob.Id,
-            Gateway.Publishing.StoreOutcome.AlreadyCertified existing => existing.Object!.Value,
+            Gateway.Publishing.PublishOutcome.NewlyCreated created => created.Blob.Id,
+            Gateway.Publishing.PublishOutcome.AlreadyCertified existing => existing.Object!.Value,
             { } other => throw new InvalidOperationException($"{other} is not expected."),
         };
     }
@@ -113,7 +113,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         publisher = new(fixture.Network);
         Assert.IsType<ResourceOperation.FromScratch>(Created(await publisher.StoreAsync(GatewayFixture.Bytes(53, Size), epochs: 3, reuse: true)).Operation);
         publisher = new(fixture.Network);
-        Gateway.Publishing.StoreOutcome.NewlyCreated second = Created(await publisher.StoreAsync(GatewayFixture.Bytes(54, Size), epochs: 4, reuse: true));
+        Gateway.Publishing.PublishOutcome.NewlyCreated second = Created(await publisher.StoreAsync(GatewayFixture.Bytes(54, Size), epochs: 4, reuse: true));
         Assert.IsType<ResourceOperation.ReuseStorage>(second.Operation);
         Assert.Equal(Assert.Single(deleted.Created), second.Blob.Storage.Id);
         publisher = new(fixture.Network);
@@ -145,6 +145,6 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     /// <summary>What the epochs alone cost: writing is paid for once.</summary>
     private static ulong PriceOf(uint epochs) => (ulong)RedStuffParameters.StorageUnits((long)Encoded) * epochs * 100;
 
-    private static Gateway.Publishing.StoreOutcome.NewlyCreated Created(Gateway.Publishing.StoreOutcome outcome) =>
-        Assert.IsType<Gateway.Publishing.StoreOutcome.NewlyCreated>(outcome);
+    private static Gateway.Publishing.PublishOutcome.NewlyCreated Created(Gateway.Publishing.PublishOutcome outcome) =>
+        Assert.IsType<Gateway.Publishing.PublishOutcome.NewlyCreated>(outcome);
 }

@@ -20,8 +20,8 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
         Arrival arrival = publisher.Publisher.Now();
-        Task<StoreOutcome>[] stores = [.. Enumerable.Range(0, 6).Select(_ => publisher.StoreAsync(GatewayFixture.Bytes(61, Size), arrival: arrival))];
-        StoreOutcome.NewlyCreated[] created = [.. (await Task.WhenAll(stores)).Select(Created)];
+        Task<PublishOutcome>[] stores = [.. Enumerable.Range(0, 6).Select(_ => publisher.StoreAsync(GatewayFixture.Bytes(61, Size), arrival: arrival))];
+        PublishOutcome.NewlyCreated[] created = [.. (await Task.WhenAll(stores)).Select(Created)];
         Assert.Single(created.Distinct());
         Assert.Equal(1, publisher.Registrations);
         Assert.Equal(balance - created[0].Cost, publisher.Balance);
@@ -33,7 +33,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         TestPublisher publisher = new(fixture.Network);
         byte[] bytes = GatewayFixture.Bytes(66, Size);
         Arrival arrival = publisher.Publisher.Now();
-        StoreOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes));
+        PublishOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes));
         ulong balance = publisher.Balance;
         Assert.Equal(first, await publisher.StoreAsync(bytes, arrival: arrival));
         Assert.Equal(balance, publisher.Balance);
@@ -47,7 +47,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         SliverUploads uploads = new();
         TestPublisher publisher = new(fixture.Network, uploads.Look);
         byte[] bytes = GatewayFixture.Bytes(62, Size);
-        StoreOutcome.NewlyCreated[] created = [.. (await Task.WhenAll(
+        PublishOutcome.NewlyCreated[] created = [.. (await Task.WhenAll(
             publisher.StoreAsync(bytes, epochs: 3), publisher.StoreAsync(bytes, epochs: 4), publisher.StoreAsync(bytes, epochs: 4, permanent: true))).Select(Created)];
         Assert.Equal(3, created.Select(static one => one.Blob.Id).Distinct().Count());
         Assert.Equal([3u, 4u, 4u], created.Select(static one => one.Blob.Storage.End.Value - one.Blob.Storage.Start.Value));
@@ -63,13 +63,13 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         ulong balance = publisher.Balance;
         using CancellationTokenSource client = new();
         byte[] bytes = GatewayFixture.Bytes(64, Size);
-        Task<StoreOutcome> left = publisher.StoreAsync(bytes, client: client.Token);
+        Task<PublishOutcome> left = publisher.StoreAsync(bytes, client: client.Token);
         await uploads.Begun;
         ulong paid = balance - publisher.Balance;
         await client.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
         uploads.GoOn();
-        StoreOutcome.NewlyCreated created = Created(await publisher.StoreAsync(bytes));
+        PublishOutcome.NewlyCreated created = Created(await publisher.StoreAsync(bytes));
         Assert.IsType<ResourceOperation.FromScratch>(created.Operation);
         Assert.Equal((1, 0ul, balance - paid), (publisher.Registrations, created.Cost, publisher.Balance));
     }
@@ -96,10 +96,10 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         TestPublisher first = new(fixture.Network, uploads.Look), second = new(fixture.Network);
         using CancellationTokenSource client = new();
         byte[] bytes = GatewayFixture.Bytes(601, Size);
-        Task<StoreOutcome> left = first.StoreAsync(bytes, client: client.Token);
+        Task<PublishOutcome> left = first.StoreAsync(bytes, client: client.Token);
         await uploads.Begun;
         ulong balance = first.Balance;
-        Task<StoreOutcome> waiting = second.StoreAsync(bytes);
+        Task<PublishOutcome> waiting = second.StoreAsync(bytes);
         await client.CancelAsync();
         uploads.GoOn();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
@@ -113,7 +113,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         Func<Task> registering = Rendezvous(), certifying = Rendezvous();
         TestPublisher[] gateways = [.. Enumerable.Range(0, 2).Select(
             index => new TestPublisher(fixture.Network) { Activation = $"{index}", BeforeRegistration = registering, BeforeCertificate = certifying })];
-        StoreOutcome[] outcomes = await Task.WhenAll(gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size))));
+        PublishOutcome[] outcomes = await Task.WhenAll(gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size))));
         Assert.Equal(Created(outcomes[0]).Blob, Created(outcomes[1]).Blob);
         Assert.Single(fixture.Network.Ledger.Read(machine => machine.FindBlob(outcomes[0].BlobId)!.Objects));
 
@@ -145,10 +145,10 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         {
             Publisher leader = new TestPublisher(fixture.Network).Publisher, other = new TestPublisher(fixture.Network) { Activation = activation }.Publisher;
             Arrival arrival = other.Now();
-            StoreOutcome.NewlyCreated led = await StoreAsync(leader, first), followed = await StoreAsync(other, second);
+            PublishOutcome.NewlyCreated led = await StoreAsync(leader, first), followed = await StoreAsync(other, second);
             Assert.Equal(isShared, (led.Blob, led.SharedBlob) == (followed.Blob, followed.SharedBlob));
 
-            async Task<StoreOutcome.NewlyCreated> StoreAsync(Publisher publisher, string query) => Created(await publisher.StoreAsync(
+            async Task<PublishOutcome.NewlyCreated> StoreAsync(Publisher publisher, string query) => Created(await publisher.StoreAsync(
                 new MemoryBlobSource(GatewayFixture.Bytes(603, 100)), StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(query))), arrival, TestContext.Current.CancellationToken));
         }
     }
@@ -158,7 +158,7 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     {
         TestPublisher publisher = new(fixture.Network);
         byte[] bytes = GatewayFixture.Bytes(604, 100);
-        StoreOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes));
+        PublishOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes));
         Assert.NotEqual(first.Blob.Id, Created(await publisher.StoreAsync(bytes, arrival: publisher.Publisher.Now() with { Height = 0 })).Blob.Id);
     }
 
@@ -167,12 +167,12 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     {
         TestPublisher publisher = new(fixture.Network);
         byte[] bytes = GatewayFixture.Bytes(605, 100);
-        StoreOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes, key: "deleted"));
+        PublishOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes, key: "deleted"));
         await publisher.SubmitAsync(new DeleteBlob(first.Blob.Id));
         Assert.NotEqual(first.Blob.Id, Created(await publisher.StoreAsync(bytes, key: "deleted")).Blob.Id);
     }
 
-    private static StoreOutcome.NewlyCreated Created(StoreOutcome outcome) => Assert.IsType<StoreOutcome.NewlyCreated>(outcome);
+    private static PublishOutcome.NewlyCreated Created(PublishOutcome outcome) => Assert.IsType<PublishOutcome.NewlyCreated>(outcome);
 
     /// <summary>Counts the slivers on their way to the nodes, and can hold them up.</summary>
     private sealed class SliverUploads(bool hold = false)

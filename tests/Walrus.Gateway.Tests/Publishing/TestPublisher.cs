@@ -111,7 +111,7 @@ internal sealed class TestPublisher : ILedgerOrderer
 
     public ulong Balance => _network.Ledger.Read(machine => machine.FindAccount(Account.Address)!.Balance);
 
-    public Task<Gateway.Publishing.StoreOutcome> StoreAsync(
+    public Task<Gateway.Publishing.PublishOutcome> StoreAsync(
         byte[] bytes, uint epochs = 5, bool permanent = false, bool reuse = false, Arrival? arrival = null, CancellationToken? client = null, string? key = null)
     {
         StoreRequest request = StoreRequest.Parse(new Microsoft.AspNetCore.Http.QueryCollection(new Dictionary<string, Microsoft.Extensions.Primitives.StringValues>

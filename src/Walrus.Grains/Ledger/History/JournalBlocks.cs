@@ -46,19 +46,19 @@ public static class JournalBlocks
     }
 
     /// <summary>The first block from a position on; none when only moves of the clock follow.</summary>
-    private static async Task<(long Position, Block Block)?> FindFromAsync(ILedgerJournal journal, long from, long to, CancellationToken cancellation)
+    private static async Task<(long Position, Block Block)?> FindFromAsync(ILedgerJournal journal, long from, long to, CancellationToken cancellationToken)
     {
         for (long position = from; position <= to; position++)
         {
-            if (await ReadAsync(journal, position, cancellation) is { } block)
+            if (await ReadAsync(journal, position, cancellationToken) is { } block)
                 return (position, block);
         }
 
         return null;
     }
 
-    private static async Task<Block?> ReadAsync(ILedgerJournal journal, long position, CancellationToken cancellation) =>
-        await journal.FindAsync(position, cancellation) is { } record && BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended appended
+    private static async Task<Block?> ReadAsync(ILedgerJournal journal, long position, CancellationToken cancellationToken) =>
+        await journal.FindAsync(position, cancellationToken) is { } record && BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended appended
             ? appended.Block
             : null;
 }

@@ -46,17 +46,17 @@ public sealed class LedgerPast(LedgerFounding founding, ILedgerJournal journal, 
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
 
-    private async Task<LedgerMachine> RebuildAsync(ulong height, CancellationToken cancellation)
+    private async Task<LedgerMachine> RebuildAsync(ulong height, CancellationToken cancellationToken)
     {
-        (ulong start, long? snapshot) = await FindStartAsync(height, cancellation);
+        (ulong start, long? snapshot) = await FindStartAsync(height, cancellationToken);
         if (height - start > MostBlocks)
             throw new LedgerPastException($"The nearest state that is kept before block {height} is that of block {start}. No more than {MostBlocks} blocks are executed again.");
         LedgerMachine machine = snapshot is { } kept
-            ? LedgerMachine.Restore(founding.Genesis, founding.Certificates, snapshots!.ReadAsync(kept, cancellation).ToBlockingEnumerable(cancellation), out _)
+            ? LedgerMachine.Restore(founding.Genesis, founding.Certificates, snapshots!.ReadAsync(kept, cancellationToken).ToBlockingEnumerable(cancellationToken), out _)
             : new LedgerMachine(founding.Genesis, founding.Certificates);
         if (machine.Head.Height == height)
             return machine;
-        await foreach (JournalRecord record in journal.ReadAsync(snapshot ?? 1, cancellation))
+        await foreach (JournalRecord record in journal.ReadAsync(snapshot ?? 1, cancellationToken))
         {
             if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is not JournalEntry.Appended appended)
                 continue;
@@ -69,11 +69,11 @@ public sealed class LedgerPast(LedgerFounding founding, ILedgerJournal journal, 
     }
 
     /// <summary>The newest state up to a height: its own height, and its snapshot unless it is the genesis.</summary>
-    private async Task<(ulong Height, long? Snapshot)> FindStartAsync(ulong height, CancellationToken cancellation)
+    private async Task<(ulong Height, long? Snapshot)> FindStartAsync(ulong height, CancellationToken cancellationToken)
     {
-        foreach (long position in snapshots is null ? [] : await snapshots.ListAsync(cancellation))
+        foreach (long position in snapshots is null ? [] : await snapshots.ListAsync(cancellationToken))
         {
-            if (await FindHeightAsync(position, cancellation) is { } kept && kept <= height)
+            if (await FindHeightAsync(position, cancellationToken) is { } kept && kept <= height)
                 return (kept, position);
         }
 
@@ -81,11 +81,11 @@ public sealed class LedgerPast(LedgerFounding founding, ILedgerJournal journal, 
     }
 
     /// <summary>The height of a snapshot, which its first frame tells; null when it is damaged or gone.</summary>
-    private async Task<ulong?> FindHeightAsync(long position, CancellationToken cancellation)
+    private async Task<ulong?> FindHeightAsync(long position, CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (ReadOnlyMemory<byte> first in snapshots!.ReadAsync(position, cancellation))
+            await foreach (ReadOnlyMemory<byte> first in snapshots!.ReadAsync(position, cancellationToken))
                 return BcsFormat.FromBytes<SnapshotHeader>(first.Span).Head.Height;
         }
         catch (Exception bad) when (bad is BcsException or StorageException or FileNotFoundException)

@@ -22,16 +22,16 @@ internal sealed partial class SnapshotLoader(
 {
     /// <summary>The ledger to resume from, or null when no snapshot helps.</summary>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
-    public async Task<RestoredLedger?> FindAsync(CancellationToken cancellation)
+    public async Task<RestoredLedger?> FindAsync(CancellationToken cancellationToken)
     {
-        if (await LedgerFounding.FindAsync(journal, cancellation) is not { } found)
+        if (await LedgerFounding.FindAsync(journal, cancellationToken) is not { } found)
             return null;
         founding.RequireSame(found);
-        foreach (long position in await store.ListAsync(cancellation))
+        foreach (long position in await store.ListAsync(cancellationToken))
         {
             try
             {
-                return await LoadAsync(position, cancellation);
+                return await LoadAsync(position, cancellationToken);
             }
             catch (Exception bad) when (bad is ProtocolException or StorageException or IOException)
             {
@@ -42,15 +42,15 @@ internal sealed partial class SnapshotLoader(
         return null;
     }
 
-    private async Task<RestoredLedger> LoadAsync(long position, CancellationToken cancellation)
+    private async Task<RestoredLedger> LoadAsync(long position, CancellationToken cancellationToken)
     {
         // Reading back a state is computation from beginning to end; it may as well wait for the disk.
         LedgerMachine machine = LedgerMachine.Restore(
-            founding.Genesis, founding.Certificates, store.ReadAsync(position, cancellation).ToBlockingEnumerable(cancellation), out SnapshotHeader header);
+            founding.Genesis, founding.Certificates, store.ReadAsync(position, cancellationToken).ToBlockingEnumerable(cancellationToken), out SnapshotHeader header);
         if (header.JournalPosition != (ulong)position)
             throw new InvalidSnapshotException($"it covers {header.JournalPosition} entries, and not {position} as its name says");
         RequireHandovers(machine, header);
-        if (await journal.FindAsync(position - 1, cancellation) is not { } record)
+        if (await journal.FindAsync(position - 1, cancellationToken) is not { } record)
             throw new InvalidSnapshotException($"it covers {position} entries, and the journal has fewer");
         return BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended last && last.Block.Header == header.Head
             ? new RestoredLedger(machine, header)

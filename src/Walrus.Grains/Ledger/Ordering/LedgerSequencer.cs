@@ -51,9 +51,9 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
 
     /// <summary>Becomes the writer of the journal, founds the network if the journal is empty, and catches up.</summary>
     public static async Task<LedgerSequencer> StartAsync(
-        ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options, ILogger logger, CancellationToken cancellation)
+        ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options, ILogger logger, CancellationToken cancellationToken)
     {
-        LedgerLead lead = await replica.LeadAsync(founding, cancellation);
+        LedgerLead lead = await replica.LeadAsync(founding, cancellationToken);
         LedgerSequencer sequencer = new(journal, lead, new CertificateChecks(replica, founding.Certificates), clock, options, logger);
         sequencer._loop = Task.Run(sequencer.RunAsync, CancellationToken.None);
         return sequencer;

@@ -215,14 +215,14 @@ public sealed class LedgerReplica : BackgroundService
     /// <exception cref="JournalLockedException">The orderer is in another process.</exception>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
     /// <exception cref="Exception">What keeps the replica from following the journal.</exception>
-    internal async Task<LedgerLead> LeadAsync(LedgerFounding founding, CancellationToken cancellation)
+    internal async Task<LedgerLead> LeadAsync(LedgerFounding founding, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellation);
+        await _turn.WaitAsync(cancellationToken);
         try
         {
             _ending.Token.ThrowIfCancellationRequested();
-            await founding.FoundAsync(_journal, cancellation);
-            await FollowAsync(cancellation);
+            await founding.FoundAsync(_journal, cancellationToken);
+            await FollowAsync(cancellationToken);
             _replay?.Begin();
             _isLed = true;
             return new LedgerLead(this, _ending.Token);
@@ -327,12 +327,12 @@ public sealed class LedgerReplica : BackgroundService
         }
     }
 
-    private async Task TakeTurnAsync(CancellationToken cancellation)
+    private async Task TakeTurnAsync(CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellation);
+        await _turn.WaitAsync(cancellationToken);
         try
         {
-            await FollowAsync(cancellation);
+            await FollowAsync(cancellationToken);
         }
         finally
         {
@@ -341,9 +341,9 @@ public sealed class LedgerReplica : BackgroundService
     }
 
     /// <summary>Applies everything that is durable now. The caller holds the turn.</summary>
-    private async Task FollowAsync(CancellationToken cancellation)
+    private async Task FollowAsync(CancellationToken cancellationToken)
     {
-        if (!_follower.HasStarted && _loader is not null && await Task.Run(() => _loader.FindAsync(cancellation), cancellation) is { } restored)
+        if (!_follower.HasStarted && _loader is not null && await Task.Run(() => _loader.FindAsync(cancellationToken), cancellationToken) is { } restored)
         {
             lock (_state)
                 _follower.Start(restored);
@@ -352,7 +352,7 @@ public sealed class LedgerReplica : BackgroundService
             await KeepAsync(blockBytes: 0);
         }
 
-        await foreach (JournalRecord record in _journal.ReadAsync(Position, cancellation))
+        await foreach (JournalRecord record in _journal.ReadAsync(Position, cancellationToken))
         {
             bool isBlock;
             lock (_state)

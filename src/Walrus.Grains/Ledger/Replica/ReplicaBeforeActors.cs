@@ -11,13 +11,13 @@ internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(ReplicaBeforeActors), ServiceLifecycleStage.ApplicationServices, CatchUpAsync);
 
-    private async Task CatchUpAsync(CancellationToken cancellation)
+    private async Task CatchUpAsync(CancellationToken cancellationToken)
     {
         // It follows for as long as the process lives, not only while the silo starts.
         await replica.StartAsync(CancellationToken.None);
         try
         {
-            await replica.CatchUpAsync(cancellation);
+            await replica.CatchUpAsync(cancellationToken);
         }
         catch (IOException unreachable)
         {

@@ -35,19 +35,19 @@ internal sealed class LendingPipe : PipeReader
     /// <summary>Sends bytes. When it ends, however it does, the memory is no longer read.</summary>
     /// <exception cref="IOException">The connection is closed.</exception>
     /// <exception cref="OperationCanceledException">So is the connection, as part of the bytes may have been read.</exception>
-    public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
+    public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
-        cancellation.ThrowIfCancellationRequested();
+        cancellationToken.ThrowIfCancellationRequested();
         if (Append(bytes) is not { } returned)
             return;
         try
         {
-            await using (cancellation.UnsafeRegister(static pipe => ((LendingPipe)pipe!).End(reason: null), this).ConfigureAwait(false))
+            await using (cancellationToken.UnsafeRegister(static pipe => ((LendingPipe)pipe!).End(reason: null), this).ConfigureAwait(false))
                 await returned.ConfigureAwait(false);
         }
-        catch (IOException) when (cancellation.IsCancellationRequested)
+        catch (IOException) when (cancellationToken.IsCancellationRequested)
         {
-            throw new OperationCanceledException(cancellation);
+            throw new OperationCanceledException(cancellationToken);
         }
     }
 
@@ -169,13 +169,13 @@ internal sealed class LendingPipe : PipeReader
             waiting.SetResult(result);
     }
 
-    private async ValueTask<ReadResult> WaitAsync(TaskCompletionSource<ReadResult> waiting, CancellationToken cancellation)
+    private async ValueTask<ReadResult> WaitAsync(TaskCompletionSource<ReadResult> waiting, CancellationToken cancellationToken)
     {
-        await using (cancellation.UnsafeRegister(_ => StopWaiting(waiting, cancellation), null).ConfigureAwait(false))
+        await using (cancellationToken.UnsafeRegister(_ => StopWaiting(waiting, cancellationToken), null).ConfigureAwait(false))
             return await waiting.Task.ConfigureAwait(false);
     }
 
-    private void StopWaiting(TaskCompletionSource<ReadResult> waiting, CancellationToken cancellation)
+    private void StopWaiting(TaskCompletionSource<ReadResult> waiting, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
@@ -183,7 +183,7 @@ internal sealed class LendingPipe : PipeReader
                 return;
             _waiting = null;
         }
-        waiting.SetCanceled(cancellation);
+        waiting.SetCanceled(cancellationToken);
     }
 
     private bool TryTake(out ReadResult result)

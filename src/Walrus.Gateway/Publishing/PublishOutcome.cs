@@ -9,15 +9,15 @@ using Walrus.Ledger.Objects;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>Answer to a store (HTTP API 5.1); one case per key of the JSON object.</summary>
-internal abstract record StoreOutcome
+internal abstract record PublishOutcome
 {
-    private StoreOutcome() { }
+    private PublishOutcome() { }
 
     /// <summary>The stored blob.</summary>
     public abstract BlobId BlobId { get; }
 
     /// <summary>A new blob object was registered and certified.</summary>
-    public sealed record NewlyCreated(LedgerBlob Blob, ResourceOperation Operation, ulong Cost, ObjectId? SharedBlob) : StoreOutcome
+    public sealed record NewlyCreated(LedgerBlob Blob, ResourceOperation Operation, ulong Cost, ObjectId? SharedBlob) : PublishOutcome
     {
         public override BlobId BlobId => Blob.BlobId;
 
@@ -29,13 +29,13 @@ internal abstract record StoreOutcome
     }
 
     /// <summary>A sufficient permanent copy was there: by the event that certified it, or by an object of the publisher.</summary>
-    public sealed record AlreadyCertified(BlobId Blob, EventReference? Event, ObjectId? Object, Epoch EndEpoch) : StoreOutcome
+    public sealed record AlreadyCertified(BlobId Blob, EventReference? Event, ObjectId? Object, Epoch EndEpoch) : PublishOutcome
     {
         public override BlobId BlobId => Blob;
     }
 
     /// <summary>The blob id is known to be inconsistent.</summary>
-    public sealed record MarkedInvalid(BlobId Blob, EventReference Event) : StoreOutcome
+    public sealed record MarkedInvalid(BlobId Blob, EventReference Event) : PublishOutcome
     {
         public override BlobId BlobId => Blob;
     }
@@ -57,20 +57,20 @@ internal abstract record ResourceOperation(string Name, ulong EncodedLength)
         : ResourceOperation(WasCertified ? "reuseAndExtend" : "reuseAndExtendNonCertified", EncodedLength);
 }
 
-/// <summary>JSON of <see cref="StoreOutcome"/>.</summary>
-internal static class StoreOutcomeJson
+/// <summary>JSON of <see cref="PublishOutcome"/>.</summary>
+internal static class PublishOutcomeJson
 {
     /// <summary>HTTP status of the answer.</summary>
-    public static int CodeOf(StoreOutcome outcome) => outcome is StoreOutcome.MarkedInvalid ? StatusCodes.Status500InternalServerError : StatusCodes.Status200OK;
+    public static int CodeOf(PublishOutcome outcome) => outcome is PublishOutcome.MarkedInvalid ? StatusCodes.Status500InternalServerError : StatusCodes.Status200OK;
 
-    public static void Write(Utf8JsonWriter json, StoreOutcome outcome) => ApiJson.Write(json, ToBody(outcome));
+    public static void Write(Utf8JsonWriter json, PublishOutcome outcome) => ApiJson.Write(json, ToBody(outcome));
 
-    public static BlobStoreResultBody ToBody(StoreOutcome outcome) => outcome switch
+    public static BlobStoreResultBody ToBody(PublishOutcome outcome) => outcome switch
     {
-        StoreOutcome.NewlyCreated created => new(NewlyCreated: new(BlobBody.Of(created.Blob), ToBody(created.Operation), created.Cost, created.SharedBlob)),
-        StoreOutcome.AlreadyCertified copy => new(
+        PublishOutcome.NewlyCreated created => new(NewlyCreated: new(BlobBody.Of(created.Blob), ToBody(created.Operation), created.Cost, created.SharedBlob)),
+        PublishOutcome.AlreadyCertified copy => new(
             AlreadyCertified: new(copy.Blob, copy.Object, copy is { Object: null, Event: { } certified } ? ToBody(certified) : null, copy.EndEpoch.Value)),
-        StoreOutcome.MarkedInvalid invalid => new(MarkedInvalid: new(invalid.Blob, ToBody(invalid.Event))),
+        PublishOutcome.MarkedInvalid invalid => new(MarkedInvalid: new(invalid.Blob, ToBody(invalid.Event))),
         _ => throw new UnreachableException(),
     };
 
