@@ -11,6 +11,7 @@ using Walrus.Gateway.Payments;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Dashboard;
@@ -102,8 +103,10 @@ public static class WalrusHostingExtensions
             builder.Services.AddSingleton(services => new StorageNodeHost(node, services));
         }
 
-        builder.Services.AddHostedService(services => new NodeAddresses(
-            nodes, services.GetRequiredService<LedgerReplica>(), services.GetRequiredService<CommitteeDirectory>(), services.GetRequiredService<AccountSubmitters>()));
+        // Before the nodes wake: one that has something to heal would ask the others at their old addresses.
+        int driver = builder.Services.IndexOf(builder.Services.Single(static service => service.ImplementationType == typeof(NodeDriver)));
+        builder.Services.Insert(driver, ServiceDescriptor.Singleton<IHostedService, NodeAddresses>(services => new NodeAddresses(
+            nodes, services.GetRequiredService<LedgerReplica>(), services.GetRequiredService<CommitteeDirectory>(), services.GetRequiredService<AccountSubmitters>())));
         // One hosted service opens all listeners at once: a hosted service type is registered once, nodes are many.
         builder.Services.AddHostedService<StorageNodeHosts>();
         builder.Services.AddHostedService<NodeGauges>();

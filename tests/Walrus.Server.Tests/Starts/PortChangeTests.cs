@@ -20,7 +20,9 @@ public sealed class PortChangeTests
             Assert.Equal(0, await server.TerminateAsync());
         }
 
-        // Whoever listens on the old port now is another network, or silent as here.
+        // A node with an empty disk asks the others for slivers as soon as it wakes.
+        Directory.Delete(Path.Combine(data.Path, "slivers", "node-3"), recursive: true);
+        // The program on the old port may be another network, or silent as here.
         using TcpListener other = new(IPAddress.Loopback, before.NodeBase);
         other.Start();
         await using ServerProcessHandle moved = await ServerProcessHandle.StartAsync(after, data.Path);
