@@ -28,8 +28,8 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
         };
         if (inProcess is not null)
         {
-            _handler.ConnectCallback = async (context, cancellation) =>
-                inProcess(context.DnsEndPoint) ?? await ConnectAsync(context.DnsEndPoint, cancellation).ConfigureAwait(false);
+            _handler.ConnectCallback = async (context, cancellationToken) =>
+                inProcess(context.DnsEndPoint) ?? await ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
         }
     }
 
