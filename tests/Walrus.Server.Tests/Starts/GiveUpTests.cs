@@ -29,6 +29,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
     [Fact]
     public async Task A_lost_table_of_members_ends_it_with_code_1()
     {
+        const string Table = "walrus/members/walrus";
         using DataFolder data = new();
         await using RedisServer redis = new();
         string connection = await redis.GetConnectionStringAsync();
@@ -44,7 +45,9 @@ public sealed class GiveUpTests(PostgresServer postgres)
                 ["ConnectionStrings__redis"] = connection,
             });
         await using ConnectionMultiplexer client = await ConnectionMultiplexer.ConnectAsync(connection);
-        Assert.True(await client.GetDatabase().KeyDeleteAsync("walrus/members/walrus"));
+        Assert.True(await client.GetDatabase().KeyDeleteAsync(Table));
+        // The next process that starts creates an empty table.
+        await client.GetDatabase().HashSetAsync(Table, "Version", 0);
         Assert.Equal(1, await server.WaitForExitAsync());
         Assert.Contains("the table of members was lost", Assert.Single(server.Errors), StringComparison.Ordinal);
     }
