@@ -52,49 +52,46 @@ public static class GatewayApi
         return routes;
     }
 
-    private static void MapAggregator(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, Blocklist? blocked, RequestTally reads)
+    internal static Aggregator CreateAggregator(IServiceProvider services, GatewayOptions options, Blocklist? blocked)
     {
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
-        ReadPayments payments = services.GetRequiredService<ReadPayments>();
         QuiltFiles quilts = new(
             services.GetRequiredService<StorageNodeClients>(), services.GetRequiredService<SliverRecoverer>(), new MemoryBudget(options.Reading.QuiltMemory, time),
             services.GetRequiredService<BoundedWork>(), time, observer: services.GetRequiredService<PeerObservations>());
-        Aggregator aggregator = blocked is null
-            ? ActivatorUtilities.CreateInstance<Aggregator>(services, quilts)
-            : ActivatorUtilities.CreateInstance<Aggregator>(services, quilts, blocked);
-        ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
-        AggregatorEndpoints.Map(routes, aggregator, payments, guard, options.Reading);
+        return blocked is null
+            ? ActivatorUtilities.CreateInstance<Aggregator>(services, quilts, options)
+            : ActivatorUtilities.CreateInstance<Aggregator>(services, quilts, options, blocked);
     }
 
-    private static void MapPublisher(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, IMeterFactory meters, Blocklist? blocked)
+    internal static Publisher CreatePublisher(IServiceProvider services, GatewayOptions options, StoreResources resources, Blocklist? blocked)
     {
-        CommitteeDirectory committees = services.GetRequiredService<CommitteeDirectory>();
         IGrainFactory grains = services.GetRequiredService<IGrainFactory>();
-        TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
-        BlobUploader uploader = new(
-            services.GetRequiredService<StorageNodeClients>(),
-            new MemoryBudget(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (144L << 20) },
-            services.GetRequiredService<BoundedWork>(),
-            time,
-            services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) },
-            verifier: services.GetRequiredService<LedgerFounding>().Signatures,
-            meters: meters);
-        ConcurrencyLimiter limiter = Limiters.Create(options.Limits.Stores, waiting: int.MaxValue);
-        Publisher publisher = new(
+        return new Publisher(
             options,
             blob => grains.GetGrain<IBlobStoreGrain>(IBlobStoreGrain.KeyPrefix + blob),
             services.GetRequiredService<LedgerReplica>(),
             services.GetRequiredService<ILedgerOrderer>(),
-            committees,
+            services.GetRequiredService<CommitteeDirectory>(),
             services.GetRequiredService<AccountSubmitters>(),
-            uploader,
-            limiter,
-            time,
+            resources.Uploader,
+            resources.Limiter,
+            services.GetRequiredService<NetworkClock>().Underlying,
             services.GetRequiredService<ILogger<Publisher>>(),
             blocked);
+    }
+
+    private static void MapAggregator(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, Blocklist? blocked, RequestTally reads)
+    {
+        ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
+        AggregatorEndpoints.Map(routes, CreateAggregator(services, options, blocked), services.GetRequiredService<ReadPayments>(), guard, options.Reading);
+    }
+
+    private static void MapPublisher(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, IMeterFactory meters, Blocklist? blocked)
+    {
+        StoreResources resources = services.GetService<StoreResources>() ?? StoreResources.Create(services, options);
         RequestTally stores = new(meters, "walrus.stores", "{store}", "Requests to store a blob, by what became of them.");
-        UploadRelay relay = ActivatorUtilities.CreateInstance<UploadRelay>(services, uploader, limiter);
-        MapStores(routes, services, options, stores, publisher, relay);
+        UploadRelay relay = ActivatorUtilities.CreateInstance<UploadRelay>(services, resources.Uploader, resources.Limiter);
+        MapStores(routes, services, options, stores, CreatePublisher(services, options, resources, blocked), relay);
     }
 
     /// <summary>Every way for bytes to come in.</summary>
@@ -115,5 +112,23 @@ public static class GatewayApi
         resumable.Map(routes, stores);
         new PublisherEndpoints(publisher, intake, guard, resumable, new UploadBatches(publisher, options.Limits.BatchWait, time), gate).Map(routes, stores);
         new RelayEndpoints(relay, intake).Map(routes, stores);
+    }
+}
+
+/// <summary>The memory and the turns for encoding. Publisher, relay and S3 share them, so the limits hold for the whole process.</summary>
+internal sealed record StoreResources(BlobUploader Uploader, ConcurrencyLimiter Limiter)
+{
+    public static StoreResources Create(IServiceProvider services, GatewaySettings options)
+    {
+        TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
+        BlobUploader uploader = new(
+            services.GetRequiredService<StorageNodeClients>(),
+            new MemoryBudget(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (144L << 20) },
+            services.GetRequiredService<BoundedWork>(),
+            time,
+            services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) },
+            verifier: services.GetRequiredService<LedgerFounding>().Signatures,
+            meters: services.GetRequiredService<IMeterFactory>());
+        return new StoreResources(uploader, Limiters.Create(options.Limits.Stores, waiting: int.MaxValue));
     }
 }

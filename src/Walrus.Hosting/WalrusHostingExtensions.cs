@@ -18,8 +18,10 @@ using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.Node;
+using Walrus.S3;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Spooling;
 
@@ -68,6 +70,16 @@ public static class WalrusHostingExtensions
         {
             builder.Services.AddSingleton(services => new DashboardHost(services, dashboard));
             builder.Services.AddHostedService(static services => services.GetRequiredService<DashboardHost>());
+        }
+
+        if (parts.S3 is { } s3)
+            builder.Services.AddS3(s3.Options);
+
+        // It listens last, so that its default port never displaces one that the operator has chosen for another role.
+        if (parts.S3 is { Endpoint: not null } listening)
+        {
+            builder.Services.AddSingleton(services => new S3Host(services, listening));
+            builder.Services.AddHostedService(static services => services.GetRequiredService<S3Host>());
         }
 
         return builder;

@@ -9,8 +9,10 @@ using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger;
+using Walrus.S3.Extents;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
@@ -92,7 +94,7 @@ public static class WalrusServer
         _ = host.Services.GetService<DashboardHost>()?.PrepareAsync();
         await StartAsync(host, stop.Token);
         await warmUp;
-        StartBanner.Print(Console.Out, options, process, host.Services.GetService<DashboardHost>()?.Url);
+        StartBanner.Print(Console.Out, options, process, host.Services);
         log.IsServing = !stop.IsMade;
         await host.WaitForShutdownAsync();
         if (!stop.IsMade && FailureOf(host) is { } failure)
@@ -154,11 +156,11 @@ public static class WalrusServer
         builder.AddWalrus(process.Parts);
     }
 
-    private static string ServiceOf(ServerRoles roles) => (roles & ~ServerRoles.Dashboard) switch
+    private static string ServiceOf(ServerRoles roles) => (roles & ~(ServerRoles.Dashboard | ServerRoles.S3)) switch
     {
         ServerRoles.Node => "walrus-node",
         ServerRoles.Gateway => "walrus-gateway",
-        0 => "walrus-dashboard",
+        0 => roles.HasFlag(ServerRoles.S3) ? "walrus-s3" : "walrus-dashboard",
         _ => "walrus",
     };
 
@@ -169,6 +171,7 @@ public static class WalrusServer
             return node;
         int port = options.Roles.HasFlag(ServerRoles.Gateway) ? options.GatewayPort
             : options.Roles.HasFlag(ServerRoles.Node) ? options.NodeBasePort
+            : options.Roles.HasFlag(ServerRoles.S3) ? options.S3Port ?? ServerOptions.DefaultS3Port
             : options.DashboardPort ?? ServerOptions.DefaultDashboardPort;
         return $"{Environment.MachineName}:{port}";
     }
@@ -179,17 +182,36 @@ internal static class StartBanner
 {
     private const int ShardsOfPublicNetworks = 1000;
 
-    public static void Print(TextWriter console, ServerOptions options, ServerProcess process, Uri? dashboard)
+    public static void Print(TextWriter console, ServerOptions options, ServerProcess process, IServiceProvider services)
     {
-        if (dashboard is not null)
+        if (services.GetService<DashboardHost>()?.Url is { } dashboard)
             console.WriteLine($"dashboard            {dashboard.ToString().TrimEnd('/')}");
         if (process.Parts.Nodes is { Count: > 0 } nodes)
             console.WriteLine($"storage nodes        {UrlOf(nodes[0])}{(nodes.Count > 1 ? $" … {UrlOf(nodes[^1])}" : "")}");
         if (options.Dev && !ServerOwner.IsKnown)
             console.WriteLine("development controls open to every local connection: behind a proxy, start with --dev false");
+        if (process.S3Obstacle is { } obstacle)
+            console.WriteLine($"s3                   off: {obstacle}");
+        if (process.Parts.S3 is { } s3)
+            PrintS3(console, options, s3, services);
         if (process.Parts.Gateway is not null)
             PrintGateway(console, options, process);
         console.WriteLine("ready");
+    }
+
+    private static void PrintS3(TextWriter console, ServerOptions options, S3Parts s3, IServiceProvider services)
+    {
+        (S3Host host, BlobAccount account) = (services.GetRequiredService<S3Host>(), services.GetRequiredService<BlobAccount>());
+        console.WriteLine($"s3                   {host.Url!.ToString().TrimEnd('/')}");
+
+        // Output that is redirected may be a log, which must not hold a key that outlives the process.
+        console.WriteLine(options is { Dev: true, S3Settings.RootKey: null } && (options.KeysFolder is null || !Console.IsOutputRedirected)
+            ? $"s3 key               export {string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"))}"
+            : $"s3 key               {(s3.EnvironmentFile is { } file ? $"in {file}; " : "")}`walrus s3 env` prints the exports");
+        if (!s3.IsTemporary && !account.WasUsed && options.KeysFolder is { } keys)
+            console.WriteLine($"s3 backup            keep a copy of {Path.Combine(keys, "buckets.key")}: no bucket can be read without it");
+        if (!options.Dev && account.Balance == 0)
+            console.WriteLine($"s3 account           has no WAL yet: {account.FundingCommand}");
     }
 
     private static void PrintGateway(TextWriter console, ServerOptions options, ServerProcess process)

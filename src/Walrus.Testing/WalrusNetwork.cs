@@ -85,6 +85,7 @@ public sealed class WalrusNetwork : IAsyncDisposable
             _keys);
         Holder = new WalrusTestHolder(this, _keys.Account(NetworkFounder.DevelopmentAccount));
         Nodes = [.. Enumerable.Range(0, _stores.Length).Select(index => new WalrusTestNode(this, index))];
+        S3 = new WalrusTestBuckets(this, options, _folder);
         _random = new Random(options.Seed.GetHashCode());
         _http = new HttpClient(new RoutingHandler(_ => CreateGatewayHandler())) { BaseAddress = new Uri("http://localhost"), Timeout = Timeout.InfiniteTimeSpan };
         Walrus = CreateClient(new() { RetryDelay = TimeSpan.Zero });
@@ -95,6 +96,9 @@ public sealed class WalrusNetwork : IAsyncDisposable
 
     /// <summary>The holder of the development account's WAL, who stakes and pays.</summary>
     public WalrusTestHolder Holder { get; }
+
+    /// <summary>The S3 interface.</summary>
+    public WalrusTestBuckets S3 { get; }
 
     /// <summary>The silos.</summary>
     public InProcessTestCluster Cluster { get; private set; } = null!;
@@ -169,13 +173,13 @@ public sealed class WalrusNetwork : IAsyncDisposable
         return account;
     }
 
-    /// <summary>Opens the gateway on a free loopback port until the network is disposed, for clients in other languages and processes.</summary>
+    /// <summary>Opens the gateway and S3 on free loopback ports until the network is disposed, for clients in other languages and processes.</summary>
     public async Task<WalrusAddresses> ListenAsync()
     {
         GatewayHost host = new(Services(0), new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
         _listeners.Enqueue(host);
         await host.StartAsync(CancellationToken.None);
-        return new WalrusAddresses(new Uri(host.Application.Urls.Single()));
+        return new WalrusAddresses(new Uri(host.Application.Urls.Single())) { S3 = await S3.ListenAsync() };
     }
 
     /// <summary>Gives a number of nodes one fault each. The seed chooses the nodes and their faults.</summary>
@@ -254,6 +258,7 @@ public sealed class WalrusNetwork : IAsyncDisposable
         Gateway?.Dispose();
         while (_listeners.TryDequeue(out GatewayHost? listener))
             await listener.DisposeAsync();
+        await S3.CloseAsync();
         if (Cluster is not null)
             await Cluster.DisposeAsync();
         foreach (ISliverStore store in _stores)
@@ -338,6 +343,7 @@ public sealed class WalrusNetwork : IAsyncDisposable
             TakesDevelopmentControls = true,
             Scrub = _options.Scrub,
             Account = number == 0 ? _keys.Account(NetworkFounder.GatewayAccount) : nodes[0].Node.Account,
+            S3 = number == 0 ? S3.Parts : null,
             Gateway = number != 0 ? null : new GatewayParts
             {
                 SpoolFolder = Path.Combine(_folder, "spool"),
@@ -378,7 +384,11 @@ public sealed class WalrusNetwork : IAsyncDisposable
 
 /// <summary>The addresses at which a test network listens.</summary>
 /// <param name="Gateway">Publisher, aggregator, ledger API and development controls.</param>
-public sealed record WalrusAddresses(Uri Gateway);
+public sealed record WalrusAddresses(Uri Gateway)
+{
+    /// <summary>The S3 interface.</summary>
+    public Uri S3 { get; init; } = null!;
+}
 
 /// <summary>An assertion about a network failed. The message has the seed and the faults that were injected.</summary>
 public sealed class WalrusAssertionException(string message, Exception? innerException = null) : Exception(message, innerException);

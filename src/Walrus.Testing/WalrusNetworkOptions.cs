@@ -2,6 +2,7 @@ using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Transport;
+using Walrus.S3;
 
 namespace Walrus.Testing;
 
@@ -40,6 +41,12 @@ public sealed record WalrusNetworkOptions
 
     /// <summary>Opens the gateway's admin API; null: there is none.</summary>
     public AdminToken? AdminToken { get; init; }
+
+    /// <summary>Settings of the S3 interface.</summary>
+    public S3Settings S3 { get; init; } = new();
+
+    /// <summary>A PostgreSQL database for its names, instead of SQLite.</summary>
+    internal string? S3Connection { get; init; }
 
     /// <summary>How the nodes listen and are reached; null: in memory, without ports.</summary>
     public INodeTransport? Transport { get; init; }

@@ -36,7 +36,7 @@ internal sealed class DevelopmentEndpoints(
         group.MapPost("/faucet", Guarded(PayAsync));
     }
 
-    private static RequestDelegate Guarded(RequestDelegate handler) => Refusals.Guard(
+    public static RequestDelegate Guarded(RequestDelegate handler) => Refusals.Guard(
         http =>
         {
             if (http.Request.Headers.ContainsKey("Origin") || !ServerOwner.Sent(http.Request))

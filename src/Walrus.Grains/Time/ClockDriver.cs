@@ -18,6 +18,9 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
     private static readonly TimeSpan StageTimeout = TimeSpan.FromSeconds(30);
     private readonly SemaphoreSlim _turn = new(1, 1);
 
+    /// <summary>Work outside the ledger that the clock waits for, such as extending blobs before they end.</summary>
+    internal Func<CancellationToken, Task>? AfterStep { get; set; }
+
     /// <summary>The present time and epoch.</summary>
     public ClockReading Read() => new(clock.GetUtcNow(), replica.Read(static machine => machine.Epoch));
 
@@ -100,6 +103,9 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
         {
             await MoveToAsync(target, cancellationToken);
         }
+
+        if (AfterStep is { } follow)
+            await follow(cancellationToken);
     }
 
     private async Task MoveToAsync(DateTimeOffset instant, CancellationToken cancellationToken)

@@ -14,6 +14,7 @@ using Walrus.Gateway.Resuming;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Spooling;
@@ -88,6 +89,8 @@ public sealed class GatewayHost(IServiceProvider services, IGatewayListener list
         _application.MapWalrusGateway(services);
         if (services.GetService<DashboardHost>() is { } dashboard)
             DashboardLink.Map(_application, dashboard);
+        if (services.GetRequiredService<GatewayOptions>().Development is not null)
+            services.GetService<S3Host>()?.MapDevelopmentRoute(_application);
         await _application.StartAsync(cancellationToken);
     }
 

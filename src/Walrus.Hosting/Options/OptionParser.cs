@@ -10,6 +10,7 @@ using Walrus.Gateway.Payments;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
 using Walrus.Node.Pending;
+using Walrus.S3;
 
 namespace Walrus.Hosting.Options;
 
@@ -60,6 +61,10 @@ internal static class OptionParser
             Dev = read.Flag("dev", IPAddress.IsLoopback(bind) && ServerOptions.HostsNetwork(roles)),
             GatewaySettings = gateway,
             NodeSettings = ReadNodes(read, slivers),
+            S3Settings = ReadS3(read),
+            S3Port = read.Number("s3-port", 1, 65535),
+            S3Url = read.Url("s3-url"),
+            S3Connection = configuration.GetConnectionString(ServerOptions.S3Name),
             DashboardOptions = new DashboardOptions(GatewayPort: null)
             {
                 Gateway = read.Url("gateway-url"),
@@ -77,6 +82,32 @@ internal static class OptionParser
             Scrub = scrubRate > 0 ? new ScrubPlan(scrubRate) : null,
             Pending = new PendingUploadOptions { Retention = read.Duration("pending-retention", TimeSpan.Zero) ?? TimeSpan.Zero },
         };
+    }
+
+    private static S3Settings ReadS3(OptionReader read)
+    {
+        S3Settings defaults = new();
+        S3Settings settings = new()
+        {
+            Domains = read.Text("s3-domain")?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? defaults.Domains,
+            Region = Word("s3-region") ?? defaults.Region,
+            InlineBytes = read.Size("s3-inline", min: 0) ?? defaults.InlineBytes,
+            RootKey = (Word("s3-access-key"), read.Text("s3-secret-key")) switch
+            {
+                (null, null) => null,
+                (null, _) or (_, null) => throw new OptionException("--s3-access-key and --s3-secret-key: give both, or neither."),
+                (string id, string secret) when secret.Length >= 8 && !secret.Any(char.IsControl) => new S3Credentials(id, secret),
+                _ => throw new OptionException("--s3-secret-key: expected one line of at least 8 characters."),
+            },
+        };
+        if (settings.Domains.FirstOrDefault(static domain => Uri.CheckHostName(domain) != UriHostNameType.Dns) is { } wrong)
+            throw OptionReader.Wrong("s3-domain", wrong, "a host name such as s3.example.com");
+        return settings.InlineBytes <= S3Settings.MaxInlineBytes ? settings : throw OptionReader.Wrong("s3-inline", read.Text("s3-inline")!, "at most 256KiB");
+
+        // It becomes a field of the Authorization header.
+        string? Word(string name) => read.Text(name) is { } text && text.Any(static letter => letter is <= ' ' or > '~' or '/' or ',')
+            ? throw OptionReader.Wrong(name, text, "ASCII without spaces, commas and slashes")
+            : read.Text(name);
     }
 
     private static GatewaySettings ReadGateway(OptionReader read) => new()
@@ -144,7 +175,8 @@ internal static class OptionParser
                 "node" => ServerRoles.Node,
                 "gateway" => ServerRoles.Gateway,
                 "dashboard" => ServerRoles.Dashboard,
-                _ => throw OptionReader.Wrong("roles", text, "a comma list of node, gateway, dashboard, or all"),
+                "s3" => ServerRoles.S3,
+                _ => throw OptionReader.Wrong("roles", text, "a comma list of node, gateway, dashboard, s3, or all"),
             };
         }
 

@@ -12,7 +12,7 @@ public sealed record ServerOption(string Name, string Default, string Meaning)
     /// <summary>All options, in the order of <c>--help</c>.</summary>
     public static IReadOnlyList<ServerOption> All { get; } =
     [
-        new("roles", "all", "comma list of node, gateway, dashboard; or all of them in one process"),
+        new("roles", "all", "comma list of node, gateway, dashboard, s3; or all of them in one process"),
         new("data", "./data", "where this process keeps what must survive a restart; 'memory' keeps nothing"),
         new("nodes", "10", "storage nodes in this process"),
         new("shards", "301", "shards of the network, 4 to 1000, fixed at genesis; they bound the blob size: 100 = 149 MB, 301 = 1.33 GB, 1000 = 13.6 GiB"),
@@ -57,6 +57,13 @@ public sealed record ServerOption(string Name, string Default, string Meaning)
         new("jwt-algorithm", "HS256", "how these tokens are signed: HS256, HS384, HS512, RS256 to PS512, ES256, ES384, EdDSA"),
         new("jwt-expiring-sec", "0", "stores need a token that expires so many seconds after it was issued; 0: any time"),
         new("jwt-verify-upload", "false", "true: stores need a token whose epochs, size and receiver are those of the upload"),
+        new("s3-port", "31417, a free one if taken", "port of the S3 interface"),
+        new("s3-url", "from bind and port", "URL under which clients reach S3, when a proxy is in front of it or another process serves it"),
+        new("s3-domain", "localhost", "comma list of domains below which a host names a bucket, as in photos.localhost"),
+        new("s3-region", "us-east-1", "region that buckets report; signatures may name any"),
+        new("s3-inline", "64KiB", "files up to this size rest in the database until they are packed into quilts; 0: none, at most 256KiB"),
+        new("s3-access-key", "derived from buckets.key", "id of the root key of S3"),
+        new("s3-secret-key", "derived from buckets.key", "its secret; set Walrus__S3SecretKey, because other users can see a command line"),
         new("admin-token-file", "none: no admin API", "file with the token that opens /admin/v1: state, drain and scrub of the storage nodes"),
         new("seed", "random", "seeds the keys of a development network, so that a run can be repeated"),
         new("dev", "on for loopback and all roles", "true or false: funded development account, faucet, fault and clock controls"),

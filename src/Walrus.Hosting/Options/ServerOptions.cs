@@ -5,6 +5,7 @@ using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
+using Walrus.S3;
 
 namespace Walrus.Hosting.Options;
 
@@ -21,8 +22,11 @@ public enum ServerRoles
     /// <summary>Serves the dashboard.</summary>
     Dashboard = 4,
 
+    /// <summary>Serves S3, and keeps the blobs of its buckets alive.</summary>
+    S3 = 8,
+
     /// <summary>Everything in one process.</summary>
-    All = Node | Gateway | Dashboard,
+    All = Node | Gateway | Dashboard | S3,
 }
 
 /// <summary>Where bytes of a kind rest.</summary>
@@ -46,6 +50,12 @@ public sealed record ServerOptions
 {
     /// <summary>Port of the dashboard, unless asked for otherwise.</summary>
     public const int DefaultDashboardPort = 31416;
+
+    /// <summary>Port of S3, unless asked for otherwise.</summary>
+    public const int DefaultS3Port = 31417;
+
+    /// <summary>Name of the connection string of a database for S3 alone. Without it, S3 uses <see cref="PostgresName"/>.</summary>
+    public const string S3Name = "s3db";
 
     /// <summary>Storage nodes of a new network, unless asked for otherwise.</summary>
     public const int DefaultNodes = 10;
@@ -163,6 +173,18 @@ public sealed record ServerOptions
     /// <summary>Settings of the dashboard's pages.</summary>
     public DashboardOptions DashboardOptions { get; init; } = new(GatewayPort: null);
 
+    /// <summary>Settings of S3.</summary>
+    public S3Settings S3Settings { get; init; } = new();
+
+    /// <summary>Port of S3; null: the usual one, or a free one if that is taken.</summary>
+    public int? S3Port { get; init; }
+
+    /// <summary>Where clients reach S3; null: where it listens.</summary>
+    public Uri? S3Url { get; init; }
+
+    /// <summary>The database of S3's names, from <c>ConnectionStrings:s3db</c>; null when there is none.</summary>
+    public string? S3Connection { get; init; }
+
     // Existing programs use the shorthands below. A new setting needs none.
 
     /// <summary>Bytes a second that each node reads to find damage; 0: never.</summary>
@@ -228,6 +250,8 @@ public sealed record ServerOptions
             throw new OptionException("--node-port: this process hosts all storage nodes; --node-name or --node-index names one.");
         if (HostsNetwork(Roles) && GatewayPort >= NodeBasePort && GatewayPort < NodeBasePort + nodes)
             throw new OptionException($"--gateway-port {GatewayPort}: that port belongs to storage node {GatewayPort - NodeBasePort}.");
+        if (S3Url is { PathAndQuery: not "/" })
+            throw new OptionException($"--s3-url {S3Url}: signatures cover the path, so S3 needs a host or a port of its own.");
         if (PendingRetention > MaxRetention)
             throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads rest in memory.");
         if (Dev && !IPAddress.IsLoopback(Bind))

@@ -7,6 +7,7 @@ using Walrus.Gateway.Payments;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Nodes;
+using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Node;
@@ -74,6 +75,9 @@ public sealed record ProcessParts
 
     /// <summary>The dashboard of this process; null when it has none.</summary>
     public DashboardParts? Dashboard { get; init; }
+
+    /// <summary>The S3 interface of this process; null when it has none.</summary>
+    internal S3Parts? S3 { get; init; }
 }
 
 /// <summary>Where the dashboard of a process listens.</summary>

@@ -9,6 +9,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
@@ -56,6 +57,9 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>The development account, where there is one.</summary>
     public DevelopmentAccountNote? Development { get; private set; }
 
+    /// <summary>The reason why S3 does not run although the roles include it.</summary>
+    internal string? S3Obstacle { get; private set; }
+
     /// <summary>Opens everything the options name.</summary>
     /// <exception cref="OptionException">The options do not fit what is there.</exception>
     public static async Task<ServerProcess> OpenAsync(ServerOptions options, TimeProvider time, CancellationToken cancellation)
@@ -93,6 +97,8 @@ public sealed class ServerProcess : IAsyncDisposable
         await _journal.DisposeAsync();
         _remote?.Dispose();
         _transport.Dispose();
+        if (Parts?.S3 is { IsTemporary: true, Options.Folder: string names } && Directory.Exists(names))
+            Directory.Delete(names, recursive: true);
     }
 
     private async Task OpenAsync(TimeProvider time, CancellationToken cancellationToken)
@@ -132,6 +138,11 @@ public sealed class ServerProcess : IAsyncDisposable
             Gateway = _options.Roles.HasFlag(ServerRoles.Gateway) ? OpenGateway(members) : null,
             Dashboard = _options.Roles.HasFlag(ServerRoles.Dashboard) ? PlanDashboard() : null,
         };
+        if (_options.Roles.HasFlag(ServerRoles.S3))
+        {
+            (S3Parts? s3, S3Obstacle) = S3Parts.Open(_options, _keys, SpoolFolder, _options.Dev ? members.Development() : null);
+            Parts = Parts with { S3 = s3 };
+        }
     }
 
     private DashboardParts PlanDashboard() =>
@@ -187,8 +198,8 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         if (!_options.Roles.HasFlag(ServerRoles.Node))
         {
-            string role = _options.Roles.HasFlag(ServerRoles.Gateway) ? "gateway" : "dashboard";
-            throw new OptionException($"--roles {role}: there is no network yet, and a {role} alone cannot found one. Name its genesis file with --genesis; `walrus genesis` writes one.");
+            string role = _options.Roles.HasFlag(ServerRoles.Gateway) ? "gateway" : _options.Roles.HasFlag(ServerRoles.Dashboard) ? "dashboard" : "s3";
+            throw new OptionException($"--roles {role}: there is no network yet, and {(role == "s3" ? "S3" : $"a {role}")} alone cannot found one. Name its genesis file with --genesis; `walrus genesis` writes one.");
         }
 
         return new NetworkPlan
@@ -216,6 +227,8 @@ public sealed class ServerProcess : IAsyncDisposable
             LocalPorts.RequireFree(new IPEndPoint(_options.Bind, _options.GatewayPort), $"--gateway-port {_options.GatewayPort}");
         if (_options.Roles.HasFlag(ServerRoles.Dashboard) && _options.DashboardPort is { } dashboard)
             LocalPorts.RequireFree(DashboardEndpoint, $"--dashboard-port {dashboard}");
+        if (_options.Roles.HasFlag(ServerRoles.S3) && _options.S3Port is { } s3)
+            LocalPorts.RequireFree(new IPEndPoint(_options.Bind, s3), $"--s3-port {s3}");
         foreach (int index in nodes)
             LocalPorts.RequireFree(EndpointOf(index), _options.NodePort is { } port ? $"--node-port {port}" : $"--node-base-port {_options.NodeBasePort}");
     }

@@ -74,7 +74,7 @@ internal sealed class StorageFactory(ServerOptions options)
         return service.GetBlobContainerClient(name);
     });
 
-    private static T Connect<T>(string name, Func<T> connect)
+    public static T Connect<T>(string name, Func<T> connect)
     {
         try
         {

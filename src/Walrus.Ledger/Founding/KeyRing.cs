@@ -20,6 +20,7 @@ public sealed class KeyRing
     private const byte AccountFlag = 0x00;
     private const string AccountPurpose = "account";
     private const string ProtocolPurpose = "protocol";
+    private const string BucketsName = "buckets";
 
     private readonly string? _folder;
     private readonly ulong? _seed;
@@ -81,6 +82,29 @@ public sealed class KeyRing
         if (CanDraw(node, ProtocolPurpose) && isKnown(BlsSecretKey.FromSeed(Draw(node, ProtocolPurpose)).PublicKey))
             return Protocol(node);
         throw new KeyMissingException(FileOf(node, ProtocolPurpose), node);
+    }
+
+    /// <summary>The file of the secret behind S3's buckets, or null when keys are not kept.</summary>
+    public string? BucketsFile => _folder is null ? null : Path.Combine(_folder, $"{BucketsName}.key");
+
+    /// <summary>The secret behind S3's buckets, which is also the seed of their account; it is made when there is none.</summary>
+    /// <exception cref="InvalidDataException">The file does not hold an account's key.</exception>
+    public byte[] Buckets()
+    {
+        if (BucketsFile is { } file && Read(file) is { } text)
+            return DecodeSeed(file, text);
+
+        byte[] seed = Draw(BucketsName, BucketsName);
+        try
+        {
+            Keep(BucketsFile, Convert.ToBase64String([AccountFlag, .. seed]));
+            return seed;
+        }
+        catch (IOException) when (File.Exists(BucketsFile))
+        {
+            // Another process that shares the folder was first.
+            return Buckets();
+        }
     }
 
     private Ed25519Account? ReadAccount(string name) =>

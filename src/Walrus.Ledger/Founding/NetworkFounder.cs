@@ -33,6 +33,9 @@ public static class NetworkFounder
         ArgumentNullException.ThrowIfNull(plan);
         ArgumentNullException.ThrowIfNull(keys);
         RequireWebAddresses(plan.NodeUrls);
+
+        // All processes with the role s3 need the same one.
+        keys.Buckets();
         List<GenesisAccount> funded =
             [.. Enumerable.Range(0, plan.Gateways).Select(index => new GenesisAccount(AddressOf(keys, GatewayName(index)), GatewayBalance / (ulong)plan.Gateways))];
         if (plan.Development)

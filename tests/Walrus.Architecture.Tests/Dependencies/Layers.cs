@@ -22,11 +22,12 @@ internal static class Layers
         ["Walrus.Http"] = ["Walrus.Client"],
         ["Walrus.Node"] = ["Walrus.Grains", "Walrus.Http"],
         ["Walrus.Gateway"] = ["Walrus.Grains", "Walrus.Http", "ServiceDefaults"],
+        ["Walrus.S3"] = ["Walrus.Gateway"],
         ["Walrus.Dashboard"] = ["Walrus.Grains", "ServiceDefaults"],
         ["ServiceDefaults"] = [],
         ["Walrus.Hosting"] =
         [
-            "Walrus.Node", "Walrus.Gateway", "Walrus.Dashboard", "ServiceDefaults",
+            "Walrus.Node", "Walrus.Gateway", "Walrus.S3", "Walrus.Dashboard", "ServiceDefaults",
             "Walrus.Storage.Azure", "Walrus.Storage.Embedded", "Walrus.Storage.Postgres",
         ],
         ["Walrus.Server"] = ["Walrus.Hosting"],

@@ -1,0 +1,26 @@
+using System.Text.Json.Serialization;
+
+namespace Walrus.Client.S3;
+
+/// <summary>An access key. Only the answer that creates it has the secret. <c>Bucket</c> limits it to one of its user's buckets.</summary>
+internal sealed record S3KeyBody(string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created);
+
+/// <summary>The answer of <c>GET /_walrus/status</c>. Amounts are FROST; <c>EpochsCovered</c> is null while nothing costs anything.</summary>
+internal sealed record S3StatusBody(
+    S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered, DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets);
+
+/// <summary>A bucket, with the blobs that its keeper pays for and the small files that wait for a quilt.</summary>
+internal sealed record S3BucketBody(string Name, string Owner, bool IsPublic, DateTimeOffset Created, long Blobs, ulong CostPerEpoch, long WaitingFiles);
+
+/// <summary>The answer of <c>GET /bucket/key?walrus</c>: the object's blobs, the first of their ends, and whether bytes still wait for a quilt.</summary>
+internal sealed record S3PlacementBody(string[] BlobIds, long? EndEpoch, bool IsWaiting);
+
+/// <summary>The answer of <c>POST /_walrus/snapshot</c> and <c>POST /_walrus/restore</c>.</summary>
+internal sealed record S3SnapshotBody(DateTimeOffset Taken, long Buckets, long Objects);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(S3KeyBody[]))]
+[JsonSerializable(typeof(S3StatusBody))]
+[JsonSerializable(typeof(S3PlacementBody))]
+[JsonSerializable(typeof(S3SnapshotBody))]
+internal sealed partial class S3Json : JsonSerializerContext;

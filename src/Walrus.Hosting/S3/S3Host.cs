@@ -1,0 +1,122 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using OpenTelemetry.Metrics;
+using Walrus.Core.Files;
+using Walrus.Gateway.Development;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Transport;
+using Walrus.S3;
+
+namespace Walrus.Hosting.S3;
+
+/// <summary>S3 as a web application of its own inside the process. Many clients refuse an endpoint with a path, so it has its own port.</summary>
+internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHostedService, IAsyncDisposable
+{
+    private WebApplication? _application;
+
+    /// <summary>The address at which this process reaches it; null before it has started.</summary>
+    public Uri? LocalUrl { get; private set; }
+
+    /// <summary>The address for clients.</summary>
+    public Uri? Url => parts.PublicUrl ?? LocalUrl;
+
+    /// <summary>The variables that SDKs and tools read.</summary>
+    public IReadOnlyList<(string Name, string Value)> Variables =>
+    [
+        ("AWS_ENDPOINT_URL", Url!.GetLeftPart(UriPartial.Authority)),
+        ("AWS_ACCESS_KEY_ID", parts.Options.RootKey.AccessKey),
+        ("AWS_SECRET_ACCESS_KEY", parts.Options.RootKey.SecretKey),
+        ("AWS_REGION", parts.Options.Settings.Region),
+    ];
+
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await services.GetRequiredService<LedgerReplica>().WaitForPositionAsync(1, cancellationToken);
+        IPEndPoint endpoint = parts.Endpoint!;
+        try
+        {
+            await (_application = Build(endpoint)).StartAsync(cancellationToken);
+        }
+        catch (IOException taken) when (!parts.IsPortGiven && taken.InnerException is AddressInUseException)
+        {
+            // Another network on this machine has the default port.
+            await DisposeAsync();
+            await (_application = Build(new IPEndPoint(endpoint.Address, port: 0))).StartAsync(cancellationToken);
+        }
+
+        bool isEveryAddress = endpoint.Address.Equals(IPAddress.Any) || endpoint.Address.Equals(IPAddress.IPv6Any);
+        LocalUrl = new Uri($"http://{new IPEndPoint(isEveryAddress ? IPAddress.Loopback : endpoint.Address, new Uri(_application.Urls.Single()).Port)}");
+        if (parts.EnvironmentFile is { } file)
+            await WriteEnvironmentAsync(file);
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => _application?.StopAsync(cancellationToken) ?? Task.CompletedTask;
+
+    public ValueTask DisposeAsync() => _application?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    /// <summary>A development server without a data folder has no file for <c>walrus s3 env</c>, so its gateway tells its owner.</summary>
+    public void MapDevelopmentRoute(IEndpointRouteBuilder gateway) => gateway.MapGet("/dev/v1/s3", DevelopmentEndpoints.Guarded(http =>
+    {
+        // A page whose own name resolves to this machine sends no Origin.
+        if (http.Request.Host.Host != "localhost" && !IPAddress.TryParse(http.Request.Host.Host, out _))
+            return Results.Text("Ask by the server's IP address or as localhost.", statusCode: StatusCodes.Status403Forbidden).ExecuteAsync(http);
+        return Results.Text(FormatVariables()).ExecuteAsync(http);
+    }));
+
+    private string FormatVariables() => string.Concat(Variables.Select(static variable => $"{variable.Name}={variable.Value}\n"));
+
+    /// <summary>A full disk must not keep the server from starting and serving reads.</summary>
+    private async Task WriteEnvironmentAsync(string file)
+    {
+        try
+        {
+            if (File.Exists(file) && await File.ReadAllTextAsync(file) == FormatVariables())
+                return;
+            File.Delete(file);
+            DurableFile.Create(file, Encoding.UTF8.GetBytes(FormatVariables()), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            await Console.Error.WriteLineAsync($"'walrus s3 env' will not find this server, because {file} cannot be written: {failure.Message}");
+        }
+    }
+
+    /// <summary>It has no logger: the web server would log presigned links. S3 logs its failures through the process.</summary>
+    private WebApplication Build(IPEndPoint endpoint)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton(services.GetRequiredService<IMeterFactory>());
+        builder.WebHost.UseKestrelCore();
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
+        new SocketGatewayListener(endpoint).Configure(builder.WebHost);
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            kestrel.Limits.MaxConcurrentConnections = parts.Options.Gateway.Limits.Connections;
+            kestrel.Limits.MaxRequestBodySize = null;
+
+            // A listing names up to three keys, in which every byte may be escaped.
+            kestrel.Limits.MaxRequestLineSize = 32 << 10;
+            kestrel.Limits.MaxRequestHeaderCount = 500;
+        });
+
+        WebApplication application = builder.Build();
+        if (parts.ServesMetrics)
+        {
+            application.UseOpenTelemetryPrometheusScrapingEndpoint(
+                services.GetRequiredService<MeterProvider>(), predicate: null, $"/{ManagementEndpoints.Prefix}/metrics", configureBranchedPipeline: null, optionsName: null);
+        }
+
+        // S3's services are created by the first request, not during the start.
+        application.Run(http => services.GetRequiredService<S3Api>().HandleAsync(http));
+        return application;
+    }
+}

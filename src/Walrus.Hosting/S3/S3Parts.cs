@@ -1,0 +1,74 @@
+using System.Net;
+using Npgsql;
+using Walrus.Client.Founding;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Ledger.Accounts;
+using Walrus.S3;
+using Walrus.S3.Signing;
+
+namespace Walrus.Hosting.S3;
+
+/// <summary>The S3 interface of a process. Without an endpoint it does not listen, and the host calls it in memory.</summary>
+internal sealed record S3Parts(S3Options Options, IPEndPoint? Endpoint = null)
+{
+    /// <summary>Whether it must be this port; if not, a free port replaces one that is in use.</summary>
+    public bool IsPortGiven { get; init; }
+
+    /// <summary>The address of a proxy in front of it.</summary>
+    public Uri? PublicUrl { get; init; }
+
+    /// <summary>The file from which <c>walrus s3</c> takes the address and the root key.</summary>
+    public string? EnvironmentFile { get; init; }
+
+    /// <summary>Whether the names end with the process, as its ledger does.</summary>
+    public bool IsTemporary { get; init; }
+
+    /// <summary>True if the process has no other listener for them.</summary>
+    public bool ServesMetrics { get; init; }
+
+    /// <summary>Opens the key and chooses the database. If S3 cannot run, the process serves its other roles, and the reason is one line.</summary>
+    public static (S3Parts? Parts, string? Obstacle) Open(ServerOptions options, KeyRing keys, string spoolFolder, Ed25519Account? sponsor)
+    {
+        bool isTemporary = options is { Journal: StorageKind.Memory, Ledger: null };
+        string? postgres = isTemporary ? null : options.S3Connection ?? options.PostgresConnection;
+        if (postgres is null && !isTemporary && (options.IsCluster || options.DataFolder is null))
+            return Off($"{(options.IsCluster ? "a cluster" : "a process without a data folder")} needs PostgreSQL for its names; set ConnectionStrings:{ServerOptions.S3Name}");
+        if (!isTemporary && keys.BucketsFile is null && options.Seed is null)
+            return Off("its key would be lost with this process; name a folder with --keys");
+        if (options.S3Connection is not null)
+            StorageFactory.Connect(ServerOptions.S3Name, () => new NpgsqlConnectionStringBuilder(options.S3Connection));
+
+        string folder = isTemporary ? Path.Combine(Path.GetTempPath(), $"walrus-s3-{Path.GetRandomFileName()}") : Path.Combine(options.DataFolder ?? spoolFolder, "s3");
+        if (Directory.Exists(folder) && options.Seed is null && !File.Exists(keys.BucketsFile))
+            return Off($"'{keys.BucketsFile}' is missing, and no new key can open the buckets; restore it from a backup of the keys");
+
+        try
+        {
+            S3Options opened = new()
+            {
+                Settings = options.S3Settings,
+                Gateway = options.GatewaySettings,
+                Key = new MasterKey(keys.Buckets()),
+                Folder = folder,
+                PostgresConnection = postgres,
+                SpoolFolder = spoolFolder,
+                Sponsor = sponsor,
+            };
+            return (new S3Parts(opened, new IPEndPoint(options.Bind, options.S3Port ?? ServerOptions.DefaultS3Port))
+            {
+                IsPortGiven = options.S3Port is not null,
+                PublicUrl = options.S3Url,
+                EnvironmentFile = options.DataFolder is { } data ? Path.Combine(data, "s3.env") : null,
+                IsTemporary = isTemporary,
+                ServesMetrics = options.Roles == ServerRoles.S3,
+            }, null);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return Off($"'{keys.BucketsFile}' cannot be read or created: {failure.Message}");
+        }
+
+        (S3Parts?, string?) Off(string obstacle) => options.Roles == ServerRoles.S3 ? throw new OptionException($"--roles s3: {obstacle}.") : (null, obstacle);
+    }
+}

@@ -1,0 +1,101 @@
+using System.Data.Common;
+using System.Text;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.S3.Names;
+
+/// <summary>The differences between SQLite and PostgreSQL.</summary>
+internal interface ISqlEngine : IDisposable
+{
+    /// <summary>False if the database is known to have never been opened.</summary>
+    bool MayExist { get; }
+
+    /// <summary>The declaration of a primary key that counts up by itself when no value is given.</summary>
+    string Id { get; }
+
+    /// <summary>The type of byte strings, which compare byte by byte.</summary>
+    string Bytes { get; }
+
+    string CreateSchema { get; }
+
+    string CreateFunctions { get; }
+
+    /// <summary>Triggers that note each changed row in the table <c>change</c>, unless its <paramref name="filter"/> column is 0.</summary>
+    string TrackChanges(string table, string filter);
+
+    /// <summary>Starts a transaction that sees one state of the database. Only one that writes runs at a time, across all processes.</summary>
+    ValueTask<SqlSession> BeginAsync(bool writes);
+}
+
+/// <summary>One transaction; disposing it without a commit rolls it back. Statements number their parameters from <c>$1</c>.</summary>
+internal abstract class SqlSession(DbConnection connection) : IAsyncDisposable
+{
+    /// <summary>The network's time at the start of the transaction.</summary>
+    public DateTimeOffset Now { get; set; }
+
+    public long LastId { get; set; }
+
+    /// <summary>The test whether a column is one of the <c>long[]</c> in <c>$1</c>.</summary>
+    public abstract string InList { get; }
+
+    public long NewId() => ++LastId;
+
+    public Task<int> ExecuteAsync(string sql, params object?[] values) => Bind(sql, values).ExecuteNonQueryAsync();
+
+    public Task<DbDataReader> OpenAsync(string sql, params object?[] values) => Bind(sql, values).ExecuteReaderAsync();
+
+    public async Task<List<T>> QueryAsync<T>(string sql, Func<DbDataReader, T> read, params object?[] values)
+    {
+        await using DbDataReader reader = await OpenAsync(sql, values);
+        List<T> rows = [];
+        while (await reader.ReadAsync())
+            rows.Add(read(reader));
+        return rows;
+    }
+
+    public async Task<T?> FindAsync<T>(string sql, Func<DbDataReader, T> read, params object?[] values) => (await QueryAsync(sql, read, values)).SingleOrDefault();
+
+    /// <summary>One number; 0 if there is no row or no value.</summary>
+    public Task<long> NumberAsync(string sql, params object?[] values) => FindAsync(sql, static row => row.IsDBNull(0) ? 0 : row.GetInt64(0), values);
+
+    /// <summary>Runs statements that are not worth preparing.</summary>
+    public async Task RunScriptAsync(string sql)
+    {
+        await using DbCommand command = connection.CreateCommand();
+        command.CommandText = sql;
+        await command.ExecuteNonQueryAsync();
+    }
+
+    public abstract ValueTask DisposeAsync();
+
+    protected abstract DbCommand CreateCommand(string sql, object[] values);
+
+    // Columns are 64-bit numbers, text or bytes.
+    private DbCommand Bind(string sql, object?[] values) => CreateCommand(sql, Array.ConvertAll(values, static value => value switch
+    {
+        null => DBNull.Value,
+        bool flag => flag ? 1L : 0L,
+        int number => (long)number,
+        Epoch epoch => (long)epoch.Value,
+        DateTimeOffset time => time.ToUnixTimeMilliseconds(),
+        ObjectId id => BcsFormat.ToBytes(id),
+        BlobId id => BcsFormat.ToBytes(id),
+        _ => value,
+    }));
+}
+
+/// <summary>Reads what <see cref="SqlSession"/> binds.</summary>
+internal static class SqlRows
+{
+    public static bool GetFlag(this DbDataReader row, int column) => row.GetInt64(column) != 0;
+
+    public static DateTimeOffset GetTime(this DbDataReader row, int column) => DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(column));
+
+    public static ObjectId GetObjectId(this DbDataReader row, int column) => BcsFormat.FromBytes<ObjectId>((byte[])row[column]);
+
+    /// <summary>Keys are stored as bytes, because S3 sorts them by their UTF-8.</summary>
+    public static string GetKey(this DbDataReader row, int column) => Encoding.UTF8.GetString((byte[])row[column]);
+
+    public static byte[] ToUtf8(this string key) => Encoding.UTF8.GetBytes(key);
+}

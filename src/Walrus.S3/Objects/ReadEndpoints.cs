@@ -1,0 +1,169 @@
+using System.Xml.Linq;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
+using Walrus.Client.Reading;
+using Walrus.Client.S3;
+using Walrus.Core.Quilts;
+using Walrus.S3.Addressing;
+using Walrus.S3.Bodies;
+using Walrus.S3.Buckets;
+using Walrus.S3.Extents;
+using Walrus.S3.Names;
+using static Walrus.S3.Bodies.S3Xml;
+
+namespace Walrus.S3.Objects;
+
+/// <summary>GetObject, HeadObject, and the other questions about one object.</summary>
+internal sealed class ReadEndpoints(NameDatabase names, ContentReader reader)
+{
+    private static readonly string[] Attributes = ["ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize"];
+
+    public async Task GetAsync(S3Request request)
+    {
+        ObjectHeaders.RefuseMissingFeatures(request);
+        bool hasBody = HttpMethods.IsGet(request.Http.Request.Method);
+
+        // One transaction finds the object and its bytes, so an overwrite cannot come between them.
+        List<(Segment Segment, Extent Extent)> content = await names.ReadAsync(async db =>
+        {
+            StoredObject found = await db.GetObjectAsync(request.Bucket, request.Key);
+            return Announce(request, found) is { } range ? await db.LocateAsync(found.Slice(range).Take(hasBody ? int.MaxValue : 1)) : [];
+        });
+
+        if (content is [(_, { Location: { } first }), ..])
+        {
+            request.Response.Headers["x-walrus-blob-id"] = first.Blob.ToString();
+            request.Response.Headers["x-walrus-end-epoch"] = $"{first.EndEpoch}";
+            if (first.Columns is { } columns)
+                request.Response.Headers["x-walrus-quilt-patch-id"] = new QuiltPatchId(first.Blob, columns).ToString();
+        }
+
+        if (hasBody)
+            await reader.CopyToAsync(content, bytes => request.Response.Body.WriteAsync(bytes, request.Aborted), request.Aborted);
+    }
+
+    public async Task GetAttributesAsync(S3Request request)
+    {
+        const string Header = "x-amz-object-attributes";
+        string[] wanted = (request.Header(Header) ?? "").Split(',', StringSplitOptions.TrimEntries);
+        if (wanted.Except(Attributes).Any())
+            throw S3Exception.InvalidValue(Header, request.Header(Header), $"a list of {string.Join(", ", Attributes)}");
+
+        StoredObject found = await FindAsync(request);
+        ObjectSummary summary = found.Summary;
+        if (!SetValidators(request, summary))
+            return;
+
+        XElement?[] all =
+        [
+            Field("ETag", summary.ETag.Trim('"')),
+            Element("Checksum", Field(summary.Algorithm.Element, summary.Checksum.Split('-')[0]), Field("ChecksumType", summary.ChecksumType)),
+            summary.IsMultipart ? DescribeParts(request, found) : null,
+            Field("StorageClass", "STANDARD"),
+            Field("ObjectSize", summary.Size),
+        ];
+        await request.AnswerAsync("GetObjectAttributesResponse", all.Where(attribute => wanted.Contains(attribute?.Name.LocalName)));
+    }
+
+    public async Task GetAclAsync(S3Request request)
+    {
+        await FindAsync(request);
+        await BucketEndpoints.AnswerAclAsync(request);
+    }
+
+    /// <summary>Objects have no tags, but aws-cli asks before it copies a large one.</summary>
+    public async Task GetTagsAsync(S3Request request)
+    {
+        await FindAsync(request);
+        await request.AnswerAsync("Tagging", Element("TagSet"));
+    }
+
+    public async Task GetPlacementAsync(S3Request request)
+    {
+        List<(Segment Segment, Extent Extent)> content = await names.ReadAsync(async db => await db.LocateAsync((await db.GetObjectAsync(request.Bucket, request.Key)).Segments));
+        BlobLocation[] stored = [.. content.Select(static piece => piece.Extent.Location).OfType<BlobLocation>()];
+        S3PlacementBody placement = new(
+            [.. stored.Select(static location => location.Blob.ToString()).Distinct()], stored.Min(static location => (long?)location.EndEpoch), stored.Length < content.Count);
+        await request.Response.WriteAsJsonAsync(placement, S3Json.Default.S3PlacementBody);
+    }
+
+    private Task<StoredObject> FindAsync(S3Request request) => names.ReadAsync(db => db.GetObjectAsync(request.Bucket, request.Key));
+
+    /// <summary>Sets status and headers. Returns the bytes to send; null for "not modified".</summary>
+    private static ByteRange? Announce(S3Request request, StoredObject found)
+    {
+        (ObjectSummary summary, IHeaderDictionary headers) = (found.Summary, request.Response.Headers);
+        ObjectHeaders.Write(request, found.Headers);
+        if (!SetValidators(request, summary))
+            return null;
+
+        (Part Part, ByteRange Range)? part = SelectPart(request, found);
+        ByteRange? selected = part?.Range ?? SelectRange(request, summary);
+        ByteRange range = selected ?? new ByteRange(0, summary.Size);
+        (headers.AcceptRanges, headers.ContentLength) = ("bytes", range.Length);
+        if (selected?.Length > 0)
+            (request.Response.StatusCode, headers.ContentRange) = (StatusCodes.Status206PartialContent, $"bytes {range.Offset}-{range.End - 1}/{summary.Size}");
+        if (part is not null && summary.IsMultipart)
+            headers["x-amz-mp-parts-count"] = $"{found.Parts.Count}";
+
+        // Clients compare the checksum with the bytes that they get, so an arbitrary range has none.
+        if ("ENABLED".Equals(request.Header("x-amz-checksum-mode"), StringComparison.OrdinalIgnoreCase) && (part is not null || range.Length == summary.Size))
+        {
+            headers[summary.Algorithm.Header] = part is var (one, _) ? Convert.ToBase64String(one.Checksums[summary.Algorithm]) : summary.Checksum;
+            headers["x-amz-checksum-type"] = summary.ChecksumType;
+        }
+
+        return range;
+    }
+
+    /// <summary>Returns false if the answer is 304.</summary>
+    private static bool SetValidators(S3Request request, ObjectSummary summary)
+    {
+        (request.Response.Headers.ETag, request.Response.Headers.LastModified) = (summary.ETag, HeaderUtilities.FormatDate(summary.Modified));
+        if (Conditions.IsModified(request, summary))
+            return true;
+        request.Response.StatusCode = StatusCodes.Status304NotModified;
+        return false;
+    }
+
+    private static (Part, ByteRange)? SelectPart(S3Request request, StoredObject found) => request.Number("partNumber", 1, Part.MaxNumber) switch
+    {
+        null => null,
+        _ when request.Header("Range") is not null => throw S3Exception.InvalidRequest("A request cannot have both a Range header and a partNumber."),
+        long number when number <= found.Parts.Count => found.LocateParts().ElementAt((int)number - 1),
+        long number => throw new S3Exception(416, "InvalidPartNumber", $"There is no part {number}: the object has {found.Parts.Count}."),
+    };
+
+    /// <summary>A malformed header, or one with several ranges, is ignored.</summary>
+    private static ByteRange? SelectRange(S3Request request, ObjectSummary summary)
+    {
+        if (!RangeHeaderValue.TryParse(request.Header("Range"), out RangeHeaderValue? header) || !header.Unit.Equals("bytes", StringComparison.OrdinalIgnoreCase)
+            || header.Ranges.ToArray() is not [var range] || !Conditions.AllowsRange(request, summary))
+        {
+            return null;
+        }
+
+        long size = summary.Size;
+        (long first, long last) = range.From is { } from ? (from, Math.Min(range.To ?? size, size - 1)) : (Math.Max(size - range.To!.Value, 0), size - 1);
+        return first <= last
+            ? new ByteRange(first, last - first + 1)
+            : throw new S3Exception(416, "InvalidRange", $"The range {range} lies outside the object's {size} bytes.") { Header = ("Content-Range", $"bytes */{size}") };
+    }
+
+    private static XElement DescribeParts(S3Request request, StoredObject found)
+    {
+        long marker = request.HeaderNumber("x-amz-part-number-marker") ?? 0;
+        int limit = (int)Math.Min(request.HeaderNumber("x-amz-max-parts") ?? S3Request.MaxPageSize, S3Request.MaxPageSize);
+        Part[] rest = [.. found.Parts.Where(part => part.Number > marker)];
+        ChecksumAlgorithm algorithm = found.Summary.Algorithm;
+        return Element(
+            "ObjectParts",
+            Field("PartsCount", found.Parts.Count),
+            Field("PartNumberMarker", marker),
+            Field("NextPartNumberMarker", rest.Take(limit).LastOrDefault()?.Number),
+            Field("MaxParts", limit),
+            Field("IsTruncated", rest.Length > limit),
+            rest.Take(limit).Select(
+                part => Element("Part", Field("PartNumber", part.Number), Field("Size", part.Size), Field(algorithm.Element, part.Checksums[algorithm]))));
+    }
+}

@@ -1,0 +1,56 @@
+using Walrus.Gateway;
+using Walrus.Ledger.Accounts;
+using Walrus.S3.Signing;
+
+namespace Walrus.S3;
+
+/// <summary>The operator's choices for the S3 interface. They travel whole from the command line to the code that uses them.</summary>
+public sealed record S3Settings
+{
+    /// <summary>The largest value of <see cref="InlineBytes"/>. A file of this size fits into a blob of every network.</summary>
+    public const int MaxInlineBytes = 256 << 10;
+
+    /// <summary>Domains below which a host names a bucket, as in <c>photos.localhost</c>.</summary>
+    public IReadOnlyList<string> Domains { get; init; } = ["localhost"];
+
+    /// <summary>The region that buckets report. Signatures may name any.</summary>
+    public string Region { get; init; } = "us-east-1";
+
+    /// <summary>Files up to this size rest in the database until they are packed into quilts.</summary>
+    public long InlineBytes { get; init; } = 64 << 10;
+
+    /// <summary>The key that may do everything; null derives one from <c>buckets.key</c>.</summary>
+    public S3Credentials? RootKey { get; init; }
+}
+
+/// <summary>An S3 access key with its secret.</summary>
+/// <param name="AccessKey">The key's id.</param>
+/// <param name="SecretKey">The secret that signs requests.</param>
+public sealed record S3Credentials(string AccessKey, string SecretKey)
+{
+    /// <summary>The id alone, so that no log shows the secret.</summary>
+    public override string ToString() => AccessKey;
+}
+
+/// <summary>The settings, with the key and the places that the process opened for S3.</summary>
+internal sealed class S3Options
+{
+    public S3Settings Settings { get; init; } = new();
+
+    /// <summary>The gateway's limits and blocklist apply to S3 too.</summary>
+    public GatewaySettings Gateway { get; init; } = new();
+
+    public required MasterKey Key { get; init; }
+
+    /// <summary>The folder of the SQLite database, which is used without <see cref="PostgresConnection"/>.</summary>
+    public required string Folder { get; init; }
+
+    public string? PostgresConnection { get; init; }
+
+    public required string SpoolFolder { get; init; }
+
+    /// <summary>The development account, which funds that of S3; null if the operator does.</summary>
+    public Ed25519Account? Sponsor { get; init; }
+
+    public S3Credentials RootKey => field ??= Settings.RootKey ?? Key.DeriveRootKey();
+}

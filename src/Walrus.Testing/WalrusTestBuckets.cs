@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Founding;
+using Walrus.Gateway;
+using Walrus.Hosting.S3;
+using Walrus.S3;
+using Walrus.S3.Signing;
+
+namespace Walrus.Testing;
+
+/// <summary>The S3 interface of a test network. An SDK that takes an HTTP handler reaches it without a port.</summary>
+/// <example><code>
+/// using AmazonS3Client s3 = new(network.S3.AccessKey, network.S3.SecretKey, new AmazonS3Config
+///     { ServiceURL = network.S3.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(network.S3.CreateHandler()) });
+/// </code></example>
+public sealed class WalrusTestBuckets
+{
+    private readonly WalrusNetwork _network;
+    private readonly Lazy<Task<WebApplication>> _memory;
+    private readonly ConcurrentQueue<S3Host> _listeners = new();
+
+    internal WalrusTestBuckets(WalrusNetwork network, WalrusNetworkOptions options, string folder)
+    {
+        (_network, _memory) = (network, new(() => Task.Run(StartInMemoryAsync)));
+        Parts = new S3Parts(new S3Options
+        {
+            Settings = options.S3,
+            Gateway = new GatewaySettings { EncodeMemory = options.EncodeMemory },
+            Key = new MasterKey(network.Keys.Buckets()),
+            Folder = Path.Combine(folder, "s3"),
+            PostgresConnection = options.S3Connection,
+            SpoolFolder = Path.Combine(folder, "spool"),
+            Sponsor = network.Keys.Account(NetworkFounder.DevelopmentAccount),
+        });
+    }
+
+    /// <summary>The id of the root key.</summary>
+    public string AccessKey => Parts.Options.RootKey.AccessKey;
+
+    /// <summary>The secret of the root key.</summary>
+    public string SecretKey => Parts.Options.RootKey.SecretKey;
+
+    /// <summary>The service URL to use with <see cref="CreateHandler"/>. For a real port, see <see cref="WalrusNetwork.ListenAsync"/>.</summary>
+    public string Url { get; } = "http://localhost";
+
+    internal S3Parts Parts { get; }
+
+    /// <summary>A handler that passes requests to S3 in memory. Any number of clients may share and dispose it.</summary>
+    public HttpMessageHandler CreateHandler() => new MemoryHandler(_memory);
+
+    internal async Task<Uri> ListenAsync()
+    {
+        S3Host host = new(_network.Services(0), Parts with { Endpoint = new IPEndPoint(IPAddress.Loopback, 0) });
+        _listeners.Enqueue(host);
+        await host.StartAsync(CancellationToken.None);
+        return host.Url!;
+    }
+
+    internal async Task CloseAsync()
+    {
+        while (_listeners.TryDequeue(out S3Host? listener))
+            await listener.DisposeAsync();
+        if (_memory.IsValueCreated)
+            await (await _memory.Value).DisposeAsync();
+    }
+
+    private async Task<WebApplication> StartInMemoryAsync()
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseTestServer();
+        WebApplication application = builder.Build();
+        application.Run(http => _network.Services(0).GetRequiredService<S3Api>().HandleAsync(http));
+        await application.StartAsync();
+        return application;
+    }
+
+    /// <summary>Gives the server what a socket would: the raw target, and each header as one line. Signatures cover both.</summary>
+    private sealed class MemoryHandler(Lazy<Task<WebApplication>> server) : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            Uri url = request.RequestUri!;
+            (string, string)[] headers = [.. request.Headers.NonValidated.Concat(request.Content?.Headers.NonValidated ?? default)
+                .Select(static header => (header.Key, header.Value.ToString()))];
+            using HttpMessageInvoker invoker = new((await server.Value).GetTestServer().CreateHandler(http =>
+            {
+                http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = url.PathAndQuery;
+                foreach ((string name, string value) in headers)
+                    http.Request.Headers[name] = value;
+                if (request.Content is null && request.Method == HttpMethod.Put)
+                    http.Request.ContentLength = 0;
+            }));
+
+            // The test server cannot take a URL apart that was left as it was written, as those of the AWS SDK are.
+            request.RequestUri = new Uri(url.OriginalString);
+            try
+            {
+                return await invoker.SendAsync(request, cancellationToken);
+            }
+            finally
+            {
+                request.RequestUri = url;
+            }
+        }
+    }
+}
