@@ -23,18 +23,21 @@ internal readonly partial struct Point<TField, TCurve>(in TField x, in TField y,
 
     public static Point<TField, TCurve> operator +(in Point<TField, TCurve> left, in Point<TField, TCurve> right)
     {
-        TField xx = left.X * right.X;
-        TField yy = left.Y * right.Y;
-        TField zz = left.Z * right.Z;
-        TField xy = (left.X + left.Y) * (right.X + right.Y) - xx - yy;
-        TField yz = (left.Y + left.Z) * (right.Y + right.Z) - yy - zz;
-        TField xz = (left.X + left.Z) * (right.X + right.Z) - xx - zz;
+        TField.MultiplyTwo(left.X, right.X, left.Y, right.Y, out TField xx, out TField yy);
+        TField.MultiplyTwo(left.Z, right.Z, left.X + left.Y, right.X + right.Y, out TField zz, out TField xy);
+        TField.MultiplyTwo(left.Y + left.Z, right.Y + right.Z, left.X + left.Z, right.X + right.Z, out TField yz, out TField xz);
+        xy = xy - xx - yy;
+        yz = yz - yy - zz;
+        xz = xz - xx - zz;
         xx = xx.Double() + xx;
         zz = TCurve.TimesThreeB(zz);
         xz = TCurve.TimesThreeB(xz);
         TField sum = yy + zz;
         TField difference = yy - zz;
-        return new Point<TField, TCurve>(xy * difference - yz * xz, difference * sum + xz * xx, sum * yz + xx * xy);
+        TField.MultiplyTwo(xy, difference, yz, xz, out TField x1, out TField x2);
+        TField.MultiplyTwo(difference, sum, xz, xx, out TField y1, out TField y2);
+        TField.MultiplyTwo(sum, yz, xx, xy, out TField z1, out TField z2);
+        return new Point<TField, TCurve>(x1 - x2, y1 + y2, z1 + z2);
     }
 
     public static Point<TField, TCurve> operator -(in Point<TField, TCurve> left, in Point<TField, TCurve> right) => left + -right;
@@ -43,14 +46,14 @@ internal readonly partial struct Point<TField, TCurve>(in TField x, in TField y,
 
     public Point<TField, TCurve> Double()
     {
-        TField yy = Y.Square();
-        TField yz = Y * Z;
-        TField zz = TCurve.TimesThreeB(Z.Square());
-        TField xy = X * Y;
+        TField.SquareTwo(Y, Z, out TField yy, out TField zz);
+        TField.MultiplyTwo(Y, Z, X, Y, out TField yz, out TField xy);
+        zz = TCurve.TimesThreeB(zz);
         TField yy8 = yy.Double().Double().Double();
         TField difference = yy - (zz.Double() + zz);
-        return new Point<TField, TCurve>(
-            (difference * xy).Double(), zz * yy8 + difference * (yy + zz), yz * yy8);
+        TField.MultiplyTwo(difference, xy, yz, yy8, out TField halfX, out TField newZ);
+        TField.MultiplyTwo(zz, yy8, difference, yy + zz, out TField y1, out TField y2);
+        return new Point<TField, TCurve>(halfX.Double(), y1 + y2, newZ);
     }
 
     /// <summary>The point by its coordinates.</summary>

@@ -71,6 +71,10 @@ internal readonly partial struct Fp : IField<Fp>, IEquatable<Fp>
         ? Montgomery<Bmi2Product>.MultiplyAdd(a, b, c, d)
         : Montgomery<PortableProduct>.MultiplyAdd(a, b, c, d);
 
+    public static void MultiplyTwo(in Fp a, in Fp b, in Fp c, in Fp d, out Fp ab, out Fp cd) => (ab, cd) = (a * b, c * d);
+
+    public static void SquareTwo(in Fp a, in Fp b, out Fp aa, out Fp bb) => (aa, bb) = (a * a, b * b);
+
     public Fp Square() => this * this;
 
     public Fp Double() => this + this;

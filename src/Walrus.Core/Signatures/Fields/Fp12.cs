@@ -60,9 +60,8 @@ internal readonly struct Fp12(in Fp6 c0, in Fp6 c1) : IEquatable<Fp12>
     // (a + b u)^2 with u^2 = ξ.
     private static (Fp2 C0, Fp2 C1) SquareFp4(in Fp2 a, in Fp2 b)
     {
-        Fp2 aa = a.Square();
-        Fp2 bb = b.Square();
-        return (aa + bb.TimesXi(), (a + b).Square() - aa - bb);
+        Fp2.MultiplyTwo(a, b, a + b, a + b.TimesXi(), out Fp2 ab, out Fp2 mixed);
+        return (mixed - ab - ab.TimesXi(), ab.Double());
     }
 
     public bool Equals(Fp12 other) => C0.Equals(other.C0) && C1.Equals(other.C1);

@@ -1,3 +1,5 @@
+using System.Runtime.Intrinsics.X86;
+
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>C0 + C1 i with i^2 = -1: the field of G2's coordinates.</summary>
@@ -21,6 +23,22 @@ internal readonly struct Fp2(in Fp c0, in Fp c1) : IField<Fp2>, IEquatable<Fp2>
         Fp.SumOfProducts(left.C0, right.C0, -left.C1, right.C1), Fp.SumOfProducts(left.C0, right.C1, left.C1, right.C0));
 
     public static Fp2 operator *(in Fp2 left, in Fp right) => new(left.C0 * right, left.C1 * right);
+
+    public static void MultiplyTwo(in Fp2 a, in Fp2 b, in Fp2 c, in Fp2 d, out Fp2 ab, out Fp2 cd)
+    {
+        if (Avx2.IsSupported)
+            ProductLanes.Multiply(a, b, c, d, out ab, out cd);
+        else
+            (ab, cd) = (a * b, c * d);
+    }
+
+    public static void SquareTwo(in Fp2 a, in Fp2 b, out Fp2 aa, out Fp2 bb)
+    {
+        if (Avx2.IsSupported)
+            ProductLanes.Multiply(a, a, b, b, out aa, out bb);
+        else
+            (aa, bb) = (a.Square(), b.Square());
+    }
 
     public Fp2 Square()
     {

@@ -18,27 +18,26 @@ internal readonly struct Fp6(in Fp2 c0, in Fp2 c1, in Fp2 c2) : IEquatable<Fp6>
     /// <summary>Six products instead of nine.</summary>
     public static Fp6 operator *(in Fp6 left, in Fp6 right)
     {
-        Fp2 p0 = left.C0 * right.C0;
-        Fp2 p1 = left.C1 * right.C1;
-        Fp2 p2 = left.C2 * right.C2;
-        Fp2 c0 = p0 + ((left.C1 + left.C2) * (right.C1 + right.C2) - p1 - p2).TimesXi();
-        Fp2 c1 = (left.C0 + left.C1) * (right.C0 + right.C1) - p0 - p1 + p2.TimesXi();
-        Fp2 c2 = (left.C0 + left.C2) * (right.C0 + right.C2) - p0 - p2 + p1;
-        return new Fp6(c0, c1, c2);
+        Fp2.MultiplyTwo(left.C0, right.C0, left.C1, right.C1, out Fp2 p0, out Fp2 p1);
+        Fp2.MultiplyTwo(left.C2, right.C2, left.C1 + left.C2, right.C1 + right.C2, out Fp2 p2, out Fp2 p12);
+        Fp2.MultiplyTwo(left.C0 + left.C1, right.C0 + right.C1, left.C0 + left.C2, right.C0 + right.C2, out Fp2 p01, out Fp2 p02);
+        return new Fp6(p0 + (p12 - p1 - p2).TimesXi(), p01 - p0 - p1 + p2.TimesXi(), p02 - p0 - p2 + p1);
     }
 
     /// <summary>The product with b0 + b1 v.</summary>
     public Fp6 TimesSparse(in Fp2 b0, in Fp2 b1)
     {
-        Fp2 p0 = C0 * b0;
-        Fp2 p1 = C1 * b1;
-        Fp2 c0 = p0 + (C2 * b1).TimesXi();
-        Fp2 c1 = (C0 + C1) * (b0 + b1) - p0 - p1;
-        return new Fp6(c0, c1, C2 * b0 + p1);
+        Fp2.MultiplyTwo(C0, b0, C2, b1, out Fp2 p00, out Fp2 p21);
+        Fp2.MultiplyTwo(C1, b1, C2, b0, out Fp2 p11, out Fp2 p20);
+        return new Fp6(p00 + p21.TimesXi(), (C0 + C1) * (b0 + b1) - p00 - p11, p20 + p11);
     }
 
     /// <summary>The product with b1 v.</summary>
-    public Fp6 TimesSparse(in Fp2 b1) => new((C2 * b1).TimesXi(), C0 * b1, C1 * b1);
+    public Fp6 TimesSparse(in Fp2 b1)
+    {
+        Fp2.MultiplyTwo(C0, b1, C1, b1, out Fp2 p0, out Fp2 p1);
+        return new Fp6((C2 * b1).TimesXi(), p0, p1);
+    }
 
     /// <summary>The product with v.</summary>
     public Fp6 TimesV() => new(C2.TimesXi(), C0, C1);

@@ -23,16 +23,23 @@ internal static class RecentHashes
         SHA256.HashData(message, bytes);
         Bytes32 digest = new(bytes);
         ref Entry? slot = ref Entries[bytes[0] % Slots];
-        if (Volatile.Read(ref slot) is { } entry && entry.Digest == digest)
-            return entry.Point;
-        AffinePoint<Fp2> point = HashToG2.Hash(message, HashToG2.SignatureTag).ToAffine();
-        Volatile.Write(ref slot, new Entry(digest, point));
-        return point;
+        if (Volatile.Read(ref slot) is not { } entry || entry.Digest != digest)
+            Volatile.Write(ref slot, entry = new Entry(digest));
+        return entry.PointOf(message);
     }
 
-    private sealed class Entry(Bytes32 digest, in AffinePoint<Fp2> point)
+    private sealed class Entry(Bytes32 digest)
     {
-        public readonly Bytes32 Digest = digest;
-        public readonly AffinePoint<Fp2> Point = point;
+        private readonly Lock _gate = new();
+        private AffinePoint<Fp2>? _point;
+
+        public Bytes32 Digest => digest;
+
+        // Nodes sign at the same moment: the second waits for the first instead of repeating its work.
+        public AffinePoint<Fp2> PointOf(ReadOnlySpan<byte> message)
+        {
+            lock (_gate)
+                return _point ??= HashToG2.Hash(message, HashToG2.SignatureTag).ToAffine();
+        }
     }
 }

@@ -16,17 +16,17 @@ internal struct MillerPoint(in AffinePoint<Fp> p, in AffinePoint<Fp2> q)
     /// <summary>Multiplies by the tangent at T, and doubles T.</summary>
     public Fp12 Double(in Fp12 value)
     {
-        Fp2 yy = _y.Square();
-        Fp2 zz = G2.TimesThreeB(_z.Square());
+        Fp2.SquareTwo(_y, _z, out Fp2 yy, out Fp2 zz);
+        Fp2.MultiplyTwo(_x, _y, _y.Double(), _z, out Fp2 xy, out Fp2 yz2);
+        zz = G2.TimesThreeB(zz);
         Fp2 xx3 = _x.Square().Triple();
-        Fp2 yz2 = (_y * _z).Double();
         Fp12 product = value.TimesLine(yy - zz, -(xx3 * _p.X), yz2 * _p.Y);
 
         // (2 X Y (Y² - 9b Z²), (Y² + 9b Z²)² - 12 (3b Z²)², 8 Y³ Z)
         Fp2 zz3 = zz.Triple();
-        _x = (_x * _y * (yy - zz3)).Double();
-        _y = (yy + zz3).Square() - zz.Square().Triple().Double().Double();
-        _z = (yy * yz2).Double().Double();
+        Fp2.MultiplyTwo(xy.Double(), yy - zz3, yy, yz2.Double().Double(), out _x, out _z);
+        Fp2.SquareTwo(yy + zz3, zz.Double(), out Fp2 first, out Fp2 second);
+        _y = first - second.Triple();
         return product;
     }
 
