@@ -123,7 +123,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
 
     private static byte* Allocate(long capacity)
     {
-        bool isLarge = OperatingSystem.IsLinux() && capacity >= 2 * HugePage;
+        bool isLarge = OperatingSystem.IsLinux() && capacity >= HugePage;
         byte* address = (byte*)NativeMemory.AlignedAlloc((nuint)capacity, (nuint)(isLarge ? HugePage : Alignment));
         // Only advice. A fault for every 4 KiB of an upload's slivers can take longer than encoding and sending them.
         if (isLarge)

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Walrus.Core.Buffers;
 using Walrus.Core.ErasureCoding;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Merkle;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 
@@ -34,20 +33,13 @@ internal sealed unsafe class ColumnHashes : IDisposable
 
     /// <summary>
     /// Takes the leaf digests of neighbouring columns from <paramref name="firstColumn"/> on, whole blocks of the row trees but for the
-    /// last columns. The digests serve as scratch and are lost; <paramref name="scratch"/> has room for one column of them.
+    /// last columns. The digests serve as scratch and are lost.
     /// </summary>
-    public void Add(int firstColumn, Span<byte> digests, Span<byte> scratch)
+    public void Add(int firstColumn, int columns, LineLeaves leaves)
     {
         int columnSize = _parameters.Shards * Bytes32.Length;
-        int columns = digests.Length / columnSize;
-        Span<byte> roots = ColumnRoots;
-        for (int i = 0; i < columns; i++)
-        {
-            Span<byte> leaves = scratch[..columnSize];
-            digests.Slice(i * columnSize, columnSize).CopyTo(leaves);
-            MerkleHasher.RootOf(leaves).CopyTo(roots[((firstColumn + i) * Bytes32.Length)..]);
-        }
-
+        Span<byte> digests = leaves.Digests(columns);
+        leaves.WriteRoots(ColumnRoots.Slice(firstColumn, columns));
         for (int i = 0; i < columns; i += RowForest.BlockColumns)
         {
             int count = Math.Min(RowForest.BlockColumns, columns - i);
@@ -63,7 +55,7 @@ internal sealed unsafe class ColumnHashes : IDisposable
         for (int p = 0; p < pairs.Length; p++)
         {
             Bytes32 primary = new(rowRoots.Slice(p * Bytes32.Length, Bytes32.Length));
-            Bytes32 secondary = new(ColumnRoots.Slice((pairs.Length - 1 - p) * Bytes32.Length, Bytes32.Length));
+            Bytes32 secondary = ColumnRoots[pairs.Length - 1 - p];
             pairs[p] = new SliverPairMetadata(primary, secondary);
         }
 
@@ -78,5 +70,5 @@ internal sealed unsafe class ColumnHashes : IDisposable
         _states?.Dispose();
     }
 
-    private Span<byte> ColumnRoots => new(_columnRoots.Address, _parameters.Shards * Bytes32.Length);
+    private Span<Bytes32> ColumnRoots => new(_columnRoots.Address, _parameters.Shards);
 }

@@ -59,7 +59,7 @@ internal sealed unsafe class ColumnWorker : IUnitWorker, IDisposable
             ExpandStrips(first, count);
         _output.Complete();
         if (_leaves is not null && _slab.EndSlice == _packing.Slices)
-            _hashes!.Add(first, _leaves.Digests(count), _leaves.Scratch);
+            _hashes!.Add(first, count, _leaves);
     }
 
     /// <inheritdoc/>

@@ -8,6 +8,9 @@ namespace Walrus.Core.Encoding;
 /// <summary>Leaf digests of a few expanded lines (rows or columns), symbol by symbol or slice by slice; the workspace of one thread.</summary>
 internal sealed unsafe class LineLeaves : IDisposable
 {
+    // Enough to fill the widest lanes; more would push their digests out of the cache.
+    private const int TreesAtOnce = 16;
+
     private readonly CodeShape _shape;
     private readonly LinePacking _packing;
     private readonly NativeMemoryBlock _memory;
@@ -19,14 +22,11 @@ internal sealed unsafe class LineLeaves : IDisposable
     {
         _shape = shape;
         _packing = packing;
-        _digestsOffset = Aligned(Math.Max(StatesSize(shape), LineSize));
+        _digestsOffset = Aligned(Math.Max(StatesSize(shape), MerkleHasher.ScratchSize(Math.Min(lines, TreesAtOnce), shape.Symbols)));
         _memory = NativePool.Rent(_digestsOffset + (long)lines * LineSize);
         if (packing.Slices > 1)
             _leftovers = new LeftoverLeaves(shape, packing.SliceSize);
     }
-
-    /// <summary>Room for the digests of one line, free between the slices of different symbols.</summary>
-    public Span<byte> Scratch => new(_memory.Address, LineSize);
 
     private int LineSize => _shape.Symbols * Bytes32.Length;
 
@@ -35,6 +35,16 @@ internal sealed unsafe class LineLeaves : IDisposable
 
     /// <summary>The digests of the first <paramref name="lines"/> lines, line by line.</summary>
     public Span<byte> Digests(int lines) => new(_memory.Address + _digestsOffset, lines * LineSize);
+
+    /// <summary>The Merkle roots of the first lines, once all their slices were added. The digests stay as they are.</summary>
+    public void WriteRoots(Span<Bytes32> roots)
+    {
+        for (int line = 0; line < roots.Length; line += TreesAtOnce)
+        {
+            int trees = Math.Min(TreesAtOnce, roots.Length - line);
+            MerkleHasher.RootsOf(Digests(line, 0, trees * _shape.Symbols), _memory.Span(0, (int)_digestsOffset), roots.Slice(line, trees));
+        }
+    }
 
     /// <summary>Takes one segment of neighbouring lines, in the order of slices.</summary>
     /// <param name="line">The first line.</param>

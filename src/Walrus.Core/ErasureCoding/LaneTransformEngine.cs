@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Walrus.Core.ErasureCoding;
@@ -89,6 +90,8 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
         }
     }
 
+    // Called seldom, for long runs: it would wait long for the optimising compiler.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void Add(byte* source, byte* target, PlaneLayout layout, int count)
     {
         nint length = (nint)layout.Stride * count;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Hashing;
@@ -48,12 +49,13 @@ internal static unsafe class InnerBlock<TWord, TLanes>
     }
 
     /// <summary>Whether all lanes have the children remembered: subtrees over padding are the same everywhere.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool Repeat(in Workspace<TWord> work, int groups)
     {
-        Bytes32* previous = (Bytes32*)work.Previous;
+        Vector256<byte> left = Vector256.Load(work.Previous), right = Vector256.Load(work.Previous + Bytes32.Length);
         for (int lane = 0; lane < groups * TLanes.Count; lane++)
         {
-            if (!previous[0].Equals(*(Bytes32*)work.Lefts[lane]) || !previous[1].Equals(*(Bytes32*)work.Rights[lane]))
+            if (left != Vector256.Load(work.Lefts[lane]) || right != Vector256.Load(work.Rights[lane]))
                 return false;
         }
 
@@ -65,8 +67,8 @@ internal static unsafe class InnerBlock<TWord, TLanes>
     private static void Prepend(TWord* message)
     {
         message[8] = TLanes.ShiftRight(message[7], 56);
-        for (int word = 7; word > 0; word--)
-            message[word] = TLanes.Xor(TLanes.ShiftLeft(message[word], 8), TLanes.ShiftRight(message[word - 1], 56));
+        for (TWord* word = message + 7; word > message; word--)
+            *word = TLanes.Xor(TLanes.ShiftLeft(*word, 8), TLanes.ShiftRight(word[-1], 56));
         message[0] = TLanes.Xor(TLanes.ShiftLeft(message[0], 8), TLanes.Broadcast(Prefix));
     }
 }

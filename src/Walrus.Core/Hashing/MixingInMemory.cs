@@ -47,23 +47,27 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
     /// word before it.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static void Mix(TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, byte* schedule)
+    public static void Mix(TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, in MixedWords words)
     {
-        int second = (first + 1) % 4, word1 = 8 * shift + 2 * first, word2 = 8 * shift + 2 * second;
-        ref TWord c1 = ref v[8 + (first + 2 * shift) % 4], c2 = ref v[8 + (second + 2 * shift) % 4];
-        ref TWord d1 = ref v[12 + (first + 3 * shift) % 4], d2 = ref v[12 + (second + 3 * shift) % 4];
-        TWord x1 = Sum(v[first], Mixing<TWord, TLanes>.Word(message, schedule[word1]), b1);
-        TWord x2 = Sum(v[second], Mixing<TWord, TLanes>.Word(message, schedule[word2]), b2);
-        TWord y1 = TLanes.Rotate32(TLanes.Xor(d1, x1)), y2 = TLanes.Rotate32(TLanes.Xor(d2, x2));
-        TWord z1 = TLanes.Add(c1, y1), z2 = TLanes.Add(c2, y2);
+        // Places are spelled out, because the compiler would spend an instruction on each reference.
+        int second = (first + 1) % 4;
+        TWord x1 = Sum(v[first], message, words.X1, b1), x2 = Sum(v[second], message, words.X2, b2);
+        TWord y1 = TLanes.Rotate32(TLanes.Xor(x1, v[12 + (first + 3 * shift) % 4])), y2 = TLanes.Rotate32(TLanes.Xor(x2, v[12 + (second + 3 * shift) % 4]));
+        TWord z1 = TLanes.Add(y1, v[8 + (first + 2 * shift) % 4]), z2 = TLanes.Add(y2, v[8 + (second + 2 * shift) % 4]);
         b1 = TLanes.Rotate24(TLanes.Xor(b1, z1));
         b2 = TLanes.Rotate24(TLanes.Xor(b2, z2));
-        v[first] = x1 = Sum(x1, Mixing<TWord, TLanes>.Word(message, schedule[word1 + 1]), b1);
-        v[second] = x2 = Sum(x2, Mixing<TWord, TLanes>.Word(message, schedule[word2 + 1]), b2);
-        d1 = y1 = TLanes.Rotate16(TLanes.Xor(y1, x1));
-        d2 = y2 = TLanes.Rotate16(TLanes.Xor(y2, x2));
-        c1 = z1 = TLanes.Add(z1, y1);
-        c2 = z2 = TLanes.Add(z2, y2);
+        x1 = Sum(x1, message, words.Y1, b1);
+        x2 = Sum(x2, message, words.Y2, b2);
+        v[first] = x1;
+        v[second] = x2;
+        y1 = TLanes.Rotate16(TLanes.Xor(y1, x1));
+        y2 = TLanes.Rotate16(TLanes.Xor(y2, x2));
+        v[12 + (first + 3 * shift) % 4] = y1;
+        v[12 + (second + 3 * shift) % 4] = y2;
+        z1 = TLanes.Add(z1, y1);
+        z2 = TLanes.Add(z2, y2);
+        v[8 + (first + 2 * shift) % 4] = z1;
+        v[8 + (second + 2 * shift) % 4] = z2;
         b1 = TLanes.Rotate63(TLanes.Xor(b1, z1));
         b2 = TLanes.Rotate63(TLanes.Xor(b2, z2));
     }
@@ -83,5 +87,12 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static TWord Sum(TWord a, TWord message, TWord b) => TLanes.Add(TLanes.Add(a, message), b);
+    private static TWord Sum(TWord a, TWord* message, nint word, TWord b) => TLanes.Add(TLanes.Add(a, *(TWord*)((byte*)message + word * TLanes.Count)), b);
+}
+
+/// <summary>The entries of a round's schedule for two of its eight mixing functions, read once for both groups.</summary>
+[method: MethodImpl(MethodImplOptions.AggressiveInlining)]
+internal readonly unsafe struct MixedWords(byte* schedule, int first, int second)
+{
+    public readonly nint X1 = schedule[2 * first], Y1 = schedule[2 * first + 1], X2 = schedule[2 * second], Y2 = schedule[2 * second + 1];
 }

@@ -78,14 +78,16 @@ internal static unsafe class PairCompression<TWord, TLanes>
         byte* schedule = Mixing<TWord, TLanes>.Pointer(Schedule);
         for (byte* end = schedule + Schedule.Length; schedule != end; schedule += Compression<TWord, TLanes>.MessageWords)
         {
-            MixingInMemory<TWord, TLanes>.Mix(v, 0, ref v4, ref v5, 0, message, schedule);
-            MixingInMemory<TWord, TLanes>.Mix(v, 2, ref v6, ref v7, 0, message, schedule);
-            MixingInMemory<TWord, TLanes>.Mix(w, 0, ref w4, ref w5, 0, message2, schedule);
-            MixingInMemory<TWord, TLanes>.Mix(w, 2, ref w6, ref w7, 0, message2, schedule);
-            MixingInMemory<TWord, TLanes>.Mix(v, 3, ref v4, ref v5, 1, message, schedule);
-            MixingInMemory<TWord, TLanes>.Mix(v, 1, ref v6, ref v7, 1, message, schedule);
-            MixingInMemory<TWord, TLanes>.Mix(w, 3, ref w4, ref w5, 1, message2, schedule);
-            MixingInMemory<TWord, TLanes>.Mix(w, 1, ref w6, ref w7, 1, message2, schedule);
+            MixedWords one = new(schedule, 0, 1), other = new(schedule, 2, 3);
+            MixingInMemory<TWord, TLanes>.Mix(v, 0, ref v4, ref v5, 0, message, one);
+            MixingInMemory<TWord, TLanes>.Mix(v, 2, ref v6, ref v7, 0, message, other);
+            MixingInMemory<TWord, TLanes>.Mix(w, 0, ref w4, ref w5, 0, message2, one);
+            MixingInMemory<TWord, TLanes>.Mix(w, 2, ref w6, ref w7, 0, message2, other);
+            (one, other) = (new(schedule, 7, 4), new(schedule, 5, 6));
+            MixingInMemory<TWord, TLanes>.Mix(v, 3, ref v4, ref v5, 1, message, one);
+            MixingInMemory<TWord, TLanes>.Mix(v, 1, ref v6, ref v7, 1, message, other);
+            MixingInMemory<TWord, TLanes>.Mix(w, 3, ref w4, ref w5, 1, message2, one);
+            MixingInMemory<TWord, TLanes>.Mix(w, 1, ref w6, ref w7, 1, message2, other);
         }
 
         MixingInMemory<TWord, TLanes>.End(v, state, v4, v5, v6, v7);

@@ -11,6 +11,9 @@ public static unsafe class MerkleHasher
 {
     private const int DigestSize = Bytes32.Length;
 
+    // Messages that fill the lanes of every width.
+    private const int Series = 8;
+
     /// <summary>Digest i = B2b(0x00 || symbol i), where symbol i starts at byte i · <paramref name="stride"/>.</summary>
     /// <param name="symbols">The memory that holds the symbols.</param>
     /// <param name="symbolSize">Bytes of one symbol.</param>
@@ -75,6 +78,52 @@ public static unsafe class MerkleHasher
         }
 
         return new Bytes32(leafDigests[..DigestSize]);
+    }
+
+    /// <summary>Bytes of scratch that <see cref="RootsOf"/> needs.</summary>
+    internal static int ScratchSize(int trees, int leaves) => trees * ((leaves + 1) / 2) * DigestSize;
+
+    /// <summary>
+    /// Roots of several trees of one size, of at least two leaves. The nodes at the end of a level, and all near the root, are too few to
+    /// fill the lanes, so they are hashed across the trees.
+    /// </summary>
+    /// <param name="leafDigests">The leaves, tree by tree; they stay as they are.</param>
+    /// <param name="scratch">Room for the levels above them.</param>
+    /// <param name="roots">One for each tree.</param>
+    internal static void RootsOf(ReadOnlySpan<byte> leafDigests, Span<byte> scratch, Span<Bytes32> roots)
+    {
+        int leaves = MerkleArguments.RequireNodes(leafDigests) / roots.Length, width = (leaves + 1) / 2;
+        ArgumentOutOfRangeException.ThrowIfLessThan(leaves, 2, nameof(leafDigests));
+        MerkleArguments.RequireNodes(scratch, roots.Length * width, nameof(scratch));
+        fixed (byte* bottom = leafDigests, above = scratch)
+        fixed (Bytes32* across = roots)
+        {
+            HashLevel((Bytes32*)bottom, leaves, leaves, (Bytes32*)above, width, across, roots.Length);
+            for (int nodes = width; nodes > 1; nodes = (nodes + 1) / 2)
+                HashLevel((Bytes32*)above, width, nodes, (Bytes32*)above, width, across, roots.Length);
+            for (int tree = 0; tree < roots.Length; tree++)
+                roots[tree] = new Bytes32(scratch.Slice(tree * width * DigestSize, DigestSize));
+        }
+    }
+
+    // Strides are nodes from tree to tree; `across` has room for one node of each.
+    private static void HashLevel(Bytes32* children, int stride, int nodes, Bytes32* parents, int parentStride, Bytes32* across, int trees)
+    {
+        int along = trees < Series / 2 ? nodes / 2 : nodes / 2 / Series * Series;
+        for (int tree = 0; tree < trees && along > 0; tree++)
+        {
+            byte* pairs = (byte*)(children + tree * stride);
+            LaneHasher.For(along).HashInner(pairs, 2 * DigestSize, pairs + DigestSize, 2 * DigestSize, along, (byte*)(parents + tree * parentStride));
+        }
+
+        Bytes32 empty = default;
+        for (int left = 2 * along, step = stride * DigestSize; left < nodes; left += 2)
+        {
+            bool isOdd = left + 1 == nodes;
+            LaneHasher.For(trees).HashInner((byte*)(children + left), step, (byte*)(isOdd ? &empty : children + left + 1), isOdd ? 0 : step, trees, (byte*)across);
+            for (int tree = 0; tree < trees; tree++)
+                parents[tree * parentStride + left / 2] = across[tree];
+        }
     }
 
     /// <summary>An empty node where it is hashed.</summary>

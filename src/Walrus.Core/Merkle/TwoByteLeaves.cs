@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Walrus.Core.Buffers;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 
@@ -13,7 +15,7 @@ internal static unsafe class TwoByteLeaves
     public const int SymbolSize = sizeof(ushort);
 
     private const int Values = ushort.MaxValue + 1;
-    private static readonly Lazy<byte[]> Table = new(Build);
+    private static readonly Lazy<NativeMemoryBlock> Table = new(Build);
     private static long _hashedWithoutTable;
 
     /// <summary>Copies the digests from the table, unless too few were wanted so far for there to be one.</summary>
@@ -26,26 +28,27 @@ internal static unsafe class TwoByteLeaves
     }
 
     /// <summary>Copies the digests from the table.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void LookUp(in SymbolBatch symbols, byte* digests)
     {
-        fixed (byte* table = Table.Value)
-        {
-            for (int i = 0; i < symbols.Count; i++)
-                ((Bytes32*)digests)[i] = ((Bytes32*)table)[*(ushort*)symbols[i]];
-        }
+        Bytes32* table = (Bytes32*)Table.Value.Address;
+        byte* symbol = symbols.Start;
+        nint stride = symbols.Stride;
+        for (Bytes32* digest = (Bytes32*)digests, end = digest + symbols.Count; digest < end; digest++, symbol += stride)
+            *digest = table[*(ushort*)symbol];
     }
 
-    private static byte[] Build()
+    private static NativeMemoryBlock Build()
     {
-        byte[] table = new byte[Values * Bytes32.Length];
+        // Kept for the life of the process. Lookups are random, so it matters that the block is aligned and lies in one large page.
+        NativeMemoryBlock table = NativePool.Rent(Values * Bytes32.Length);
         ushort[] symbols = new ushort[Values];
         for (int value = 0; value < Values; value++)
             symbols[value] = (ushort)value;
         fixed (ushort* memory = symbols)
-        fixed (byte* digests = table)
         {
             SymbolBatch batch = new((byte*)memory, Values * SymbolSize, SymbolSize, Values, SymbolSize);
-            LaneHasher.Best.HashLeaves(batch, digests);
+            LaneHasher.Best.HashLeaves(batch, table.Address);
         }
 
         return table;

@@ -2,7 +2,6 @@ using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.ErasureCoding;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Merkle;
 using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Slivers;
@@ -79,11 +78,8 @@ internal sealed unsafe class SliverRoots : IUnitWorker, IDisposable
             Hash(_lines.Address, roots.Length);
         }
 
-        for (int i = 0; i < roots.Length; i++)
-            roots[i] = MerkleHasher.RootOf(_leaves.Digests(roots.Length).Slice(i * DigestsSize, DigestsSize));
+        _leaves.WriteRoots(roots);
     }
-
-    private int DigestsSize => _expander.Shape.Symbols * Bytes32.Length;
 
     private Span<byte> Line(int index) => new(_lines.Address + (nint)index * LineSize, LineSize);
 
