@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.Quilts;
+using Walrus.Client.Reading;
 using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
@@ -128,7 +129,10 @@ internal sealed record StoreResources(BlobUploader Uploader, ConcurrencyLimiter 
             time,
             services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) },
             verifier: services.GetRequiredService<LedgerFounding>().Signatures,
-            meters: services.GetRequiredService<IMeterFactory>());
+            meters: services.GetRequiredService<IMeterFactory>())
+        {
+            Known = services.GetRequiredService<BlobReader>().Known,
+        };
         return new StoreResources(uploader, Limiters.Create(options.Limits.Stores, waiting: int.MaxValue));
     }
 }

@@ -3,6 +3,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Work;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Merkle;
 using Walrus.Core.Metadata;
 using Walrus.Core.Slivers;
 
@@ -201,12 +202,12 @@ internal static class PaddingCheck
     {
         if (firstRow >= metadata.Parameters.PrimarySymbols)
             return;
-        Sliver zeros = new(Axis.Primary, new SliverIndex(firstRow), metadata.SymbolSize, new byte[metadata.SliverLength(Axis.Primary)]);
-        Bytes32 root = metadata.RootOf(zeros.Index, Axis.Primary);
-        bool allSame = Enumerable.Range(firstRow, metadata.Parameters.PrimarySymbols - firstRow)
-            .All(row => metadata.RootOf(new SliverIndex(row), Axis.Primary) == root);
-        if (!allSame || SliverVerifier.Check([zeros], metadata)[0] != SliverFault.None)
-            throw new InconsistentBlobException(metadata.BlobId);
+        Bytes32 zeros = RootOfZeros(metadata);
+        for (int row = firstRow; row < metadata.Parameters.PrimarySymbols; row++)
+        {
+            if (metadata.RootOf(new SliverIndex(row), Axis.Primary) != zeros)
+                throw new InconsistentBlobException(metadata.BlobId);
+        }
     }
 
     /// <summary>Requires that the sliver that holds the blob's end has zeros behind it.</summary>
@@ -216,5 +217,24 @@ internal static class PaddingCheck
         int used = (int)(metadata.UnencodedLength - (long)last.Index.Value * last.Data.Length);
         if (last.Data.Span[used..].ContainsAnyExcept((byte)0))
             throw new InconsistentBlobException(metadata.BlobId);
+    }
+
+    /// <summary>The code is linear, so a row of zeros expands to zeros: each level of its tree has one repeated node, and a last one.</summary>
+    private static Bytes32 RootOfZeros(VerifiedBlobMetadata metadata)
+    {
+        const int Node = Bytes32.Length;
+        Span<byte> nodes = stackalloc byte[4 * Node];
+        MerkleHasher.HashLeaves(new byte[metadata.SymbolSize], metadata.SymbolSize, stride: 0, count: 2, nodes);
+        for (int count = metadata.Parameters.Shards; count > 1; count = (count + 1) / 2)
+        {
+            Bytes32 repeated = new(nodes[..Node]), last = new(nodes.Slice(Node, Node));
+            (Bytes32 left, Bytes32 right) = count % 2 == 0 ? (repeated, last) : (last, default);
+            repeated.CopyTo(nodes[Node..]);
+            left.CopyTo(nodes[(2 * Node)..]);
+            right.CopyTo(nodes[(3 * Node)..]);
+            MerkleHasher.HashInner(nodes, nodes);
+        }
+
+        return new Bytes32(nodes.Slice(Node, Node));
     }
 }

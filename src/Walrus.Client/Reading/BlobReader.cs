@@ -47,6 +47,9 @@ public sealed class BlobReader
         _cache = new LruCache<BlobId, VerifiedBlobMetadata>(_options.CachedMetadata);
     }
 
+    /// <summary>The slivers that this reader recognises by their digests.</summary>
+    internal KnownSlivers Known { get; } = new();
+
     /// <summary>The metadata of a blob, from any node that has them, verified.</summary>
     /// <exception cref="BlobUnavailableException">No node gave metadata that verify.</exception>
     public async Task<VerifiedBlobMetadata> ReadMetadataAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellation)
@@ -92,7 +95,7 @@ public sealed class BlobReader
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Offset, nameof(range));
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Length, nameof(range));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(wanted.Length, metadata.UnencodedLength - wanted.Offset, nameof(range));
-        SliverFetcher fetcher = new(metadata, committee, _clients, _work, _reputation);
+        SliverFetcher fetcher = new(metadata, committee, _clients, _work, _reputation, Known);
         BlobRead read = new(metadata, fetcher, _memory, _work, _options, _time, wanted, range is null ? check : null);
         Task rollCall = _rollCall.RequireEnoughAsync(metadata, committee, cancellation);
         try

@@ -25,7 +25,7 @@ internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDispos
 
 /// <summary>Gets slivers of one blob from the nodes that hold them; none leaves here unverified.</summary>
 internal sealed class SliverFetcher(
-    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation)
+    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation, KnownSlivers? known = null)
 {
     // A node that was slow a moment ago gets this part of the usual timeout.
     private const int SuspectTimeoutDivisor = 8;
@@ -135,7 +135,12 @@ internal sealed class SliverFetcher(
             Sliver sliver = Sliver.FromBytes(body.Memory, axis);
             if (sliver.Index != Parameters.SliverOf(pair, axis))
                 throw new BcsException($"it is sliver {sliver.Index}");
-            await _verification.VerifyAsync(sliver).ConfigureAwait(false);
+            if (known?.Contains(metadata, sliver) != true)
+            {
+                await _verification.VerifyAsync(sliver).ConfigureAwait(false);
+                known?.AddVerified(metadata, sliver);
+            }
+
             return new FetchedSliver(body, sliver);
         }
         catch (Exception e)
@@ -161,13 +166,11 @@ internal sealed class SliverFetcher(
                 return fetched;
             using SharedBuffer buffer = new(body);
             Sliver[] slivers = Unpack(node, body.Memory, group, axis);
-            EncodingOptions options = new() { MaxDegreeOfParallelism = work.Slots };
             // Not cancelled: a reader that gives up waiting still has a use for slivers that have arrived.
-            SliverFault[] faults = await work.RunAsync(() => SliverVerifier.Check(slivers, metadata, options), CancellationToken.None).ConfigureAwait(false);
-            if (Array.FindIndex(faults, static fault => fault != SliverFault.None) is var wrong and >= 0)
+            if (await work.RunAsync(() => FindWrong(slivers), CancellationToken.None).ConfigureAwait(false) is { } wrong)
             {
-                blamed = slivers[wrong].Index;
-                throw InvalidBundle(node, new InvalidSliverException(faults[wrong], axis, blamed, Blob));
+                blamed = wrong.Index;
+                throw InvalidBundle(node, new InvalidSliverException(wrong.Fault, axis, blamed, Blob));
             }
 
             foreach (Sliver sliver in slivers)
@@ -182,6 +185,21 @@ internal sealed class SliverFetcher(
             reputation.Failed(node, Blob, Parameters.PairOf(blamed, axis), axis, e);
             throw;
         }
+    }
+
+    /// <summary>The first sliver that does not verify; null when all do.</summary>
+    private (SliverIndex Index, SliverFault Fault)? FindWrong(Sliver[] slivers)
+    {
+        Sliver[] unknown = Array.FindAll(slivers, sliver => known?.Contains(metadata, sliver) != true);
+        SliverFault[] faults = SliverVerifier.Check(unknown, metadata, new EncodingOptions { MaxDegreeOfParallelism = work.Slots });
+        for (int i = 0; i < faults.Length; i++)
+        {
+            if (faults[i] != SliverFault.None)
+                return (unknown[i].Index, faults[i]);
+            known?.AddVerified(metadata, unknown[i]);
+        }
+
+        return null;
     }
 
     private Sliver[] Unpack(CommitteeMember node, ReadOnlyMemory<byte> body, SliverIndex[] group, Axis axis)

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
+using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Watching;
 using Walrus.Client.Work;
@@ -40,6 +41,9 @@ public sealed class BlobUploader(
     /// <summary>Longest time from the start until a quorum has confirmed.</summary>
     public TimeSpan Deadline => _options.Deadline;
 
+    /// <summary>Learns the slivers of encoded blobs, for the reader of the process.</summary>
+    internal KnownSlivers? Known { get; init; }
+
     /// <summary>
     /// Computes a blob's metadata. A blob of moderate size is encoded in the same pass, if memory for its slivers is free now; the
     /// others are encoded once more when they are uploaded, in parts that memory has room for.
@@ -68,7 +72,11 @@ public sealed class BlobUploader(
         VerifiedBlobMetadata Encode()
         {
             EncodingOptions encoding = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellation };
-            return slivers is null ? encoder.ComputeMetadata(source, encoding) : encoder.Encode(source, slivers, encoding);
+            if (slivers is null)
+                return encoder.ComputeMetadata(source, encoding);
+            VerifiedBlobMetadata metadata = encoder.Encode(source, slivers, encoding);
+            Known?.AddEncoded(metadata, slivers);
+            return metadata;
         }
     }
 

@@ -48,6 +48,17 @@ public sealed class ConsistencyTests : ReadingNetwork
     }
 
     [Fact]
+    public void Rows_of_padding_are_told_from_data_at_any_number_of_shards()
+    {
+        foreach (int shards in Enumerable.Range(7, 30).Append(301))
+        {
+            EncodedBlob blob = EncodedBlob.Encode(new(shards), [1, .. new byte[shards % 2 * 20_000]]);
+            PaddingCheck.RequireZeroRows(blob.Metadata, firstRow: 1);
+            Assert.Throws<InconsistentBlobException>(() => PaddingCheck.RequireZeroRows(blob.Metadata, firstRow: 0));
+        }
+    }
+
+    [Fact]
     public async Task Rebuilding_finds_them_as_well()
     {
         EncodedBlob blob = WithGarbageBehind(56, 55);

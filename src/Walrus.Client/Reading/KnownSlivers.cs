@@ -1,0 +1,75 @@
+using System.Security.Cryptography;
+using Walrus.Core.Buffers;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Core.Slivers;
+
+namespace Walrus.Client.Reading;
+
+/// <summary>
+/// SHA-256 digests of the slivers that this process has encoded or verified, for the blobs used last. A sliver with a known digest is
+/// valid without its Merkle root, which takes two hashes for each shard however short the symbols are. Safe for concurrent use.
+/// </summary>
+/// <param name="capacity">Bytes that the digests may take.</param>
+internal sealed class KnownSlivers(long capacity = 16 << 20)
+{
+    // With longer symbols a root costs little more than a digest, and a first read would pay for both.
+    private const int MaxSymbolSize = 64;
+
+    // An entry of the cache and the header of its array.
+    private const int BytesPerBlob = 256;
+
+    // A digest for each primary sliver that holds bytes of the blob; zero until it is known.
+    private readonly LruCache<BlobId, Bytes32[]> _digests = new(capacity);
+
+    /// <summary>Remembers the slivers from which the encoder has computed these metadata.</summary>
+    public void AddEncoded(VerifiedBlobMetadata metadata, ISliverMemory slivers)
+    {
+        Bytes32[] digests = DigestsOf(metadata);
+        for (int row = 0; row < digests.Length; row++)
+            Set(digests, row, slivers.Data(new SliverPairIndex(row), Axis.Primary));
+    }
+
+    /// <summary>Remembers a sliver that has passed the <see cref="SliverVerifier"/>.</summary>
+    public void AddVerified(VerifiedBlobMetadata metadata, Sliver sliver)
+    {
+        Bytes32[] digests = DigestsOf(metadata);
+        if (sliver.Axis == Axis.Primary && sliver.Index.Value < digests.Length)
+            Set(digests, sliver.Index.Value, sliver.Data.Span);
+    }
+
+    /// <summary>Whether the sliver is known to be valid. Any other has to be verified.</summary>
+    public bool Contains(VerifiedBlobMetadata metadata, Sliver sliver)
+    {
+        if (sliver.Axis != Axis.Primary || _digests.Find(metadata.BlobId) is not { } digests || sliver.Index.Value >= digests.Length)
+            return false;
+        Bytes32 known;
+        lock (digests)
+            known = digests[sliver.Index.Value];
+        return known != default && SliverVerifier.CheckShape(sliver, metadata) == SliverFault.None && known == Digest(sliver.Data.Span);
+    }
+
+    private Bytes32[] DigestsOf(VerifiedBlobMetadata metadata)
+    {
+        if (metadata.SymbolSize > MaxSymbolSize)
+            return [];
+        int rowBytes = metadata.SliverLength(Axis.Primary);
+        long rows = (metadata.UnencodedLength + rowBytes - 1) / rowBytes;
+        return _digests.Find(metadata.BlobId) ?? _digests.GetOrAdd(metadata.BlobId, new Bytes32[rows], BytesPerBlob + rows * Bytes32.Length);
+    }
+
+    private static void Set(Bytes32[] digests, int row, ReadOnlySpan<byte> data)
+    {
+        Bytes32 digest = Digest(data);
+        lock (digests)
+            digests[row] = digest;
+    }
+
+    private static Bytes32 Digest(ReadOnlySpan<byte> data)
+    {
+        Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(data, digest);
+        return new Bytes32(digest);
+    }
+}
