@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace Walrus.Storage;
 
@@ -27,15 +28,20 @@ internal static class Checksum
         return ~crc;
     }
 
-    private static uint OfLanes(ReadOnlySpan<ulong> words, uint crc)
+    private static unsafe uint OfLanes(ReadOnlySpan<ulong> words, uint crc)
     {
-        ReadOnlySpan<ulong> first = words[..LaneWords], second = words.Slice(LaneWords, LaneWords), third = words.Slice(2 * LaneWords, LaneWords);
         uint a = crc, b = 0, c = 0;
-        for (int i = 0; i < LaneWords; i++)
+        fixed (ulong* first = words[..(Lanes * LaneWords)])
         {
-            a = BitOperations.Crc32C(a, first[i]);
-            b = BitOperations.Crc32C(b, second[i]);
-            c = BitOperations.Crc32C(c, third[i]);
+            for (ulong* word = first, ahead = first + Lanes * LaneWords; word < first + LaneWords; word += 2, ahead += 2 * Lanes)
+            {
+                // The next three lanes, in order: they are too short for the processor to notice. No address can fault.
+                if (Sse.IsSupported)
+                    Sse.Prefetch0(ahead);
+                a = BitOperations.Crc32C(BitOperations.Crc32C(a, word[0]), word[1]);
+                b = BitOperations.Crc32C(BitOperations.Crc32C(b, word[LaneWords]), word[LaneWords + 1]);
+                c = BitOperations.Crc32C(BitOperations.Crc32C(c, word[2 * LaneWords]), word[2 * LaneWords + 1]);
+            }
         }
 
         return ShiftByLane(ShiftByLane(a) ^ b) ^ c;

@@ -155,11 +155,13 @@ internal sealed partial class NodeDriver(
     }
 
     /// <summary>Has the node follow the ledger. A failure is logged, and returned as false.</summary>
-    public static async Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger)
+    public static Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger) => TryWakeAsync(() => grains.GetGrain<INodeGrain>(node.Name), node, logger);
+
+    private static async Task<bool> TryWakeAsync(Func<INodeGrain> find, LocalNode node, ILogger logger)
     {
         try
         {
-            await grains.GetGrain<INodeGrain>(node.Name).WakeAsync();
+            await find().WakeAsync();
             return true;
         }
         catch (Exception failure)
@@ -171,11 +173,13 @@ internal sealed partial class NodeDriver(
 
     private async Task FollowAsync(LocalNode node, CancellationToken cancellationToken)
     {
+        // Making a reference reads attributes by reflection, which costs more than the call.
+        INodeGrain? grain = null;
         while (!cancellationToken.IsCancellationRequested)
         {
             Task moved = replica.NextMove();
             // Placement fails while the silo is still joining.
-            if (await TryWakeAsync(grains, node, logger))
+            if (await TryWakeAsync(() => grain ??= grains.GetGrain<INodeGrain>(node.Name), node, logger))
                 await moved.WaitAsync(cancellationToken);
             else
                 await Task.Delay(PauseAfterFailure, clock.Underlying, cancellationToken);

@@ -17,6 +17,9 @@ internal sealed class MetadataCache(HeldSlivers held, RedStuffParameters paramet
 
     private readonly LruCache<BlobId, VerifiedBlobMetadata> _parsed = new(Capacity);
 
+    /// <summary>Keeps metadata that are being stored, for the slivers that follow.</summary>
+    public void Add(VerifiedBlobMetadata metadata) => _parsed.GetOrAdd(metadata.BlobId, metadata);
+
     /// <summary>The blob's metadata, or null when the store does not hold them.</summary>
     public async ValueTask<VerifiedBlobMetadata?> FindAsync(BlobId blob, CancellationToken cancellationToken)
     {

@@ -49,7 +49,7 @@ internal sealed partial class SliverIntake
         await Registrations.RequireRegisteredAsync(blob, cancellationToken);
         if (_node.Store.ContainsMetadata(blob))
             return StoreOutcome.AlreadyStored;
-        await _work.RunAsync(() => VerifyMetadata(blob, metadata), cancellationToken);
+        _metadata.Add(await _work.RunAsync(() => VerifyMetadata(blob, metadata), cancellationToken));
         return await CompleteAsync(blob, await _node.Store.PutMetadataAsync(blob, metadata, cancellationToken), cancellationToken);
     }
 
@@ -135,7 +135,7 @@ internal sealed partial class SliverIntake
             if (held.Contains(new SliverKey(blob, shard, sliver.Axis)))
                 continue;
             slivers.Add(sliver);
-            payloads.Add(new SliverPayload(shard, sliver.Axis, bcs));
+            payloads.Add(new SliverPayload(shard, sliver.Axis, bcs) { IsRarelyRead = sliver.Axis != Axis.Primary || sliver.Index.Value >= _parameters.PrimarySymbols });
         }
 
         return (slivers, payloads);

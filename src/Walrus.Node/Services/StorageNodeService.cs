@@ -69,6 +69,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
     /// <inheritdoc/>
     public RedStuffParameters Parameters { get; }
 
+    private INodeGrain Grain => field ??= _grains.GetGrain<INodeGrain>(_node.Name);
+
     /// <inheritdoc/>
     public async ValueTask<IMemoryOwner<byte>> GetMetadataAsync(BlobId blob, CancellationToken cancellation)
     {
@@ -216,7 +218,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
     {
         if (_replica.Read(machine => machine.IsRegistered(blob)))
             await _intake.Pending.StoreAsync(blob);
-        return await _grains.GetGrain<INodeGrain>(_node.Name).ConfirmAsync(blob, deletable);
+        return await Grain.ConfirmAsync(blob, deletable);
     }
 
     private static StoredStatus StatusOf(bool isStored, bool isPending) =>

@@ -11,7 +11,7 @@ namespace Walrus.Storage.Slivers;
 /// index of them in RocksDB, of which the segments are the write-ahead log. The bytes are described in
 /// <c>docs/reference/storage-format.md</c>.
 /// </summary>
-public sealed class EmbeddedSliverStore : ISliverStore, IBitRot
+public sealed class EmbeddedSliverStore : ISliverStore, IBitRot, ISharedHeaders
 {
     private const string IndexFolder = "index";
     private const int ExpiredAtATime = 256;
@@ -87,10 +87,10 @@ public sealed class EmbeddedSliverStore : ISliverStore, IBitRot
         // Readers ask for the slivers of one axis, so these lie side by side.
         foreach (bool primary in (ReadOnlySpan<bool>)[true, false])
         {
-            foreach ((ShardIndex shard, Axis axis, ReadOnlyMemory<byte> bcs) in slivers)
+            foreach (SliverPayload sliver in slivers)
             {
-                if (primary == (axis is Axis.Primary))
-                    puts[next++] = LogEntry.Put(new EntryKey(blob, EntryKey.SlotOf(shard, axis)), bcs);
+                if (primary == (sliver.Axis is Axis.Primary))
+                    puts[next++] = LogEntry.Put(new EntryKey(blob, EntryKey.SlotOf(sliver.Shard, sliver.Axis)), sliver.Bcs) with { IsRarelyRead = sliver.IsRarelyRead };
             }
         }
         return Writer.Queue.PutAsync(puts, cancellationToken);
@@ -244,6 +244,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IBitRot
         await _writer.DisposeAsync();
         _lock?.Dispose();
     }
+
+    ValueTask<List<EntryKey>> ISharedHeaders.DropHeadlessAsync(BlobId blob, CancellationToken cancellationToken) => _reader.DropHeadlessAsync(blob, cancellationToken);
 
     /// <summary>Runs a pass of the rewriter now.</summary>
     internal Task RewriteAsync(CancellationToken cancellationToken) => _rewriter.RewriteAsync(cancellationToken);

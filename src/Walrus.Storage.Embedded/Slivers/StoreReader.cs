@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers.Index;
 using Walrus.Storage.Slivers.Log;
 
@@ -36,6 +37,27 @@ internal sealed class StoreReader(StoreWriter writer)
                 throw key.Corrupted(cause);
         }
         return null;
+    }
+
+    /// <inheritdoc cref="ISharedHeaders.DropHeadlessAsync"/>
+    public async ValueTask<List<EntryKey>> DropHeadlessAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        List<EntryKey> dropped = [];
+        byte[] header = new byte[LogRecordHeader.Length];
+        IndexRow[] rows = writer.Index.Ask(blob, static (books, blob) => books.Catalog.RowsOf(blob));
+        foreach (IGrouping<LogPoint, IndexRow> bundle in rows.GroupBy(static row => row.Location.BundleHeader.Start))
+        {
+            if (await TryFillAsync(bundle.Key.Segment, bundle.Key.Offset, header, cancellationToken)
+                && LogRecordHeader.TryRead(header, writer.Log.Seed, bundle.Key, out _))
+                continue;
+            // If the header was erased since the lookup, its parts have moved or gone, and none is dropped.
+            foreach ((uint slot, LogLocation location) in bundle)
+            {
+                if (await writer.DropDamagedAsync(new EntryKey(blob, slot), location))
+                    dropped.Add(new EntryKey(blob, slot));
+            }
+        }
+        return dropped;
     }
 
     /// <summary>Reads slivers, neighbours together. Any that is damaged, has just moved or is not held is left out.</summary>

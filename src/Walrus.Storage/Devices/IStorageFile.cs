@@ -19,6 +19,12 @@ public interface IStorageFile : IDisposable
     /// <summary>Writes all buffers, one after the other, beginning at <paramref name="offset"/>. A failure may leave any part written.</summary>
     ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers);
 
+    /// <summary>
+    /// As <see cref="WriteAsync"/>, at the end of the file, for many bytes that are not read soon: they may bypass the system's cache.
+    /// They are durable only after a sync, like any others.
+    /// </summary>
+    ValueTask AppendUncachedAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers) => WriteAsync(offset, buffers);
+
     /// <summary>Returns when everything written so far is on the medium.</summary>
     ValueTask SyncAsync();
 

@@ -1,4 +1,6 @@
 using Microsoft.Win32.SafeHandles;
+using Walrus.Core.Buffers;
+using Walrus.Core.Encoding;
 
 namespace Walrus.Storage.Devices;
 
@@ -10,11 +12,6 @@ internal sealed class LocalFile(string name, SafeFileHandle handle) : IStorageFi
 
     // Of nearly all file systems; on one with larger blocks fewer come free.
     private const int BlockLength = 4 << 10;
-
-    // A sync blocks for as long as the disk takes, a hundred times what a thread costs: on the pool's threads it would keep the
-    // processors from work, or have the pool run more threads than there are processors.
-    private const TaskCreationOptions ThreadOfItsOwn =
-        TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach | TaskCreationOptions.RunContinuationsAsynchronously;
 
     public string Name { get; } = name;
 
@@ -40,20 +37,31 @@ internal sealed class LocalFile(string name, SafeFileHandle handle) : IStorageFi
 
     public ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
     {
-        try
-        {
-            RandomAccess.Write(handle, buffers, offset);
-        }
-        catch (ArgumentOutOfRangeException error)
-        {
-            // A file system, or a limit of the process, that lets no file grow so large (EFBIG).
-            throw new IOException($"{Name} cannot grow beyond {offset} bytes: {error.Message}", error);
-        }
+        Write(offset, buffers);
         return ValueTask.CompletedTask;
     }
 
-    public ValueTask SyncAsync() => new(Task.Factory.StartNew(
-        static handle => RandomAccess.FlushToDisk((SafeFileHandle)handle!), handle, CancellationToken.None, ThreadOfItsOwn, TaskScheduler.Default));
+    public async ValueTask AppendUncachedAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
+    {
+        int page = Environment.SystemPageSize, head = (int)(-offset & (page - 1));
+        int length = buffers.Sum(static buffer => buffer.Length), pages = (length - head) / page * page;
+        using SafeFileHandle? direct = pages > 0 ? SystemCalls.TryOpenDirect(handle) : null;
+        if (direct is null)
+        {
+            Write(offset, buffers);
+            return;
+        }
+        using NativeMemoryBlock block = NativePool.Rent((long)length + page);
+        Memory<byte> bytes = Gather(buffers, block, offset, length);
+        // No page is written both ways: those shared with neighbours go through the cache. So does what a direct write leaves out,
+        // which then either succeeds or reports the cause.
+        Write(offset, [bytes[..head]]);
+        int done = head;
+        await DiskThreads.Shared.RunAsync(() => done += SystemCalls.TryWrite(direct, bytes.Span.Slice(head, pages), offset + head));
+        Write(offset + done, [bytes[done..]]);
+    }
+
+    public ValueTask SyncAsync() => new(DiskThreads.Shared.RunAsync(() => RandomAccess.FlushToDisk(handle)));
 
     public void BeginSync(long offset, long length) => SystemCalls.BeginWriteBack(handle, offset, length);
 
@@ -85,6 +93,33 @@ internal sealed class LocalFile(string name, SafeFileHandle handle) : IStorageFi
     }
 
     public void Dispose() => handle.Dispose();
+
+    private void Write(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
+    {
+        try
+        {
+            RandomAccess.Write(handle, buffers, offset);
+        }
+        catch (ArgumentOutOfRangeException error)
+        {
+            // A file system, or a limit of the process, that lets no file grow so large (EFBIG).
+            throw new IOException($"{Name} cannot grow beyond {offset} bytes: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Joins the buffers so that pages of the file are pages of memory.</summary>
+    private static unsafe Memory<byte> Gather(IReadOnlyList<ReadOnlyMemory<byte>> buffers, NativeMemoryBlock block, long offset, int length)
+    {
+        Memory<byte> bytes = block.Slice((offset - (long)block.Address) & (Environment.SystemPageSize - 1), length);
+        Span<byte> rest = bytes.Span;
+        foreach (ReadOnlyMemory<byte> buffer in buffers)
+        {
+            StreamingCopy.Copy(buffer.Span, rest);
+            rest = rest[buffer.Length..];
+        }
+        StreamingCopy.Complete();
+        return bytes;
+    }
 
     /// <summary>Whether less than a block reads as zeros; behind the end of the file nothing does.</summary>
     private bool IsBlank(long begin, long end)

@@ -10,6 +10,7 @@ internal static partial class SystemCalls
     private const int NotNeeded = 4;
     private const uint WriteOnly = 2;
     private const int ReadWrite = 2;
+    private const int CloseOnExec = 0x80000;
     private const int LockExclusive = 2;
     private const int LockNoWait = 4;
     private const int EmptyPath = 0x1000;
@@ -77,6 +78,33 @@ internal static partial class SystemCalls
         if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
             _ = SyncRange(handle, offset, length, WriteOnly);
     }
+
+    /// <summary>A second handle on an open file that bypasses the page cache; null where system or file system have none.</summary>
+    public static SafeFileHandle? TryOpenDirect(SafeFileHandle handle)
+    {
+        int direct = RuntimeInformation.ProcessArchitecture switch { Architecture.X64 => 0x4000, Architecture.Arm64 => 0x10000, _ => 0 };
+        if (!OperatingSystem.IsLinux() || direct == 0)
+            return null;
+        bool isHeld = false;
+        try
+        {
+            // While it is held, its number cannot pass to another file.
+            handle.DangerousAddRef(ref isHeld);
+            int descriptor = OpenDescriptor($"/proc/self/fd/{handle.DangerousGetHandle()}", ReadWrite | CloseOnExec | direct);
+            return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
+        }
+        finally
+        {
+            if (isHeld)
+                handle.DangerousRelease();
+        }
+    }
+
+    /// <summary>One write to a handle from <see cref="TryOpenDirect"/>. Returns the bytes written: none after an error.</summary>
+    public static int TryWrite(SafeFileHandle handle, ReadOnlySpan<byte> bytes, long offset) => (int)Math.Max(WriteAt(handle, bytes, bytes.Length, offset), 0);
+
+    [LibraryImport("libc", EntryPoint = "pwrite")]
+    private static partial nint WriteAt(SafeFileHandle handle, ReadOnlySpan<byte> bytes, nint length, long offset);
 
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     private static partial int Lock(SafeFileHandle handle, int operation);

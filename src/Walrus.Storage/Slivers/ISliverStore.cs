@@ -7,7 +7,11 @@ namespace Walrus.Storage.Slivers;
 /// <param name="Shard">Its shard.</param>
 /// <param name="Axis">Its axis.</param>
 /// <param name="Bcs">Its bytes.</param>
-public readonly record struct SliverPayload(ShardIndex Shard, Axis Axis, ReadOnlyMemory<byte> Bcs);
+public readonly record struct SliverPayload(ShardIndex Shard, Axis Axis, ReadOnlyMemory<byte> Bcs)
+{
+    /// <summary>Advice that a read of the blob does not normally ask for this sliver, so the store need not cache it.</summary>
+    public bool IsRarelyRead { get; init; }
+}
 
 /// <summary>
 /// Where one storage node keeps its slivers and the metadata of their blobs, as BCS bytes it does not look into.

@@ -9,6 +9,13 @@ namespace Walrus.Storage.Slivers;
 /// <param name="Damaged">Those that were damaged; the store has dropped them.</param>
 public sealed record ScrubReport(long Entries, long Bytes, long Damaged);
 
+/// <summary>A store in which entries share headers that no read checks, but without which a rebuilt index would lack them.</summary>
+internal interface ISharedHeaders
+{
+    /// <summary>Drops the entries of a blob whose shared header is damaged, and returns them.</summary>
+    ValueTask<List<EntryKey>> DropHeadlessAsync(BlobId blob, CancellationToken cancellationToken);
+}
+
 /// <summary>
 /// Reads everything a store holds at a set rate, so that damage is found while there are peers to repair it from, and not when it is
 /// asked for.
@@ -32,6 +39,8 @@ public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null
         var pace = new ReadPace(_options);
         for (BlobId? after = null; store.ListBlobs(after, BlobsAtATime) is { Count: > 0 } page; after = page[^1])
         {
+            foreach (BlobId blob in page)
+                report = await CheckHeadersAsync(blob, report, onDamaged, cancellationToken);
             foreach (EntryKey key in page.SelectMany(EntriesOf))
             {
                 cancellationToken.ThrowIfCancellationRequested();
@@ -45,6 +54,15 @@ public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null
 
     private IEnumerable<EntryKey> EntriesOf(BlobId blob) =>
         store.ListSlivers(blob).Select(EntryKey.Sliver).Append(EntryKey.Metadata(blob));
+
+    private async Task<ScrubReport> CheckHeadersAsync(
+        BlobId blob, ScrubReport report, Func<SliverCorruptedException, CancellationToken, ValueTask> onDamaged, CancellationToken cancellationToken)
+    {
+        List<EntryKey> dropped = store is ISharedHeaders headers ? await headers.DropHeadlessAsync(blob, cancellationToken) : [];
+        foreach (EntryKey key in dropped)
+            await onDamaged(key.Corrupted(null), cancellationToken);
+        return report with { Entries = report.Entries + dropped.Count, Damaged = report.Damaged + dropped.Count };
+    }
 
     private async Task<ScrubReport> ReadAsync(
         EntryKey key, ScrubReport report, Func<SliverCorruptedException, CancellationToken, ValueTask> onDamaged, CancellationToken cancellationToken)

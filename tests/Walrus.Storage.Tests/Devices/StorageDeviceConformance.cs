@@ -25,6 +25,23 @@ public abstract class StorageDeviceConformance
     }
 
     [Fact]
+    public async Task Uncached_appends_of_any_length_and_alignment_are_read_back()
+    {
+        using IStorageFile file = Device.Create("file");
+        byte[] expected = [];
+        foreach (int length in (int[])[8192, 5, 4091, 4097, 0, 8191, 300_001, 4096, 70_000])
+        {
+            byte[] bytes = Bytes.Random(length, length);
+            await file.AppendUncachedAsync(expected.Length, [bytes.AsMemory(0, length / 3), bytes.AsMemory(length / 3)]);
+            expected = [.. expected, .. bytes];
+            Assert.Equal(expected, await ReadAsync(file, 0, 500_000));
+        }
+        await file.SyncAsync();
+        file.Uncache(0, expected.Length);
+        Assert.Equal(expected, await ReadAsync(file, 0, 500_000));
+    }
+
+    [Fact]
     public async Task What_is_written_early_and_not_cached_is_still_there()
     {
         byte[] expected = Bytes.Random(3, 100_000);

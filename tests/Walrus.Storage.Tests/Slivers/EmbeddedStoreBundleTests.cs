@@ -68,6 +68,47 @@ public sealed class EmbeddedStoreBundleTests
     }
 
     [Fact]
+    public async Task The_scrub_reports_the_slivers_behind_a_damaged_header_for_repair()
+    {
+        SliverKey[] keys = Bytes.Keys(1, 5);
+        await using (EmbeddedSliverStore store = await OpenAsync(_disk))
+        {
+            await store.PutTogetherAsync(keys[..3], Bytes.For);
+            await store.PutTogetherAsync(keys[3..], Bytes.For);
+            using (IStorageFile segment = _disk.Open(First, FileAccess.ReadWrite))
+                await segment.WriteAsync(LogFormat.HeaderLength + 20, [Bytes.Of("rot")]);
+            ScrubReport report = await new SliverScrub(store).RunAsync(
+                async (damage, stop) => await store.PutSliverAsync(damage.Key!.Value, Bytes.For(damage.Key.Value), stop), CancellationToken.None);
+            Assert.Equal(3, report.Damaged);
+        }
+        await using EmbeddedSliverStore rebuilt = await OpenAsync(_disk);
+        Assert.Equal(keys.Select(Bytes.For), await rebuilt.ReadTogetherAsync(keys));
+    }
+
+    [Fact]
+    public async Task Rarely_read_slivers_are_whole_while_others_are_written_and_after_a_restart()
+    {
+        using TemporaryFolder folder = new();
+        SliverKey[][] blobs = [.. Enumerable.Range(0, 8).Select(blob => Bytes.Keys((byte)blob, 8))];
+        await using (EmbeddedSliverStore store = await OpenAsync(new LocalDevice(folder.Path)))
+        {
+            await Parallel.ForAsync(0, blobs.Length, async (blob, stop) =>
+            {
+                SliverPayload[] slivers = [.. blobs[blob].Select((key, i) => new SliverPayload(key.Shard, key.Axis, Large(key)) { IsRarelyRead = i >= blob % 4 })];
+                await store.PutSliversAsync(blobs[blob][0].Blob, default, slivers, stop);
+                await RequireWholeAsync(store, blobs[blob]);
+            });
+        }
+        await using EmbeddedSliverStore rebuilt = await OpenAsync(new LocalDevice(folder.Path));
+        await RequireWholeAsync(rebuilt, [.. blobs.SelectMany(static keys => keys)]);
+
+        static byte[] Large(SliverKey key) => [.. Bytes.For(key), .. Bytes.Random(key.Shard.Value, 100_001)];
+
+        static async Task RequireWholeAsync(EmbeddedSliverStore store, SliverKey[] keys) =>
+            Assert.All(await store.ReadTogetherAsync(keys), (read, i) => Assert.True(Large(keys[i]).AsSpan().SequenceEqual(read)));
+    }
+
+    [Fact]
     public async Task Deleted_slivers_are_erased_alone_and_the_shared_header_with_the_last()
     {
         SliverKey[] keys = Bytes.Keys(1, 4);

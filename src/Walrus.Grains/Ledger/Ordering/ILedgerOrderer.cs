@@ -29,7 +29,7 @@ public sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : I
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    private ILedgerGrain Grain => grains.GetGrain<ILedgerGrain>(0);
+    private ILedgerGrain Grain => field ??= grains.GetGrain<ILedgerGrain>(0);
 
     /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellation)

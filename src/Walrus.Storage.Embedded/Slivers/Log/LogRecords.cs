@@ -14,6 +14,9 @@ internal readonly record struct LogEntry(LogRecordKind Kind, EntryKey Key, ReadO
     /// <summary>Whether it is a part of the bundle that was started before it.</summary>
     public bool IsPart { get; init; }
 
+    /// <summary>Whether its payload need not be cached.</summary>
+    public bool IsRarelyRead { get; init; }
+
     /// <summary>For a copy, the location of the original.</summary>
     public LogLocation? Former { get; init; }
 

@@ -12,6 +12,9 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
     // The disk may begin with so much at once, while the processor verifies what comes next; less it takes with the sync.
     private const long LargeAppendBytes = 256 << 10;
 
+    // From here on, filling the page cache costs more than waiting for the disk before the sync.
+    private const long UncachedAppendBytes = 256 << 10;
+
     private readonly Lock _gate = new();
     private readonly SortedList<uint, LogSegment> _segments = [];
     private readonly HashSet<LogSegment> _unsynced = [];
@@ -72,7 +75,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         }
     }
 
-    /// <summary>Appends records with one gathering write; nothing of the payloads is copied.</summary>
+    /// <summary>Appends records, normally with one gathering write.</summary>
     /// <param name="entries">The records; none: only what marks the durable point, if it has moved.</param>
     /// <returns>The location of each.</returns>
     /// <exception cref="StoreUnwritableException">The device refused; nothing was appended.</exception>
@@ -98,9 +101,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         try
         {
             LogLocation[] locations = LayOut(new LogPoint(segment.Number, checked((uint)segment.End)), marks ? durable : null, entries, headers);
-            await segment.File.WriteAsync(segment.End, _buffers);
-            if (length >= LargeAppendBytes)
-                segment.File.BeginSync(segment.End, length);
+            await WriteBuffersAsync(segment, entries, length);
             Publish(segment, length);
             _marked = marks ? durable : _marked;
             return locations;
@@ -255,6 +256,25 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             place = locations[i].Range.End;
         }
         return locations;
+    }
+
+    /// <summary>Writes what was laid out. A long run of rarely read entries at its end bypasses the cache.</summary>
+    private async ValueTask WriteBuffersAsync(LogSegment segment, List<LogEntry> entries, long length)
+    {
+        int lastRead = entries.FindLastIndex(static entry => !entry.IsRarelyRead && !entry.Payload.IsEmpty), cachedBuffers = _buffers.Count;
+        long cached = length;
+        for (int i = lastRead + 1; i < entries.Count; i++)
+        {
+            cachedBuffers -= entries[i].Payload.IsEmpty ? 1 : 2;
+            cached -= entries[i].HeaderLength + entries[i].Payload.Length;
+        }
+        if (length - cached < UncachedAppendBytes)
+            (cached, cachedBuffers) = (length, _buffers.Count);
+        await segment.File.WriteAsync(segment.End, cached == length ? _buffers : _buffers[..cachedBuffers]);
+        if (cached >= LargeAppendBytes)
+            segment.File.BeginSync(segment.End, cached);
+        if (cached < length)
+            await segment.File.AppendUncachedAsync(segment.End + cached, _buffers[cachedBuffers..]);
     }
 
     private void Publish(LogSegment segment, long length)
