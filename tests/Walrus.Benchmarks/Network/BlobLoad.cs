@@ -45,6 +45,9 @@ internal sealed class BlobLoad
     public Task<TimeSpan[]> ReadAsync(int count, int inFlight) =>
         ForAsync(count, inFlight, i => ReadAsync(_stored[i % _stored.Count].Id, _stored[i % _stored.Count].Stamp));
 
+    /// <summary>Reads one of the stored blobs so many times.</summary>
+    public Task<TimeSpan[]> ReadOneAsync(int blob, int times) => ForAsync(times, inFlight: 1, _ => ReadAsync(_stored[blob].Id, _stored[blob].Stamp));
+
     private static async Task<TimeSpan[]> ForAsync(int count, int inFlight, Func<int, Task> act)
     {
         TimeSpan[] took = new TimeSpan[count];

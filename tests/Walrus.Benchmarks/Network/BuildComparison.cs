@@ -11,15 +11,15 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
 {
     private const int Nodes = 10;
     private const int Clients = 8;
-    private const int Rounds = 2;
+    private const int Rounds = 4;
     private const int Small = 1000, Medium = 1_000_000, Large = 20_000_000;
 
     private static readonly RequestRow[] Requests =
     [
-        new("store-1k", Small, Count: 20), new("store-1m", Medium, Count: 20), new("rate-1k", Small, Count: 64, InFlight: Clients),
-        new("store-20m", Large, Count: 8),
-        new("read-1k", Small, Count: 400, IsRead: true), new("read-1m", Medium, Count: 100, IsRead: true),
-        new("read-20m", Large, Count: 20, IsRead: true),
+        new("store-1k", Small, Count: 12), new("store-1m", Medium, Count: 12), new("rate-1k", Small, Count: 64, InFlight: Clients),
+        new("store-20m", Large, Count: 4), new("store-100m", 5 * Large, Count: 4),
+        new("read-1k", Small, Count: 600, IsRead: true), new("read-1m", Medium, Count: 50, IsRead: true),
+        new("read-20m", Large, Count: 12, IsRead: true),
     ];
 
     private readonly List<Figure> _figures = [];
@@ -28,7 +28,7 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
 
     /// <summary>The rows, in the order in which they run.</summary>
     public static string[] Rows { get; } =
-        ["ready", "first-store", "first-20", .. Requests.Select(static row => row.Name), "memory", "memory-idle"];
+        ["ready", "first-store", "first-20", .. Requests.Select(static row => row.Name), "memory", "memory-idle", "cold-read-1m"];
 
     public async Task RunAsync()
     {
@@ -41,6 +41,7 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
                 await StartAsync();
                 await MeasureWarmAsync();
                 await MeasureMemoryAsync();
+                await MeasureColdReadsAsync();
             }
             finally
             {
@@ -88,8 +89,8 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
         int count = Scale(row.Count);
         foreach (Contender contender in _contenders)
         {
-            await contender.Load(row.Size).StoreAsync(Scale(8), inFlight: 1);
-            await contender.MeasureAsync(() => contender.Load(row.Size).ReadAsync(row.IsRead ? 2 * count : 0, inFlight: 2));
+            await contender.Load(row.Size).StoreAsync(Scale(row.Size > Large ? 4 : 8), inFlight: 1);
+            await contender.MeasureAsync(() => contender.Load(row.Size).ReadAsync(row.IsRead ? Rounds * count : 0, inFlight: 2));
             contender.Reset();
         }
         for (int round = 0; round < Rounds; round++)
@@ -103,7 +104,7 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
         if (row.InFlight > 1)
             Report(row.Name, "a second", static contender => contender.Times.Count / contender.Wall.TotalSeconds);
         else
-            Report(row.Name, "p50 ms", static contender => contender.Times.Order().ElementAt(contender.Times.Count / 2).TotalMilliseconds);
+            Report(row.Name, "p50 ms", static contender => contender.MedianMs);
         Report(row.Name, "processor ms", static contender => contender.CpuMs);
     }
 
@@ -124,6 +125,29 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
         Report("memory", "MB/s stored", contender => (double)size * contender.Times.Count / contender.Wall.TotalSeconds / 1e6);
         long[] resident = await Task.WhenAll(idle);
         Report("memory-idle", "MB after 60 s", contender => resident[_contenders.IndexOf(contender)] / 1e6);
+    }
+
+    /// <summary>The first read of each blob after a restart. Reads of other blobs have warmed the code.</summary>
+    private async Task MeasureColdReadsAsync()
+    {
+        const int Blobs = 12;
+        if (!Wants("cold-read-1m"))
+            return;
+        foreach (Contender contender in _contenders)
+        {
+            BlobLoad load = contender.Load(Medium);
+            await contender.MeasureAsync(() => load.StoreAsync(Math.Max(0, 2 * Blobs - load.Count), inFlight: 2));
+            await contender.Server.RestartAsync();
+            for (int blob = 0; blob < Blobs; blob++)
+                await contender.MeasureAsync(() => load.ReadOneAsync(blob, times: 8));
+            contender.Reset();
+        }
+        for (int blob = Blobs; blob < 2 * Blobs; blob++)
+        {
+            foreach (Contender contender in _contenders)
+                await contender.MeasureAsync(() => contender.Load(Medium).ReadOneAsync(blob, times: 1));
+        }
+        Report("cold-read-1m", "p50 ms", static contender => contender.MedianMs);
     }
 
     private bool Wants(string row) => options.Rows?.Contains(row) ?? true;
@@ -163,6 +187,8 @@ internal sealed class BuildComparison(NetworkBenchmarkOptions options, string fo
         public List<TimeSpan> Times { get; } = [];
 
         public TimeSpan Wall { get; private set; }
+
+        public double MedianMs => Times.Order().ElementAt(Times.Count / 2).TotalMilliseconds;
 
         public double CpuMs => _cpu.TotalMilliseconds / Times.Count;
 

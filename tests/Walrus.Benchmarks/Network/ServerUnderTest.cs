@@ -21,23 +21,23 @@ internal sealed class ServerUnderTest : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
-    private readonly Process _process;
+    private readonly ProcessStartInfo _start;
     private readonly ConcurrentQueue<string> _said = new();
-    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Process _process = null!;
 
     private ServerUnderTest(string program, string folder, int nodes, int shards, int? firstPort)
     {
-        int port = FindRow(firstPort ?? 20_000 + Environment.ProcessId % 500 * 20, nodes + 2);
+        int port = FindRow(firstPort ?? 20_000 + Environment.ProcessId % 500 * 20, nodes + 3);
         string[] arguments =
         [
             program, "--data", folder,
             "--nodes", Text(nodes), "--shards", Text(shards), "--gateway-port", Text(port), "--node-base-port", Text(port + 1),
             "--dashboard-port", Text(port + 1 + nodes),
         ];
-        _process = new Process { StartInfo = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true }, EnableRaisingEvents = true };
-        _process.OutputDataReceived += (_, line) => Hear(line.Data);
-        _process.ErrorDataReceived += (_, line) => Hear(line.Data);
-        _process.Exited += (_, _) => _ready.TrySetException(new InvalidOperationException("The server ended by itself."));
+        // A build without the S3 interface refuses its option.
+        if (File.Exists(Path.Combine(Path.GetDirectoryName(program)!, "Walrus.S3.dll")))
+            arguments = [.. arguments, "--s3-port", Text(port + 2 + nodes)];
+        _start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         Gateway = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}"), Timeout = Timeout };
         Folder = folder;
     }
@@ -54,22 +54,25 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     public static async Task<ServerUnderTest> StartAsync(string program, string folder, int nodes, int shards, int? firstPort)
     {
         ServerUnderTest server = new(program, folder, nodes, shards, firstPort);
-        long start = Stopwatch.GetTimestamp();
-        server._process.Start();
-        server._process.BeginOutputReadLine();
-        server._process.BeginErrorReadLine();
         try
         {
-            await server._ready.Task.WaitAsync(Timeout);
-            server.StartTime = Stopwatch.GetElapsedTime(start);
+            await server.LaunchAsync();
             return server;
         }
         catch
         {
-            Console.Error.WriteLine(string.Join('\n', server._said));
             await server.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Replaces the process by one that has seen none of the stored blobs, and does not start by scrubbing them.</summary>
+    public async Task RestartAsync()
+    {
+        await KillAsync();
+        _start.ArgumentList.Add("--scrub-rate");
+        _start.ArgumentList.Add("0");
+        await LaunchAsync();
     }
 
     /// <summary>The time that the work takes, and the processor time until the server is quiet: a store continues after its answer.</summary>
@@ -126,20 +129,48 @@ internal sealed class ServerUnderTest : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited)
-            _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
+        await KillAsync();
         Gateway.Dispose();
     }
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private void Hear(string? line)
+    private async Task LaunchAsync()
     {
-        _said.Enqueue(line ?? "");
-        if (line == "ready")
-            _ready.TrySetResult();
+        TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _process = new Process { StartInfo = _start, EnableRaisingEvents = true };
+        _process.OutputDataReceived += Hear;
+        _process.ErrorDataReceived += Hear;
+        _process.Exited += (_, _) => ready.TrySetException(new InvalidOperationException("The server ended by itself."));
+        long start = Stopwatch.GetTimestamp();
+        _process.Start();
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+        try
+        {
+            await ready.Task.WaitAsync(Timeout);
+            StartTime = Stopwatch.GetElapsedTime(start);
+        }
+        catch
+        {
+            Console.Error.WriteLine(string.Join('\n', _said));
+            throw;
+        }
+
+        void Hear(object sender, DataReceivedEventArgs line)
+        {
+            _said.Enqueue(line.Data ?? "");
+            if (line.Data == "ready")
+                ready.TrySetResult();
+        }
+    }
+
+    private async Task KillAsync()
+    {
+        if (!_process.HasExited)
+            _process.Kill();
+        await _process.WaitForExitAsync();
+        _process.Dispose();
     }
 
     /// <summary>The first of so many free ports in a row, below the range that the system hands out by itself.</summary>
