@@ -13,6 +13,7 @@ using Walrus.Cli.Objects;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Quilts;
+using Walrus.Cli.S3;
 using Walrus.Cli.Scripting;
 using Walrus.Cli.Slivers;
 using Walrus.Cli.Staking;
@@ -71,7 +72,8 @@ internal static class CommandLine
             ListBlobsCommand.Create(console),
             BlobStatusCommand.Create(console),
             ExtendCommand.Create(console),
-            DeleteCommand.Create(console)),
+            DeleteCommand.Create(console),
+            S3Command.Create(console)),
         new("Many files in one blob",
             StoreQuiltCommand.Create(console),
             ReadQuiltCommand.Create(console),

@@ -83,7 +83,7 @@ public sealed class CommandLineTests
         string[] names = [.. commands.Split('\n').Skip(1).Where(line => line.StartsWith("  ", StringComparison.Ordinal)).Select(line => line.Trim().Split(' ')[0].TrimEnd(','))];
         string[] expected =
         [
-            "up", "store", "read", "list-blobs", "blob-status", "extend", "delete",
+            "up", "store", "read", "list-blobs", "blob-status", "extend", "delete", "s3",
             "store-quilt", "read-quilt", "list-patches-in-quilt",
             "blob-id", "share", "fund-shared-blob", "burn-blobs", "get-blob-attribute", "set-blob-attribute", "remove-blob-attribute-fields", "remove-blob-attribute",
             "generate-wallet", "balance", "get-wal", "send-wal", "read-balance", "stake", "list-staked-wal", "request-withdraw-stake", "withdraw-stake",

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Cli.S3;
 
 namespace Walrus.Cli.Development;
 
@@ -43,7 +44,8 @@ internal static class UpCommand
         return code == 0 ? ExitCodes.Done : throw new CommandFailedException($"The server ended with exit code {code}.", "Its last messages say why.");
     }
 
-    private static FieldReport Describe(ServerBanner banner) => new FieldReport().Add("url", banner.Url).Add("dashboard", banner.DashboardUrl).Add("wallet", banner.Wallet);
+    private static FieldReport Describe(ServerBanner banner) =>
+        new FieldReport().Add("url", banner.Url).Add("dashboard", banner.DashboardUrl).Add("s3", banner.S3Url).Add("wallet", banner.Wallet);
 
     private static void WriteNext(TextWriter output, ServerBanner banner)
     {
@@ -54,6 +56,9 @@ internal static class UpCommand
         if (banner.Wallet is { } wallet)
             output.WriteLine($"  export {Network.AccountKey.Variable}='{Path.GetFullPath(wallet)}'");
         output.WriteLine("  walrus store FILE");
+        string? source = banner.S3Folder is { } data ? $"--data {S3Environment.Quote(data)}" : banner.Url is { } gateway ? $"--url {gateway}" : null;
+        if (banner.S3Url is not null && source is not null)
+            output.WriteLine($"For S3 tools and SDKs:{output.NewLine}  eval \"$(walrus s3 env {source})\"");
     }
 }
 
@@ -92,12 +97,19 @@ internal sealed class ServerBanner
     private const string Dashboard = "dashboard ";
     private const string Account = "development account ";
     private const string Key = "key in ";
+    private const string S3File = "s3.env;";
 
     /// <summary>Where the gateway listens.</summary>
     public string? Url { get; private set; }
 
     /// <summary>Where the dashboard listens, if there is one.</summary>
     public string? DashboardUrl { get; private set; }
+
+    /// <summary>Where S3 listens, if it runs.</summary>
+    public string? S3Url { get; private set; }
+
+    /// <summary>The folder with S3's address and root key, if there is one.</summary>
+    public string? S3Folder { get; private set; }
 
     /// <summary>Key file of an account with WAL, if there is one.</summary>
     public string? Wallet { get; private set; }
@@ -114,6 +126,10 @@ internal sealed class ServerBanner
             DashboardUrl = line[Dashboard.Length..].Trim();
         else if (line.StartsWith(Account, StringComparison.Ordinal) && line.IndexOf(Key, StringComparison.Ordinal) is > 0 and var at)
             Wallet = line[(at + Key.Length)..].Trim();
+        else if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["s3", string url] && NetworkOptions.Find(url) is not null)
+            S3Url = url;
+        else if (line.Split(' ', 4, StringSplitOptions.RemoveEmptyEntries) is ["s3", "key", "in", string rest] && rest.LastIndexOf(S3File, StringComparison.Ordinal) is > 0 and var end)
+            S3Folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(rest[..end]));
         else if (line == "ready")
             IsReady = true;
     }

@@ -70,10 +70,10 @@ internal static class GatewaySockets
     private const int SecondsBetweenProbes = 10;
     private const int Probes = 3;
 
-    public static HttpMessageHandler CreateHandler()
+    public static HttpMessageHandler CreateHandler(bool followsRedirects = true)
     {
         GatewayProxy proxy = GatewayProxy.OfProcess();
-        return new ProxyBlame(new SocketsHttpHandler { ConnectCallback = ConnectAsync, Proxy = proxy }, proxy);
+        return new ProxyBlame(new SocketsHttpHandler { ConnectCallback = ConnectAsync, Proxy = proxy, AllowAutoRedirect = followsRedirects }, proxy);
     }
 
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)

@@ -1,0 +1,149 @@
+using System.CommandLine;
+using System.Text.Json;
+using Walrus.Cli.Network;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Client.S3;
+
+namespace Walrus.Cli.S3;
+
+/// <summary><c>walrus s3</c>: the settings for S3 tools, and the tasks that those tools have no command for.</summary>
+internal static class S3Command
+{
+    public static Command Create(CommandConsole console) => new("s3", "Sets up S3 tools, and manages keys, buckets and snapshots.")
+    {
+        Env(console),
+        new Command("key", "Manages access keys. Needs the root key.") { CreateKey(console), ListKeys(console), DeleteKey(console) },
+        new Command("bucket", "Creates and lists buckets.") { CreateBucket(console), ListBuckets(console) },
+        new Command("status", "Shows the cost of the buckets, how long the balance lasts, and the last snapshot.")
+            .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.GetStatusAsync(cancellationToken))),
+        new Command("snapshot", "Saves all names and keys on the network now.")
+            .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.TakeSnapshotAsync(cancellationToken))),
+        Restore(console),
+    };
+
+    private static Command Env(CommandConsole console)
+    {
+        Option<string> shell = new Option<string>("--shell") { Description = "Syntax of the output; sh if not given, which bash and zsh read too.", HelpName = "sh|powershell" }
+            .Accept(static text => text is "sh" or "powershell", "sh or powershell");
+        return new Command("env", "Prints the variables for SDKs, aws, s5cmd, mc and rclone: eval \"$(walrus s3 env)\".") { shell }
+            .Locates(console, (server, _, parsed, _) => Task.FromResult(server.Export(forPowerShell: parsed.GetValue(shell) == "powershell")));
+    }
+
+    private static Command CreateKey(CommandConsole console)
+    {
+        Option<string> user = new("--user") { Description = "User whose buckets the key reaches; the bucket's owner, or admin, if not given.", HelpName = "NAME" };
+        Option<string> bucket = new("--bucket") { Description = "Limit the key to this bucket.", HelpName = "NAME" };
+        Option<string> readOnly = Flag.Create("--read-only", "The key may only list and read.");
+
+        // With a forgotten value, `--user --read-only` would create a key that may write.
+        user.Accept(static text => !text.StartsWith("--", StringComparison.Ordinal), "a name");
+        return new Command("create", "Creates a key. Its secret is shown only once.") { user, bucket, readOnly }.Calls(console, async (s3, parsed, cancellationToken) =>
+        {
+            S3KeyBody key = await s3.CreateKeyAsync(parsed.GetValue(user), parsed.GetValue(bucket), parsed.Has(readOnly), cancellationToken);
+            FieldReport text = new FieldReport().Add("access key", key.AccessKey).Add("secret key", key.SecretKey).Add("user", key.User).Add("rights", key.Rights());
+            return new Report(text.WriteText, json => JsonSerializer.Serialize(json, key, S3Json.Default.S3KeyBody));
+        });
+    }
+
+    private static Command ListKeys(CommandConsole console) =>
+        new Command("list", "Lists the keys, without their secrets.").Calls(console, static async (s3, _, cancellationToken) =>
+        {
+            S3KeyBody[] keys = await s3.ListKeysAsync(cancellationToken);
+            TextTable table = new("ACCESS KEY", "USER", "RIGHTS", "CREATED");
+            foreach (S3KeyBody key in keys)
+                table.Add(key.AccessKey, key.User, key.Rights(), key.Created is { } created ? HumanText.Time(created) : "");
+            return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, keys, S3Json.Default.S3KeyBodyArray));
+        });
+
+    private static Command DeleteKey(CommandConsole console)
+    {
+        Argument<string> id = new("ACCESS_KEY") { Description = "The key, as `walrus s3 key list` shows it." };
+        return new Command("delete", "Deletes a key. It and its presigned links stop working at once.") { id }.Calls(console, async (s3, parsed, cancellationToken) =>
+        {
+            await s3.DeleteKeyAsync(parsed.GetRequiredValue(id), cancellationToken);
+            return new FieldReport().Add("deleted", parsed.GetValue(id));
+        });
+    }
+
+    private static Command CreateBucket(CommandConsole console)
+    {
+        Argument<string> name = new("NAME") { Description = "3 to 63 lower-case letters, digits, dots and hyphens." };
+        Option<string> isPublic = Flag.Create("--public", "Anyone may list and read it, and it is not encrypted. This cannot be changed later.");
+        return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic }.Calls(console, async (s3, parsed, cancellationToken) =>
+        {
+            await s3.CreateBucketAsync(parsed.GetRequiredValue(name), parsed.Has(isPublic), cancellationToken);
+            return new FieldReport().Add("name", parsed.GetValue(name)).Add("access", parsed.Has(isPublic) ? "public" : "private");
+        });
+    }
+
+    private static Command ListBuckets(CommandConsole console) =>
+        new Command("list", "Lists the buckets that the key reaches, with their cost.").Calls(console, static async (s3, _, cancellationToken) =>
+        {
+            S3BucketBody[] buckets = (await s3.GetStatusAsync(cancellationToken)).Buckets;
+            TextTable table = new("NAME", "OWNER", "ACCESS", "BLOBS", "WAITING FILES", "COST PER EPOCH");
+            foreach (S3BucketBody bucket in buckets)
+                table.Add(bucket.Name, bucket.Owner, bucket.IsPublic ? "public" : "private", $"{bucket.Blobs}", $"{bucket.WaitingFiles}", HumanText.Wal(bucket.CostPerEpoch));
+            return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, buckets, S3Json.Default.S3BucketBodyArray));
+        });
+
+    private static Command Restore(CommandConsole console) =>
+        new Command("restore", "Rebuilds a lost or outdated database from the newest snapshot.").Calls(console, async (s3, _, cancellationToken) =>
+        {
+            if (console.ErrorIsTerminal)
+                await console.Error.WriteLineAsync("Reading the snapshot from the storage nodes. With many objects this takes a while.");
+            return Describe(await s3.RestoreAsync(cancellationToken));
+        });
+
+    private static Report Describe(S3StatusBody status) => new(
+        new FieldReport()
+            .Add("key", $"{status.Key.AccessKey} of {status.Key.User}: {status.Key.Rights()}")
+            .Add("buckets", status.Buckets.LongLength)
+            .Add("waiting files", status.Buckets.Sum(static bucket => bucket.WaitingFiles))
+            .Add("account", status.Account)
+            .Add("balance", HumanText.Wal(status.Balance))
+            .Add("cost per epoch", HumanText.Wal(status.CostPerEpoch))
+            .Add("epochs covered", status.EpochsCovered is { } epochs ? $"{epochs}" : null)
+            .Add("last snapshot", status.LastSnapshot is { } taken ? HumanText.Time(taken) : "none yet").WriteText,
+        json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
+
+    private static Report Describe(S3SnapshotBody snapshot) => new(
+        new FieldReport().Add("snapshot of", HumanText.Time(snapshot.Taken)).Add("buckets", snapshot.Buckets).Add("objects", snapshot.Objects).WriteText,
+        json => JsonSerializer.Serialize(json, snapshot, S3Json.Default.S3SnapshotBody));
+
+    private static Command Calls(this Command command, CommandConsole console, Func<S3Client, ParseResult, CancellationToken, Task<IReport>> work) =>
+        command.Locates(console, async (server, network, parsed, cancellationToken) =>
+        {
+            try
+            {
+                return await work(server.Connect(network, console.Clock), parsed, cancellationToken);
+            }
+            catch (S3ClientException failure)
+            {
+                throw new CommandFailedException(failure.Message, NextAfter(failure.Code));
+            }
+        });
+
+    private static Command Locates(this Command command, CommandConsole console, Func<S3Environment, HttpMessageHandler, ParseResult, CancellationToken, Task<IReport>> work)
+    {
+        S3Locator locator = new(command);
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
+        {
+            using HttpMessageHandler? sockets = console.Network is null ? GatewaySockets.CreateHandler(followsRedirects: false) : null;
+            HttpMessageHandler network = console.Network ?? sockets!;
+            S3Environment server = await locator.FindAsync(parsed, console, network, cancellationToken);
+            console.Write(await work(server, network, parsed, cancellationToken), parsed.Has(SharedOptions.Json));
+        }));
+        return command;
+    }
+
+    private static string NextAfter(string? code) => code switch
+    {
+        null => $"Is the server running? {S3Locator.Choices}",
+        "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "AccessDenied" => "The root key is in the server's data folder: name it with --data.",
+        "NoSuchEntity" => "`walrus s3 key list` shows the keys.",
+        "DatabaseIsCurrent" or "NoSuchSnapshot" or "QuotaExceeded" => "`walrus s3 status` shows the account and the last snapshot.",
+        "SlowDown" or "ServiceUnavailable" or "InternalError" or "RequestTimeTooSkewed" => "Run the command again once that is resolved.",
+        _ => "Check the arguments of the command.",
+    };
+}

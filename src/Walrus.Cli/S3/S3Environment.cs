@@ -1,0 +1,71 @@
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Client.S3;
+
+namespace Walrus.Cli.S3;
+
+/// <summary>The address and key of an S3 server, read from variables and written as variables.</summary>
+internal sealed class S3Environment
+{
+    public const string EndpointVariable = "AWS_ENDPOINT_URL";
+    public const string EndpointForm = $"{NetworkOptions.UrlForm} and has only a host and a port";
+
+    // Left over from another provider, these would override the exports or be sent along with them.
+    private static readonly string[] Conflicting = ["AWS_ENDPOINT_URL_S3", "AWS_PROFILE", "AWS_SESSION_TOKEN"];
+
+    private readonly Uri _endpoint;
+    private readonly string _accessKey, _secretKey, _region;
+
+    /// <param name="source">The origin of the variables, for error messages.</param>
+    /// <param name="variables">Looks a variable up.</param>
+    public S3Environment(string source, Func<string, string?> variables)
+    {
+        _endpoint = FindEndpoint(Read(EndpointVariable)) ?? throw Wrong($"an invalid {EndpointVariable}: expected {EndpointForm}");
+        (_accessKey, _secretKey, _region) = (Read("AWS_ACCESS_KEY_ID"), Read("AWS_SECRET_ACCESS_KEY"), Read("AWS_REGION", "us-east-1"));
+
+        string Read(string name, string? fallback = null) => variables(name) switch
+        {
+            null or "" => fallback ?? throw Wrong($"no {name}"),
+            string value => value.Any(char.IsControl) ? throw Wrong($"a control character in {name}") : value,
+        };
+
+        CommandFailedException Wrong(string fault) => new($"{source} has {fault}.", S3Locator.Choices);
+    }
+
+    private string Url => _endpoint.GetLeftPart(UriPartial.Authority);
+
+    private (string Name, string Value)[] Variables =>
+    [
+        (EndpointVariable, Url), ("AWS_ACCESS_KEY_ID", _accessKey), ("AWS_SECRET_ACCESS_KEY", _secretKey), ("AWS_REGION", _region), ("AWS_DEFAULT_REGION", _region),
+
+        // For s5cmd, mc and rclone. mc takes the key literally, without percent-decoding.
+        ("S3_ENDPOINT_URL", Url),
+        ("MC_HOST_walrus", $"{_endpoint.Scheme}://{_accessKey}:{_secretKey}@{_endpoint.Authority}"),
+        ("RCLONE_CONFIG_WALRUS_TYPE", "s3"), ("RCLONE_CONFIG_WALRUS_PROVIDER", "Other"), ("RCLONE_CONFIG_WALRUS_ENDPOINT", Url), ("RCLONE_CONFIG_WALRUS_ENV_AUTH", "true"),
+    ];
+
+    public static Uri? FindEndpoint(string text) => NetworkOptions.Find(text) is { PathAndQuery: "/", UserInfo: "", Fragment: "" } url ? url : null;
+
+    /// <summary>Reads lines of <c>NAME=value</c>, without quotes.</summary>
+    public static S3Environment Parse(string source, string text) => new(source, name =>
+        text.Split('\n').LastOrDefault(line => line.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..].TrimEnd('\r'));
+
+    public S3Client Connect(HttpMessageHandler network, TimeProvider clock) => new(network, _endpoint, _accessKey, _secretKey, clock);
+
+    /// <summary>Names are fixed and values quoted, so no file or gateway can make the shell run a command.</summary>
+    public IReport Export(bool forPowerShell) => new Report(
+        output =>
+        {
+            output.WriteLine(forPowerShell ? string.Join("; ", Conflicting.Select(static name => $"$env:{name} = $null")) : $"unset {string.Join(' ', Conflicting)};");
+            foreach ((string name, string value) in Variables)
+                output.WriteLine(forPowerShell ? $"$env:{name} = {QuoteForPowerShell(value)}" : $"export {name}={Quote(value)};");
+        },
+        json => Variables.Aggregate(new FieldReport(), static (fields, variable) => fields.Add(variable.Name, variable.Value)).WriteJson(json));
+
+    /// <summary>The text as one literal word of a POSIX shell.</summary>
+    public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    // PowerShell also ends a string at typographic quotes, and may decode our output in another code page: only ASCII is safe.
+    private static string QuoteForPowerShell(string text) =>
+        $"'{string.Concat(text.Select(static letter => letter == '\'' ? "''" : char.IsAscii(letter) ? $"{letter}" : $"' + [char]0x{(int)letter:x4} + '"))}'";
+}

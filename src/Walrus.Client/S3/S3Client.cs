@@ -1,0 +1,195 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using System.Xml;
+using System.Xml.Linq;
+
+namespace Walrus.Client.S3;
+
+/// <summary>A call of <see cref="S3Client"/> failed. The message is for the user.</summary>
+internal sealed class S3ClientException(string? code, string sentence, Exception? cause = null) : Exception(code is null ? sentence : $"{code}: {sentence}", cause)
+{
+    /// <summary>S3's error code; null if no S3 server answered.</summary>
+    public string? Code { get; } = code;
+}
+
+internal sealed record S3ListedObject(string Key, ulong Size, DateTimeOffset Modified);
+
+/// <summary>One page of a folder. <c>Next</c> is the token of the following page, if there is one.</summary>
+internal sealed record S3FolderPage(string[] Folders, S3ListedObject[] Objects, string? Next);
+
+/// <summary>The calls that <c>walrus s3</c> and the dashboard make with one key. Each throws <see cref="S3ClientException"/> if it fails.</summary>
+internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string accessKey, string secretKey, TimeProvider time)
+{
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+    private const int MaxAnswerBytes = 16 << 20;
+    private static readonly XNamespace Xml = "http://s3.amazonaws.com/doc/2006-03-01/";
+
+    private readonly S3Signer _signer = new(endpoint, accessKey, secretKey, time);
+
+    private string Origin => $"{endpoint.Scheme}://{endpoint.Authority}";
+
+    public async Task<S3StatusBody> GetStatusAsync(CancellationToken cancellationToken) => ReadJson(
+        await SendAsync(HttpMethod.Get, "/_walrus/status", [], cancellationToken), S3Json.Default.S3StatusBody, static status => status is { Key: not null, Buckets: not null });
+
+    public async Task<S3KeyBody[]> ListKeysAsync(CancellationToken cancellationToken) => ReadJson(
+        await SendAsync(HttpMethod.Get, "/_walrus/keys", [], cancellationToken), S3Json.Default.S3KeyBodyArray, static keys => keys is [{ IsRoot: true }, ..]);
+
+    public async Task<S3KeyBody> CreateKeyAsync(string? user, string? bucket, bool readOnly, CancellationToken cancellationToken) => ReadJson(
+        await SendAsync(HttpMethod.Post, "/_walrus/keys", [("user", user), ("bucket", bucket), ("read-only", readOnly ? "true" : null)], cancellationToken),
+        S3Json.Default.S3KeyBody, static key => key.SecretKey is not null);
+
+    public async Task DeleteKeyAsync(string id, CancellationToken cancellationToken) =>
+        RequireEmpty(await SendAsync(HttpMethod.Delete, $"/_walrus/keys/{RequireKeyId(id)}", [], cancellationToken));
+
+    public Task<S3SnapshotBody> TakeSnapshotAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/snapshot", cancellationToken);
+
+    public Task<S3SnapshotBody> RestoreAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/restore", cancellationToken);
+
+    public async Task CreateBucketAsync(string bucket, bool isPublic, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Put, PathOf(bucket), headers: new() { ["x-amz-acl"] = isPublic ? "public-read" : "private" });
+        RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
+    }
+
+    public async Task DeleteBucketAsync(string bucket, CancellationToken cancellationToken) =>
+        RequireEmpty(await SendAsync(HttpMethod.Delete, PathOf(bucket), [], cancellationToken));
+
+    public async Task DeleteObjectAsync(string bucket, string key, CancellationToken cancellationToken) =>
+        RequireEmpty(await SendAsync(HttpMethod.Delete, PathOf(bucket, key), [], cancellationToken));
+
+    public async Task<S3PlacementBody> GetPlacementAsync(string bucket, string key, CancellationToken cancellationToken) => ReadJson(
+        await SendAsync(HttpMethod.Get, PathOf(bucket, key), [("walrus", "")], cancellationToken), S3Json.Default.S3PlacementBody, static found => found.BlobIds is not null);
+
+    /// <summary>Names travel URL-encoded, because XML cannot carry every character of a key.</summary>
+    public async Task<S3FolderPage> ListFolderAsync(string bucket, string prefix, string? token, int count, CancellationToken cancellationToken)
+    {
+        (string, string?)[] query =
+        [
+            ("list-type", "2"), ("encoding-type", "url"), ("delimiter", "/"), ("prefix", prefix), ("continuation-token", token),
+            ("max-keys", count.ToString(CultureInfo.InvariantCulture)),
+        ];
+        XElement page = ReadXml(await SendAsync(HttpMethod.Get, PathOf(bucket), query, cancellationToken), "ListBucketResult") ?? throw Foreign("not a listing");
+        return new S3FolderPage(
+            [.. page.Elements(Xml + "CommonPrefixes").Select(folder => Uri.UnescapeDataString(Field(folder, "Prefix").Value))],
+            [.. page.Elements(Xml + "Contents").Select(item => new S3ListedObject(
+                Uri.UnescapeDataString(Field(item, "Key").Value), (ulong)Field(item, "Size"), (DateTimeOffset)Field(item, "LastModified")))],
+            page.Element(Xml + "NextContinuationToken")?.Value);
+
+        XElement Field(XElement parent, string name) => parent.Element(Xml + name) ?? throw Foreign($"a listing without {name}");
+    }
+
+    /// <summary>A link to an object, for browsers that reach S3 at <paramref name="origin"/>.</summary>
+    public string Presign(Uri origin, HttpMethod method, string bucket, string key, TimeSpan lifetime, Dictionary<string, string>? query = null)
+    {
+        string link = new S3Signer(origin, accessKey, secretKey, time).Presign(method, PathOf(bucket, key), lifetime, query).OriginalString;
+        if (!key.Split('/').Any(static segment => segment is "." or ".."))
+            return link;
+
+        // Browsers would resolve these segments. With escaped slashes the link has the same meaning and signature.
+        int path = link.IndexOf('/', origin.Scheme.Length + "://".Length) + 1;
+        return link[..path] + link[path..].Replace("/", "%2F", StringComparison.Ordinal);
+    }
+
+    /// <summary>The server has the full rules. This check keeps a name such as <c>photos/a</c> from addressing, and overwriting, an object.</summary>
+    private static string PathOf(string bucket) => bucket.Length >= 3 && bucket.All(static letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '-')
+        ? $"/{bucket}"
+        : throw new S3ClientException("InvalidBucketName", $"'{bucket}' is not a bucket name: use 3 to 63 lower-case letters, digits, dots and hyphens.");
+
+    private static string PathOf(string bucket, string key) =>
+        key.Length > 0 ? $"{PathOf(bucket)}/{key}" : throw new S3ClientException("InvalidArgument", "An object needs a name.");
+
+    private static string RequireKeyId(string id) => id.Length > 0 && id.All(static letter => letter is > ' ' and <= '~' and not ('/' or ','))
+        ? id
+        : throw new S3ClientException("InvalidArgument", "An access key is one word of ASCII characters, without slashes or commas.");
+
+    /// <summary>Waits without a limit, but only for a server that has just answered.</summary>
+    private async Task<S3SnapshotBody> RunLongAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SendAsync(HttpMethod.Get, "/_walrus/health", [], cancellationToken);
+        }
+        catch (S3ClientException unhealthy) when (unhealthy.Code is not null)
+        {
+            // A server that has lost its database is unhealthy until it is restored.
+        }
+
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, path);
+        return ReadJson(await SendAsync(request, Timeout.InfiniteTimeSpan, cancellationToken), S3Json.Default.S3SnapshotBody, static snapshot => snapshot.Taken != default);
+    }
+
+    private async Task<byte[]> SendAsync(HttpMethod method, string path, (string Name, string? Value)[] query, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(
+            method, path, query.Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Name, static pair => pair.Value!));
+        return await SendAsync(request, RequestTimeout, cancellationToken);
+    }
+
+    private async Task<byte[]> SendAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        RequireKeyId(accessKey);
+        using HttpClient http = new(network, disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxAnswerBytes };
+        using CancellationTokenSource limit = new(timeout, time), either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            using HttpResponseMessage answer = await http.SendAsync(request, either.Token);
+            byte[] body = await answer.Content.ReadAsByteArrayAsync(either.Token);
+            if (answer.IsSuccessStatusCode)
+                return body;
+            throw ReadXml(body, "Error") is { } error && error.Element("Code") is { } code
+                ? new S3ClientException(code.Value, error.Element("Message")?.Value ?? "The request was refused.")
+                : Foreign($"HTTP {(int)answer.StatusCode}");
+        }
+        catch (OperationCanceledException silence) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new S3ClientException(code: null, $"S3 at {Origin} did not answer within {timeout.TotalSeconds} s.", silence);
+        }
+        catch (Exception broken) when (broken is HttpRequestException or IOException or SocketException)
+        {
+            Exception cause = broken.InnerException is HttpRequestException ? broken : broken.GetBaseException();
+            throw new S3ClientException(code: null, $"The connection to S3 at {Origin} failed: {cause.Message.TrimEnd('.')}.", broken);
+        }
+    }
+
+    private void RequireEmpty(byte[] body)
+    {
+        if (body.Length > 0)
+            throw Foreign("unexpected content");
+    }
+
+    private T ReadJson<T>(byte[] body, JsonTypeInfo<T> type, Func<T, bool> isComplete)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(body, type) is { } value && isComplete(value) ? value : throw Foreign("missing fields");
+        }
+        catch (JsonException)
+        {
+            throw Foreign("unexpected content");
+        }
+    }
+
+    private static XElement? ReadXml(byte[] body, string root)
+    {
+        try
+        {
+            using XmlReader reader = XmlReader.Create(new MemoryStream(body), new XmlReaderSettings { CheckCharacters = false });
+            return reader.MoveToContent() == XmlNodeType.Element && reader.LocalName == root ? XElement.Load(reader) : null;
+        }
+        catch (XmlException)
+        {
+            return null;
+        }
+    }
+
+    private S3ClientException Foreign(string sign) => new(code: null, $"{Origin} does not answer like the S3 of a Walrus server: {sign}.");
+}
+
+internal static class S3KeyText
+{
+    /// <summary>The rights of a key, in a few words.</summary>
+    public static string Rights(this S3KeyBody key) => key.IsRoot ? "root" : $"{(key.ReadOnly ? "reads" : "reads and writes")} {key.Bucket ?? "its user's buckets"}";
+}

@@ -1,0 +1,28 @@
+using System.Diagnostics;
+using Walrus.Cli.Output;
+using Walrus.Cli.Tests.Support;
+
+namespace Walrus.Cli.Tests.S3;
+
+/// <summary>Runs <c>walrus s3</c> over real sockets.</summary>
+internal static class S3Run
+{
+    public static Task<CliRun> OfAsync(params string[] arguments) => OfAsync(TimeProvider.System, arguments);
+
+    public static Task<CliRun> OfAsync(TimeProvider clock, string[] arguments) => Task.Run(() =>
+    {
+        using StringWriter output = new(), error = new();
+        using CommandConsole console = new(output, error, errorIsTerminal: false, clock);
+        return new CliRun(CommandLine.Run(["s3", .. arguments], console), output.ToString(), error.ToString());
+    });
+
+    /// <summary>Runs a script in a shell that has the command.</summary>
+    public static async Task<CliRun> InShellAsync(string folder, string script)
+    {
+        string[] arguments = ["-c", $"walrus() {{ dotnet \"$0\" \"$@\"; }}; {script}", Path.Combine(AppContext.BaseDirectory, "walrus.dll")];
+        using Process shell = Process.Start(new ProcessStartInfo("sh", arguments) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        string[] said = await Task.WhenAll(shell.StandardOutput.ReadToEndAsync(), shell.StandardError.ReadToEndAsync());
+        await shell.WaitForExitAsync();
+        return new CliRun(shell.ExitCode, said[0], said[1]);
+    }
+}

@@ -1,0 +1,91 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Walrus.Cli.Development;
+using Walrus.Cli.Tests.Support;
+using Walrus.Client.S3;
+using Walrus.Server.Tests;
+
+namespace Walrus.Cli.Tests.S3;
+
+/// <summary>The commands against a server process. One test, because each start takes seconds.</summary>
+public sealed class S3ServerTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly ServerPorts _ports = ServerPorts.Find();
+    private readonly int _port = ServerPorts.FindRow(1);
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+
+    private string Endpoint => $"http://127.0.0.1:{_port}";
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task Buckets_keys_and_objects_come_back_after_the_database_is_lost()
+    {
+        Dictionary<string, byte[]> objects = new() { ["/photos/a b+é"] = [1, 2, 3], ["/photos/large"] = RandomNumberGenerator.GetBytes(90_000) };
+        S3Signer signer;
+        await using (ServerProcessHandle server = await StartAsync())
+        {
+            await FindServerAsync(server);
+            await ManageBucketsAsync();
+            await ManageKeysAsync();
+            JsonElement key = (await RunAsync("key create --bucket photos --json")).Json();
+            signer = new(new Uri(Endpoint), key.GetProperty("accessKey").GetString()!, key.GetProperty("secretKey").GetString()!, TimeProvider.System);
+            foreach ((string path, byte[] bytes) in objects)
+                (await _http.SendAsync(signer.CreateRequest(HttpMethod.Put, path, body: bytes))).EnsureSuccessStatusCode();
+            Assert.Equal(2, (await RunAsync("snapshot --json")).Json().GetProperty("objects").GetInt32());
+            (await RunAsync("restore")).AssertFails(1, "DatabaseIsCurrent: ");
+            Assert.Equal(0, await server.TerminateAsync());
+        }
+
+        Directory.Delete(_folder.Of("data/s3"), recursive: true);
+        await using ServerProcessHandle again = await StartAsync();
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await _http.SendAsync(signer.CreateRequest(HttpMethod.Get, "/photos/large"))).StatusCode);
+        (await RunAsync("status")).AssertFails(1, "ServiceUnavailable: ", "walrus s3 restore");
+
+        JsonElement restored = (await RunAsync("restore --json")).Json();
+        Assert.Equal((2, 2), (restored.GetProperty("buckets").GetInt32(), restored.GetProperty("objects").GetInt32()));
+        foreach ((string path, byte[] bytes) in objects)
+            Assert.Equal(bytes, await _http.GetByteArrayAsync(signer.Presign(HttpMethod.Get, path, TimeSpan.FromMinutes(5))));
+        Assert.Matches(@"epochs covered +\d+\nlast snapshot +\d{4}-", (await RunAsync("status")).Out);
+    }
+
+    private async Task FindServerAsync(ServerProcessHandle server)
+    {
+        ServerBanner banner = new();
+        server.Output.ToList().ForEach(banner.Read);
+        Assert.Equal((Endpoint, _folder.Of("data")), (banner.S3Url, banner.S3Folder));
+        Assert.Equal(await RunAsync("env"), await S3Run.OfAsync("env", "--url", banner.Url!));
+        CliRun session = await S3Run.InShellAsync(_folder.Path, """eval "$(walrus s3 env)" && walrus s3 status --json --endpoint-url "$AWS_ENDPOINT_URL" """);
+        Assert.True(session.Json().GetProperty("key").GetProperty("isRoot").GetBoolean());
+    }
+
+    private async Task ManageBucketsAsync()
+    {
+        (await RunAsync("bucket create photos")).AssertDone();
+        (await RunAsync("bucket create site --public")).AssertDone();
+        (await RunAsync("bucket create site")).AssertFails(1, "BucketAlreadyOwnedByYou: ", "stays public");
+        (await RunAsync("bucket create photos/object")).AssertFails(1, "InvalidBucketName: ");
+        Assert.Matches("photos +admin +private .*\nsite +admin +public ", (await RunAsync("bucket list")).Out);
+        Assert.Equal([false, true], (await RunAsync("bucket list --json")).Json().EnumerateArray().Select(static bucket => bucket.GetProperty("isPublic").GetBoolean()));
+    }
+
+    private async Task ManageKeysAsync()
+    {
+        string id = (await RunAsync("key create --user zoë --bucket notes --read-only --json")).Json().GetProperty("accessKey").GetString()!;
+        Assert.Matches($"{id} +zoë +reads notes ", (await RunAsync("key list")).Out);
+        (await RunAsync($"key delete {id}")).AssertDone();
+        (await RunAsync($"key delete {id}")).AssertFails(1, "NoSuchEntity: ", id);
+        Assert.False(Assert.Single((await RunAsync("key list --json")).Json().EnumerateArray()).TryGetProperty("secretKey", out _));
+    }
+
+    private Task<CliRun> RunAsync(string arguments) => S3Run.OfAsync([.. arguments.Split(' '), "--data", _folder.Of("data")]);
+
+    private Task<ServerProcessHandle> StartAsync() =>
+        ServerProcessHandle.StartAsync(_ports, _folder.Of("data"), "--roles", "node,gateway,s3", "--nodes", "1", "--shards", "10", "--s3-port", $"{_port}");
+}
