@@ -20,6 +20,7 @@ internal static class Layers
         ["Walrus.Grains.Contracts"] = ["Walrus.Core", "Walrus.Ledger"],
         ["Walrus.Grains"] = ["Walrus.Storage", "Walrus.Grains.Contracts", "Walrus.Client"],
         ["Walrus.Http"] = ["Walrus.Client"],
+        ["Walrus.OpenApi"] = ["Walrus.Http"],
         ["Walrus.Node"] = ["Walrus.Grains", "Walrus.Http"],
         ["Walrus.Gateway"] = ["Walrus.Grains", "Walrus.Http", "ServiceDefaults"],
         ["Walrus.S3"] = ["Walrus.Gateway"],
