@@ -96,6 +96,8 @@ public static class WalrusHostingExtensions
         // as Aspire does: a second time would show each call twice.
         if (silo.Configuration.HasCollector() && !silo.Configuration.GetValue<bool>("Orleans:EnableDistributedTracing"))
             silo.AddActivityPropagation();
+        // Orleans allocates this cache whole and walks it at every change of the cluster. Its default is a million entries.
+        silo.Configure<Orleans.Configuration.GrainDirectoryOptions>(static directory => directory.CacheSize = 20_000);
         Dictionary<string, string> metadata = new() { [NodePinned.MetadataKey] = string.Join(',', nodes.Select(static hosted => hosted.Node.Name)) };
         if (gateway is not null)
         {

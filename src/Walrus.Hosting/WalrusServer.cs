@@ -3,15 +3,12 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Walrus.Core.Encoding;
-using Walrus.Core.Parameters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
-using Walrus.Ledger;
 using Walrus.S3.Extents;
 using Walrus.ServiceDefaults;
 
@@ -77,13 +74,16 @@ public static class WalrusServer
         ServerOptions options = ServerOptions.From(builder.Configuration);
         int nodes = !options.Roles.HasFlag(ServerRoles.Node) ? 0 : options.HostsOneNode ? 1 : options.Nodes ?? ServerOptions.DefaultNodes;
         FileDescriptors.Require(FileDescriptors.Limit, nodes, Console.Error.WriteLine);
+        Task warmHttp = Task.Run(() => WarmUp.HttpAsync(stop));
+        Task warmSerializer = warmHttp.ContinueWith(static _ => WarmUp.ActorSerializer(), TaskScheduler.Default);
         await using ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, stop.Token);
         foreach (string fault in process.Parts.Faults)
             await Console.Error.WriteLineAsync(fault);
-        Task warmUp = Task.Run(() => WarmUp(process.Parts));
+        Task warmUp = Task.Run(() => WarmUp.LedgerAndEncoder(process.Parts));
         Configure(builder, options, process);
         builder.Services.AddSingleton<IHostLifetime>(stop);
         configure?.Invoke(builder);
+        await warmHttp;
         using IHost host = builder.Build();
         using CancellationTokenRegistration stopping = stop.Token.Register(() =>
         {
@@ -93,21 +93,13 @@ public static class WalrusServer
         // Its start awaits the result.
         _ = host.Services.GetService<DashboardHost>()?.PrepareAsync();
         await StartAsync(host, stop.Token);
-        await warmUp;
+        await Task.WhenAll(warmSerializer, warmUp);
         StartBanner.Print(Console.Out, options, process, host.Services);
         log.IsServing = !stop.IsMade;
         await host.WaitForShutdownAsync();
         if (!stop.IsMade && FailureOf(host) is { } failure)
             ExceptionDispatchInfo.Throw(failure);
         return stop.IsMade ? Stopped : Failed;
-    }
-
-    /// <summary>A start is mostly compilation, on one thread. This has another processor compile the ledger and the encoder before they are needed.</summary>
-    private static void WarmUp(ProcessParts parts)
-    {
-        _ = new LedgerMachine(parts.Founding.Genesis, parts.Founding.Certificates);
-        if (parts.Gateway is not null)
-            new BlobEncoder(new RedStuffParameters(parts.Founding.Genesis.Shards)).ComputeMetadata(new MemoryBlobSource("walrus"u8.ToArray()));
     }
 
     private static async Task StartAsync(IHost host, CancellationToken stop)
@@ -126,12 +118,12 @@ public static class WalrusServer
         }
     }
 
-    private static Exception? FailureOf(IHost host) => host.Services.GetServices<IHostedService>()
+    internal static Exception? FailureOf(IHost host) => host.Services.GetServices<IHostedService>()
         .OfType<BackgroundService>()
         .Select(static service => service.ExecuteTask?.Exception?.InnerException)
         .FirstOrDefault(static failure => failure is not null);
 
-    private static void Configure(HostApplicationBuilder builder, ServerOptions options, ServerProcess process)
+    internal static void Configure(HostApplicationBuilder builder, ServerOptions options, ServerProcess process)
     {
         builder.AddServiceDefaults(ServiceOf(options.Roles), InstanceOf(options, process));
         builder.Services.Configure<HostOptions>(static host =>

@@ -8,6 +8,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using OpenTelemetry.Metrics;
 using Orleans.TestingHost;
 using Walrus.Client.Founding;
 using Walrus.Client.Writing;
@@ -48,6 +49,9 @@ namespace Walrus.Testing;
 public sealed class WalrusNetwork : IAsyncDisposable
 {
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    // All silos check the same certificates, and so do networks with the same seed.
+    private static readonly RememberingAggregateVerifier Signatures = new(new BlsAggregateVerifier());
 
     private readonly WalrusNetworkOptions _options;
     private readonly KeyRing _keys;
@@ -327,6 +331,9 @@ public sealed class WalrusNetwork : IAsyncDisposable
         HostedNode[] nodes = [.. Enumerable.Range(0, _stores.Length).Where(index => index % _options.Silos == number).Select(Hosted)];
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         builder.AddServiceDefaults();
+        // Each instrument allocates all its series at once: 26 MB a silo with the default limit.
+        builder.Services.ConfigureOpenTelemetryMeterProvider(static metrics => metrics.AddView(
+            static instrument => instrument.Meter.Name is "Microsoft.Orleans" or "System.Runtime" ? new() { CardinalityLimit = 50 } : null));
         OrleansDefaults.Apply(builder.Configuration, _folder);
         builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
         // Tests look at the nodes right after a store, so the gateway waits for them instead of finishing in the background.
@@ -334,7 +341,7 @@ public sealed class WalrusNetwork : IAsyncDisposable
         builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
         builder.AddWalrus(new ProcessParts
         {
-            Founding = new LedgerFounding(_genesis, new RememberingAggregateVerifier(new BlsAggregateVerifier())),
+            Founding = new LedgerFounding(_genesis, Signatures),
             Journal = _journal,
             Checkpoints = _checkpoints.GetOrAdd(number, static _ => new MemoryCheckpointStore()),
             Clock = new NetworkClock(TimeProvider.System, Begin),

@@ -82,7 +82,11 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
             kestrel.ListenOnSocket(endpoint);
         });
         WebApplication application = builder.Build();
-        return application.MapDefaultEndpoints().MapWalrusDashboard();
+        IEndpointRouteBuilder routes = application.MapDefaultEndpoints().MapWalrusDashboard();
+        // Finding the pages is most of the work, and would otherwise be left to the start.
+        foreach (EndpointDataSource source in routes.DataSources)
+            _ = source.Endpoints;
+        return application;
     }
 
     private static async Task<WebApplication> ListenAsync(WebApplication application, CancellationToken cancellationToken)

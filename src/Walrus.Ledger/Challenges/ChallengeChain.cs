@@ -1,4 +1,5 @@
 using System.Text;
+using Walrus.Core.Buffers;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
@@ -15,6 +16,9 @@ public sealed class ChallengeChain
     public const int DefaultEpochs = 1 << 16;
 
     private const int Stride = 512;
+
+    // The process that founds a network needs the same chain again to open its challenges.
+    private static readonly LruCache<Bytes32, ChallengeChain> Recent = new(capacity: 16);
 
     private readonly Bytes32[] _remembered;
     private readonly long _length;
@@ -40,7 +44,8 @@ public sealed class ChallengeChain
     public static ChallengeChain Of(Ed25519Account account, string network)
     {
         ArgumentNullException.ThrowIfNull(account);
-        return new ChallengeChain(Blake2b256.Hash(account.SignBytes(Encoding.UTF8.GetBytes($"wal-pos/2/chain{network}"))));
+        Bytes32 secret = Blake2b256.Hash(account.SignBytes(Encoding.UTF8.GetBytes($"wal-pos/2/chain{network}")));
+        return Recent.Find(secret) ?? Recent.GetOrAdd(secret, new ChallengeChain(secret));
     }
 
     /// <summary>Which element opens a round: how often it is hashed to give the end.</summary>

@@ -1,3 +1,4 @@
+using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
@@ -17,10 +18,18 @@ public interface IPossessionVerifier
 /// <summary>Checks the signatures.</summary>
 public sealed class BlsPossessionVerifier : IPossessionVerifier
 {
+    // Every machine that is built from a genesis checks the same proofs, at one pairing a node.
+    private static readonly LruCache<(ProofOfPossession Claim, Epoch Epoch), byte[]> Proven = new(capacity: 1024);
+
     /// <inheritdoc/>
     public bool IsProven(ProofOfPossession claim, Epoch epoch, ReadOnlySpan<byte> proof)
     {
         ArgumentNullException.ThrowIfNull(claim);
-        return BlsSignature.TryParse(proof, out BlsSignature? signature) && claim.IsProvenBy(signature, epoch);
+        if (Proven.Find((claim, epoch)) is { } known && proof.SequenceEqual(known))
+            return true;
+        if (!BlsSignature.TryParse(proof, out BlsSignature? signature) || !claim.IsProvenBy(signature, epoch))
+            return false;
+        Proven.GetOrAdd((claim, epoch), proof.ToArray());
+        return true;
     }
 }

@@ -1,0 +1,29 @@
+using Walrus.Client.Founding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
+using Walrus.Ledger.Committees;
+
+namespace Walrus.Ledger.Tests;
+
+public sealed class PossessionTests
+{
+    [Fact]
+    public void A_proof_that_was_accepted_vouches_for_nothing_else()
+    {
+        KeyRing keys = new(folder: null, seed: 1);
+        BlsSecretKey key = keys.Protocol("one"), other = keys.Protocol("other");
+        ProofOfPossession claim = new(Make.Address(1), key.PublicKey);
+        Epoch epoch = new(3);
+        byte[] proof = ProofOfPossession.Prove(key, epoch, claim.Account).Bytes.ToArray();
+        BlsPossessionVerifier verifier = new();
+        for (int time = 0; time < 2; time++)
+        {
+            Assert.True(verifier.IsProven(claim, epoch, proof));
+            Assert.False(verifier.IsProven(claim, epoch.Plus(1), proof));
+            Assert.False(verifier.IsProven(claim with { Account = Make.Address(2) }, epoch, proof));
+            Assert.False(verifier.IsProven(claim with { Key = other.PublicKey }, epoch, proof));
+            Assert.False(verifier.IsProven(claim, epoch, ProofOfPossession.Prove(other, epoch, claim.Account).Bytes.ToArray()));
+        }
+    }
+}
