@@ -26,13 +26,12 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The dashboard of a network of 100 nodes, 1000 shards, 10,000 blobs and a million events, which exists only on its ledger.</summary>
+/// <summary>The dashboard of a network of 100 nodes, 1000 shards, and a hundred events for each blob, which exists only on its ledger.</summary>
 internal sealed class LargeNetwork : IAsyncDisposable
 {
     private const int Nodes = 100;
-    private const int Blobs = 10_000;
     private const int BlobsPerTransaction = 20;
-    private const int Payments = 1_000_000;
+    private const int PaymentsPerBlob = 100;
     private const int PaymentsPerTransaction = 64;
     private const int PaymentsPerBlock = 100 * PaymentsPerTransaction;
     private const uint BlobBytes = 1_000_000;
@@ -66,10 +65,10 @@ internal sealed class LargeNetwork : IAsyncDisposable
 
     public BlobId Blob { get; private set; }
 
-    public static async Task<LargeNetwork> StartAsync(int port)
+    public static async Task<LargeNetwork> StartAsync(int port, int blobs)
     {
         LargeNetwork network = new();
-        await network.WriteAsync();
+        await network.WriteAsync(blobs);
         await network.ServeAsync(port);
         return network;
     }
@@ -85,7 +84,7 @@ internal sealed class LargeNetwork : IAsyncDisposable
         }
     }
 
-    private async Task WriteAsync()
+    private async Task WriteAsync(int blobs)
     {
         long position = await _journal.AcquireWriterAsync();
         position = await _journal.AppendAsync(position, [BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Founding(_founding.Genesis))]);
@@ -94,9 +93,9 @@ internal sealed class LargeNetwork : IAsyncDisposable
             Sign(_keys.Account(NetworkFounder.NodeName(index)), [new EpochSyncDone(Genesis.NodeId(_machine.Network, index), _machine.Epoch)]))];
         position = await AppendAsync(position, _machine.Produce(attested, now).Block);
         using Ed25519Account holder = _keys.Account(NetworkFounder.DevelopmentAccount);
-        for (int paid = 0; paid < Payments; paid += PaymentsPerBlock)
+        for (int paid = 0; paid < blobs * PaymentsPerBlob; paid += PaymentsPerBlock)
             position = await AppendAsync(position, Produce(Pay(holder), now += 1000));
-        for (int first = 0; first < Blobs; first += BlobsPerTransaction)
+        for (int first = 0; first < blobs; first += BlobsPerTransaction)
             position = await AppendAsync(position, Produce([Sign(holder, Enumerable.Range(first, BlobsPerTransaction).SelectMany(Store))], now += 1000));
 
         Blob = _machine.NewestBlobs(1).Single();

@@ -6,17 +6,21 @@ namespace Walrus.Browser.Tests;
 /// <summary>Pages stay quick when the network is large. The figures are printed, for docs/reference/dashboard.md.</summary>
 public sealed class LargeNetworkTests(Browser browser)
 {
-    private const int ViewersPerBatch = 7;
-
     // What people accept is a second; this machine may be busy.
     private const double LongestPaintMs = 5000;
     private const double LargestViewerMb = 25;
 
     [Fact]
-    public async Task Every_page_paints_soon_and_viewers_are_cheap()
+    public Task Every_page_paints_soon_and_viewers_are_cheap() => MeasureAsync(blobs: 1000, viewersPerBatch: 2);
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public Task That_holds_with_a_million_events() => MeasureAsync(blobs: 10_000, viewersPerBatch: 7);
+
+    private async Task MeasureAsync(int blobs, int viewersPerBatch)
     {
-        await using LargeNetwork network = await LargeNetwork.StartAsync(ServerPorts.FindRow(1));
-        double each = await MeasureViewerAsync(network);
+        await using LargeNetwork network = await LargeNetwork.StartAsync(ServerPorts.FindRow(1), blobs);
+        double each = await MeasureViewerAsync(network, viewersPerBatch);
         Dictionary<string, double> paints = [];
         foreach (string path in (string[])["/", "/epochs", "/nodes", "/blobs", $"/blobs/{network.Blob}", "/challenges", "/ledger", "/ledger/blocks/7", "/economy"])
         {
@@ -36,7 +40,7 @@ public sealed class LargeNetworkTests(Browser browser)
     /// Megabytes that each further viewer of the longest page takes, when some are there already. Three batches, of which the middle one counts:
     /// what tests before this one left behind may go while a batch comes.
     /// </summary>
-    private async Task<double> MeasureViewerAsync(LargeNetwork network)
+    private async Task<double> MeasureViewerAsync(LargeNetwork network, int viewersPerBatch)
     {
         List<Window> viewers = [];
         List<long> grown = [];
@@ -50,11 +54,11 @@ public sealed class LargeNetworkTests(Browser browser)
 
         foreach (Window viewer in viewers)
             await viewer.DisposeAsync();
-        return grown.Order().ElementAt(1) / (double)ViewersPerBatch / (1 << 20);
+        return grown.Order().ElementAt(1) / (double)viewersPerBatch / (1 << 20);
 
         async Task<long> AddAsync()
         {
-            for (int i = 0; i < ViewersPerBatch; i++)
+            for (int i = 0; i < viewersPerBatch; i++)
             {
                 viewers.Add(await browser.OpenAsync(network.Dashboard));
                 await viewers[^1].GoAsync("/economy");

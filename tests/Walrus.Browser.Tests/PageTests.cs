@@ -15,12 +15,18 @@ public sealed class PageTests(Browser browser, Network network)
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS");
 
     [Fact]
-    public async Task Every_page_is_whole_and_open_to_everybody()
+    public Task Every_page_is_whole_and_open_to_everybody() => CheckPagesAsync(desk: ColorScheme.Dark, phone: ColorScheme.Light);
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public Task Every_page_is_whole_with_the_colours_swapped() => CheckPagesAsync(desk: ColorScheme.Light, phone: ColorScheme.Dark);
+
+    private async Task CheckPagesAsync(ColorScheme desk, ColorScheme phone)
     {
         (string Name, string Path)[] pages = await Site.FillAsync(network);
         List<string> findings = [];
         await network.StopNodeAsync(7);
-        foreach ((ColorScheme scheme, int width) in new[] { (ColorScheme.Light, 1440), (ColorScheme.Dark, 1440), (ColorScheme.Light, Phone), (ColorScheme.Dark, Phone) })
+        foreach ((ColorScheme scheme, int width) in new[] { (desk, 1440), (phone, Phone) })
         {
             await using Window window = await browser.OpenAsync(network.Dashboard, scheme, width);
             foreach ((string name, string path) in pages)

@@ -10,7 +10,7 @@ public sealed class Window : IAsyncDisposable
 
     // Rules of WCAG 2.1, levels A and AA, and good practice; what counts is serious and worse.
     private const string Judge = """
-        async () => (await axe.run(document)).violations
+        async () => (await axe.run(document, { resultTypes: ['violations'] })).violations
           .filter(found => ['serious', 'critical'].includes(found.impact))
           .map(found => `${found.id}: ${found.help}: ${found.nodes.slice(0, 3).map(node => node.html.slice(0, 160)).join(' | ')}`)
         """;

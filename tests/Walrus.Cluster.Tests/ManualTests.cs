@@ -82,6 +82,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         {
             ["Walrus__GatewayPort"] = Text(ports.Gateway),
             ["Walrus__DashboardPort"] = Text(ServerPorts.FindRow(1)),
+            ["Walrus__S3Port"] = Text(ServerPorts.FindRow(1)),
             ["Walrus__NodeBasePort"] = Text(ports.NodeBase),
             ["WALRUS_URL"] = $"http://127.0.0.1:{ports.Gateway}",
         });

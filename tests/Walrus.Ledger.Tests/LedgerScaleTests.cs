@@ -7,12 +7,11 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Tests;
 
 /// <summary>
-/// At least 200 000 random transactions a run: WAL is conserved after each of them, every invariant holds again and again, and
+/// Random transactions, 30 000 in the gate and 200 000 in the campaign: WAL is conserved after each of them, every invariant holds again and again, and
 /// another ledger that executes the blocks, and is put back from a snapshot now and then, comes to the same state.
 /// </summary>
 public sealed class LedgerScaleTests
 {
-    private const int Runs = 100;
     private const int TransactionsPerRun = 2000;
     private const int BetweenEpochs = 150;
     private const int BetweenChecks = 200;
@@ -23,8 +22,14 @@ public sealed class LedgerScaleTests
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
     [Fact]
-    public void Nothing_is_lost_and_replicas_agree() =>
-        Gen.Select(Operations.Array[TransactionsPerRun], Gen.Int[1, TransactionsPerRun]).Sample(Run, iter: Runs);
+    public void Nothing_is_lost_and_replicas_agree() => Sample(runs: 15);
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public void Nothing_is_lost_in_a_hundred_runs() => Sample(runs: 100);
+
+    private static void Sample(int runs) =>
+        Gen.Select(Operations.Array[TransactionsPerRun], Gen.Int[1, TransactionsPerRun]).Sample(Run, iter: runs);
 
     private static void Run(RandomOperation[] operations, int snapshotAt)
     {

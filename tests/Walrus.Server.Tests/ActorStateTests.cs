@@ -30,9 +30,9 @@ public sealed class ActorStateTests
 
     private static async Task<StoredBlob> StoreAsync(byte[] bytes, ServerPorts ports, DataFolder data, params string[] more)
     {
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, more);
+        await using HostedServer server = await HostedServer.StartAsync(ports, data.Path, more);
         StoredBlob stored = await new WalrusTestClient(server.Gateway).StoreAsync(bytes);
-        Assert.Equal(0, await server.TerminateAsync());
+        await server.StopAsync();
         return stored;
     }
 

@@ -22,10 +22,10 @@ public sealed class AdminTests : IDisposable
         Dictionary<string, string> talkative = new() { ["Logging__LogLevel__Default"] = "Debug" };
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
             ServerProcessHandle.Arguments(_ports, Path.Combine(_data.Path, "data"), [.. Network, "--admin-token-file", file]), talkative, _ports.Gateway);
-        Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(server, "/admin/v1/nodes"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(server.Gateway, "/admin/v1/nodes"));
         server.Gateway.DefaultRequestHeaders.Authorization = new("Bearer", Token);
-        Assert.Equal(HttpStatusCode.OK, await GetAsync(server, "/admin/v1/nodes"));
-        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(server, "/dev/v1/nodes"));
+        Assert.Equal(HttpStatusCode.OK, await GetAsync(server.Gateway, "/admin/v1/nodes"));
+        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(server.Gateway, "/dev/v1/nodes"));
         Assert.Equal(0, await server.TerminateAsync());
         Assert.NotEmpty(server.Output);
         Assert.DoesNotContain(server.Output, static line => line.Contains(Token, StringComparison.Ordinal));
@@ -34,9 +34,9 @@ public sealed class AdminTests : IDisposable
     [Fact]
     public async Task Without_a_token_there_is_none()
     {
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(_ports, _data.Path, Network);
+        await using HostedServer server = await HostedServer.StartAsync(_ports, _data.Path, Network);
         server.Gateway.DefaultRequestHeaders.Authorization = new("Bearer", "");
-        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(server, "/admin/v1/nodes"));
+        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(server.Gateway, "/admin/v1/nodes"));
     }
 
     [Fact]
@@ -57,9 +57,9 @@ public sealed class AdminTests : IDisposable
         }
     }
 
-    private static async Task<HttpStatusCode> GetAsync(ServerProcessHandle server, string path)
+    private static async Task<HttpStatusCode> GetAsync(HttpClient gateway, string path)
     {
-        using HttpResponseMessage answer = await server.Gateway.GetAsync(new Uri(path, UriKind.Relative));
+        using HttpResponseMessage answer = await gateway.GetAsync(new Uri(path, UriKind.Relative));
         return answer.StatusCode;
     }
 }

@@ -30,7 +30,7 @@ public sealed partial class HttpPageTests
             await File.WriteAllBytesAsync(Path.Combine(files.Path, name), bytes);
         }
 
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), data.Path, "--nodes", "10", "--shards", "10");
+        await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), data.Path, "--nodes", "10", "--shards", "10");
         string page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs", "http.md"));
         StringBuilder pasted = new(Terminal);
         foreach (Match example in Fence().Matches(page[..page.IndexOf(WithSecret, StringComparison.Ordinal)]))

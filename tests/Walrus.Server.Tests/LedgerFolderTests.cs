@@ -52,9 +52,9 @@ public sealed class LedgerFolderTests
 
     private static async Task<BlobId> StoreAsync(ServerPorts ports, string data, string[] options)
     {
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data, options);
+        await using HostedServer server = await HostedServer.StartAsync(ports, data, options);
         BlobId id = (await new WalrusTestClient(server.Gateway).StoreAsync(new byte[500], epochs: 5)).BlobId;
-        Assert.Equal(0, await server.TerminateAsync());
+        await server.StopAsync();
         return id;
     }
 

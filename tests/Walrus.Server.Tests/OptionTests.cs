@@ -45,11 +45,11 @@ public sealed class OptionTests
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
-        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "4", "--shards", "10"))
+        await using (HostedServer server = await HostedServer.StartAsync(ports, data.Path, "--nodes", "4", "--shards", "10"))
         {
             (int second, _) = await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path)]);
             Assert.Equal(2, second);
-            await server.TerminateAsync();
+            await server.StopAsync();
         }
 
         (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ports, data.Path, "--shards", "100")]);

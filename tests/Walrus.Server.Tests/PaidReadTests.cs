@@ -39,7 +39,7 @@ public sealed class PaidReadTests
             await server.KillAsync();
         }
 
-        await using ServerProcessHandle again = await ServerProcessHandle.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         await foreach (LedgerEventAnswer item in new LedgerEventFeed(new LedgerClient(again.Gateway), TimeProvider.System).FollowAsync(0, ["VoucherSettled"]))
         {
             Assert.Equal("1000", item.Fields.GetProperty("cost").ToString());
@@ -55,7 +55,7 @@ public sealed class PaidReadTests
         await DevelopmentControls.AdvanceAsync(again.Gateway, (uint)from - (await new LedgerClient(again.Gateway).GetInfoAsync()).Epoch.Value);
         JsonElement withdrawn = Json(await CommandRun.OfAsync("read-balance", "withdraw", "--json", "--url", url, "--wallet", wallet));
         Assert.Equal(500_000_000, withdrawn.GetProperty("withdrawn").GetInt32());
-        Assert.Equal(0, await again.TerminateAsync());
+        await again.StopAsync();
     }
 
     private static JsonElement Json(CommandRun run)

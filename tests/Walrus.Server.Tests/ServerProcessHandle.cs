@@ -62,7 +62,7 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Starts a server with everything in it and waits for <c>ready</c>.</summary>
+    /// <summary>Starts a whole network and waits for <c>ready</c>.</summary>
     public static Task<ServerProcessHandle> StartAsync(ServerPorts ports, string data, params string[] more) =>
         StartAsync(Arguments(ports, data, more), environment: null, ports.Gateway);
 
@@ -97,8 +97,15 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
         return (await server.WaitForExitAsync(), string.Join('\n', server.Output));
     }
 
-    public static IEnumerable<string> Arguments(ServerPorts ports, string data, params string[] more) =>
-        ["--data", data, "--gateway-port", $"{ports.Gateway}", "--node-base-port", $"{ports.NodeBase}", .. more];
+    /// <summary>Nodes and a gateway; all roles if <paramref name="more"/> names the port of another one.</summary>
+    public static IEnumerable<string> Arguments(ServerPorts ports, string data, params string[] more)
+    {
+        string[] otherPorts = ["--dashboard-port", "--s3-port"];
+        IEnumerable<string> roles = more.Contains("--roles") ? []
+            : more.Intersect(otherPorts).Any() ? otherPorts.Except(more).SelectMany(static option => new[] { option, $"{ServerPorts.FindRow(1)}" })
+            : ["--roles", "node,gateway"];
+        return ["--data", data, "--gateway-port", $"{ports.Gateway}", "--node-base-port", $"{ports.NodeBase}", .. roles, .. more];
+    }
 
     /// <summary>SIGKILL: nothing is flushed, nothing is said goodbye to.</summary>
     public async Task KillAsync()

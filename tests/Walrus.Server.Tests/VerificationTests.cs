@@ -37,7 +37,7 @@ public sealed class VerificationTests
             ObjectId blob = ObjectId.Parse(Json(registered).GetProperty("objectId").GetString()!);
             Assert.Equal(metadata.BlobId.ToString(), (await new LedgerClient(server.Gateway).GetObjectAsync(blob)).Fields.GetProperty("blobId").GetString());
 
-            await File.WriteAllTextAsync(proofFile, await ProofAsync(server, stored.BlobId));
+            await File.WriteAllTextAsync(proofFile, await ProofAsync(server.Gateway, stored.BlobId));
             Assert.Equal(6, Json(await CommandRun.OfAsync("verify", "proof", proofFile, "--genesis", genesisFile, "--json")).GetProperty("certifiedUntil").GetInt32());
             JsonElement audit = Json(await CommandRun.OfAsync("verify", "ledger", url, "--genesis", genesisFile, "--json"));
             Assert.Equal((2, 2), (audit.GetProperty("epochChanges").GetInt32(), audit.GetProperty("handoversVerified").GetInt32()));
@@ -50,11 +50,11 @@ public sealed class VerificationTests
         Assert.True(Json(offline).GetProperty("checkpointHeight").GetInt32() > 0);
 
         // The hand-overs were kept: a light client that knows the genesis alone is led to the present.
-        await using ServerProcessHandle again = await ServerProcessHandle.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         LightClient light = LightClient.FromGenesis(BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(genesisFile)));
         BlobId kept = BlobId.Parse(JsonDocument.Parse(await File.ReadAllTextAsync(proofFile)).RootElement.GetProperty("blobId").GetString()!);
         Assert.Equal(new Epoch(6), (await CheckAsync(light, new LedgerClient(again.Gateway), kept)).CertifiedUntil);
-        Assert.Equal(0, await again.TerminateAsync());
+        await again.StopAsync();
     }
 
     /// <summary>Nodes that have just started sign once they have executed the ledger again.</summary>
@@ -81,14 +81,14 @@ public sealed class VerificationTests
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         string copy = Path.Combine(data.Path, "backup");
-        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--slivers", "memory", "--nodes", "4", "--shards", "7"))
-            Assert.Equal(0, await server.TerminateAsync());
+        await using (HostedServer server = await HostedServer.StartAsync(ports, data.Path, "--slivers", "memory", "--nodes", "4", "--shards", "7"))
+            await server.StopAsync();
         CopyFolder(Path.Combine(data.Path, "ledger"), copy);
-        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--slivers", "memory"))
+        await using (HostedServer server = await HostedServer.StartAsync(ports, data.Path, "--slivers", "memory"))
         {
             StoredBlob stored = await new WalrusTestClient(server.Gateway).StoreAsync(new byte[100], epochs: 2);
-            _ = await ProofAsync(server, stored.BlobId);
-            Assert.Equal(0, await server.TerminateAsync());
+            _ = await ProofAsync(server.Gateway, stored.BlobId);
+            await server.StopAsync();
         }
 
         Directory.Delete(Path.Combine(data.Path, "ledger"), recursive: true);
@@ -98,8 +98,8 @@ public sealed class VerificationTests
         Assert.Contains(", but the checkpoints in", output, StringComparison.Ordinal);
     }
 
-    private static async Task<string> ProofAsync(ServerProcessHandle server, BlobId blob) =>
-        await server.Gateway.GetStringAsync(new Uri($"/v1/ledger/proofs/blobs/{blob}", UriKind.Relative));
+    private static async Task<string> ProofAsync(HttpClient gateway, BlobId blob) =>
+        await gateway.GetStringAsync(new Uri($"/v1/ledger/proofs/blobs/{blob}", UriKind.Relative));
 
     private static JsonElement Json(CommandRun run)
     {

@@ -9,10 +9,9 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>Fifty epochs of a network in which everything moves.</summary>
+/// <summary>Up to fifty epochs of a network in which everything moves.</summary>
 public sealed class FiftyEpochsTests
 {
-    private const int Epochs = 50;
     private const int Shards = 31;
     private const ulong Wal = 1_000_000_000;
 
@@ -25,12 +24,18 @@ public sealed class FiftyEpochsTests
     private readonly HashSet<string> _left = [];
 
     [Fact]
-    public async Task The_committee_follows_stake_while_blobs_come_and_go()
+    public Task The_committee_follows_stake_while_blobs_come_and_go() => RunAsync(epochs: 22);
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public Task It_does_so_for_fifty_epochs() => RunAsync(epochs: 50);
+
+    private async Task RunAsync(int epochs)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Newcomers = 3, Shards = Shards, Silos = 2, Seed = 50 });
         Random random = new(50);
         Queue<ObjectId> staked = [];
-        for (int epoch = 1; epoch <= Epochs; epoch++)
+        for (int epoch = 1; epoch <= epochs; epoch++)
         {
             await MoveStakeAsync(network, staked, epoch, random);
             await ChangeBlobsAsync(network, epoch);
@@ -40,7 +45,7 @@ public sealed class FiftyEpochsTests
             await ReadSomeAsync(network, random);
         }
 
-        Assert.Equal(new Epoch(Epochs + 1), network.Clock.Read().Epoch);
+        Assert.Equal(new Epoch((uint)epochs + 1), network.Clock.Read().Epoch);
         Assert.Equal(3, _joined.Count);
         Assert.NotEmpty(_left);
         // Members attest also after a quorum has: until all have, the ledger moves.

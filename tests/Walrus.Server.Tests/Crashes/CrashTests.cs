@@ -29,10 +29,10 @@ public sealed class CrashTests
             await uploads;
         }
 
-        await using ServerProcessHandle again = await ServerProcessHandle.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         for (int i = 0; i < contents.Length; i++)
             await StoredBlobs.AssertWholeOrAbsentAsync(again, contents[i], mustBeThere: acknowledged.ContainsKey(i));
-        Assert.Equal(0, await again.TerminateAsync());
+        await again.StopAsync();
         await StoredBlobs.AssertMoneyAddsUpAsync(data.Path);
     }
 
@@ -50,7 +50,7 @@ public sealed class CrashTests
             Assert.Equal(0, await server.TerminateAsync());
         }
 
-        await using ServerProcessHandle again = await ServerProcessHandle.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         Assert.Equal(bytes, await new WalrusTestClient(again.Gateway).ReadAsync(id));
     }
 

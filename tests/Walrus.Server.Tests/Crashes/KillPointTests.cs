@@ -28,27 +28,27 @@ public sealed class KillPointTests
         await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(
             ServerProcessHandle.Arguments(ports, data.Path, "--nodes", "4", "--shards", "10"), new ServerKillPoint(place, count).ToEnvironment(), ports.Gateway, ThisProgram))
         {
-            while (acknowledged < BlobsAtMost && await StoresAsync(server, acknowledged))
+            while (acknowledged < BlobsAtMost && await StoresAsync(server.Gateway, acknowledged))
                 acknowledged++;
             await server.WaitForExitAsync();
         }
 
         Assert.InRange(acknowledged, 1, BlobsAtMost - 1);
-        await using ServerProcessHandle again = await ServerProcessHandle.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         for (int i = 0; i <= acknowledged; i++)
             await StoredBlobs.AssertWholeOrAbsentAsync(again, Bytes(i), mustBeThere: i < acknowledged);
         // What the killed server left half done stands in nobody's way.
-        Assert.True(await StoresAsync(again, acknowledged));
+        Assert.True(await StoresAsync(again.Gateway, acknowledged));
         await StoredBlobs.AssertWholeOrAbsentAsync(again, Bytes(acknowledged), mustBeThere: true);
-        Assert.Equal(0, await again.TerminateAsync());
+        await again.StopAsync();
         await StoredBlobs.AssertMoneyAddsUpAsync(data.Path);
     }
 
-    private static async Task<bool> StoresAsync(ServerProcessHandle server, int blob)
+    private static async Task<bool> StoresAsync(HttpClient gateway, int blob)
     {
         try
         {
-            await new WalrusTestClient(server.Gateway).StoreAsync(Bytes(blob), epochs: 5);
+            await new WalrusTestClient(gateway).StoreAsync(Bytes(blob), epochs: 5);
             return true;
         }
         catch (HttpRequestException)

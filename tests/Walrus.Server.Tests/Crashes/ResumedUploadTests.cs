@@ -30,7 +30,7 @@ public sealed class ResumedUploadTests
             await server.KillAsync();
         }
 
-        await using ServerProcessHandle again = await ServerProcessHandle.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         BlobId blob = await FinishAsync(again.Gateway, upload, bytes, Part);
         Assert.Equal(bytes, await new WalrusTestClient(again.Gateway).ReadAsync(blob));
     }

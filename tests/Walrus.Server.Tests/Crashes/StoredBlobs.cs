@@ -14,7 +14,7 @@ namespace Walrus.Server.Tests;
 internal static class StoredBlobs
 {
     /// <summary>A blob reads back whole; one that was not acknowledged may be absent instead.</summary>
-    public static async Task AssertWholeOrAbsentAsync(ServerProcessHandle server, byte[] content, bool mustBeThere)
+    public static async Task AssertWholeOrAbsentAsync(HostedServer server, byte[] content, bool mustBeThere)
     {
         BlobId id = new BlobEncoder(new RedStuffParameters(10)).ComputeMetadata(new MemoryBlobSource(content)).BlobId;
         using HttpResponseMessage answer = await server.Gateway.GetAsync(new Uri($"/v1/blobs/{id}", UriKind.Relative), TestContext.Current.CancellationToken);

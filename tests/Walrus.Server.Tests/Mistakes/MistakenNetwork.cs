@@ -15,7 +15,7 @@ internal sealed class MistakenNetwork(string data, LedgerPlace place)
     {
         Random random = new(seed);
         List<BlobId> blobs = [];
-        await using ServerProcessHandle server = await StartAsync();
+        await using HostedServer server = await StartAsync();
         WalrusTestClient client = new(server.Gateway);
         for (int i = 0; i < count; i++)
         {
@@ -24,7 +24,7 @@ internal sealed class MistakenNetwork(string data, LedgerPlace place)
             blobs.Add((await client.StoreAsync(blob, epochs: 5)).BlobId);
         }
 
-        Assert.Equal(0, await server.TerminateAsync());
+        await server.StopAsync();
         return blobs;
     }
 
@@ -40,15 +40,14 @@ internal sealed class MistakenNetwork(string data, LedgerPlace place)
 
     public async Task AssertReadableAsync(IReadOnlyList<BlobId> blobs, params string[] options)
     {
-        await using ServerProcessHandle server = await StartAsync(options);
+        await using HostedServer server = await StartAsync(options);
         WalrusTestClient client = new(server.Gateway);
         foreach (BlobId blob in blobs)
             Assert.Equal(500, (await client.ReadAsync(blob)).Length);
-        Assert.Equal(0, await server.TerminateAsync());
+        await server.StopAsync();
     }
 
-    private Task<ServerProcessHandle> StartAsync(params string[] options) =>
-        ServerProcessHandle.StartAsync(Arguments(options), place.Environment, _ports.Gateway);
+    private Task<HostedServer> StartAsync(params string[] options) => HostedServer.StartAsync(Arguments(options), place.Environment);
 
     private string[] Arguments(string[] options) => [.. ServerProcessHandle.Arguments(_ports, data, Size), .. place.Options, .. options];
 }

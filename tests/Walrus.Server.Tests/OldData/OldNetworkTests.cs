@@ -33,24 +33,23 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
         ServerPorts ports = ServerPorts.Find() with { NodeBase = network.NodePort };
         (string[] options, Dictionary<string, string> environment) = await PrepareAsync(network, version);
         byte[] fresh = [.. "stored by a later version"u8];
-        await using (ServerProcessHandle server = await StartAsync())
+        await using (HostedServer server = await StartAsync())
         {
             await AssertBlobsAsync(network, server);
             BlobId stored = (await new WalrusTestClient(server.Gateway).StoreAsync(fresh, epochs: 10)).BlobId;
             await File.WriteAllBytesAsync(Path.Combine(network.Stored, stored.ToString()), fresh);
             await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 1);
-            Assert.Equal(0, await server.TerminateAsync());
+            await server.StopAsync();
         }
 
-        await using ServerProcessHandle again = await StartAsync();
+        await using HostedServer again = await StartAsync();
         await AssertBlobsAsync(network, again);
         string ledger = File.Exists(Path.Combine(network.Data, "ledger", "lock")) ? network.Data : $"http://127.0.0.1:{ports.Gateway}";
         CommandRun verified = await CommandRun.OfAsync("verify", "ledger", ledger);
         Assert.True(verified.ExitCode == 0, verified.Error);
-        Assert.Equal(0, await again.TerminateAsync());
+        await again.StopAsync();
 
-        Task<ServerProcessHandle> StartAsync() =>
-            ServerProcessHandle.StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), environment, ports.Gateway);
+        Task<HostedServer> StartAsync() => HostedServer.StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), environment);
     }
 
     [Fact]
@@ -64,7 +63,7 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
         await File.WriteAllTextAsync(record, fields.ToJsonString());
 
         ServerPorts ports = ServerPorts.Find() with { NodeBase = network.NodePort };
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, network.Data);
+        await using HostedServer server = await HostedServer.StartAsync(ports, network.Data);
         Uri upload = new(await File.ReadAllTextAsync(network.UploadPlace), UriKind.Relative);
         byte[] bytes = await File.ReadAllBytesAsync(network.UploadBody);
         BlobId blob = await ResumedUploadTests.FinishAsync(server.Gateway, upload, bytes, bytes.Length / 2);
@@ -91,7 +90,7 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     }
 
     /// <summary>Reading may cost something in these networks; the development account of the old key file pays.</summary>
-    private static async Task AssertBlobsAsync(OldNetwork network, ServerProcessHandle server)
+    private static async Task AssertBlobsAsync(OldNetwork network, HostedServer server)
     {
         using Ed25519Account reader = network.OpenKeys().Account(NetworkFounder.DevelopmentAccount);
         ReadPayer payer = new(server.Gateway, reader, new ReadPaymentOptions { Limit = PaidAtMost });

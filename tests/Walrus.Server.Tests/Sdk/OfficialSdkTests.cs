@@ -60,14 +60,14 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
         private const int Shards = 10;
 
         private readonly DataFolder _data = new();
-        private ServerProcessHandle _server = null!;
+        private HostedServer _server = null!;
         private Ed25519Account _account = null!;
 
         internal HttpClient Http => _server.Gateway;
 
         public async ValueTask InitializeAsync()
         {
-            _server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), _data.Path, "--nodes", $"{Shards}", "--shards", $"{Shards}");
+            _server = await HostedServer.StartAsync(ServerPorts.Find(), _data.Path, "--nodes", $"{Shards}", "--shards", $"{Shards}");
             _account = new KeyRing(Path.Combine(_data.Path, "keys"), seed: null).Account(NetworkFounder.DevelopmentAccount);
         }
 

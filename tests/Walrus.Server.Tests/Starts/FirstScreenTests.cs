@@ -9,7 +9,7 @@ public sealed class FirstScreenTests
     public async Task Libraries_say_nothing_before_the_server_is_ready()
     {
         using DataFolder data = new();
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10");
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}");
         Assert.DoesNotContain(server.Output.Concat(server.Errors), static line => Noise.Any(word => line.Contains(word, StringComparison.Ordinal)));
     }
 

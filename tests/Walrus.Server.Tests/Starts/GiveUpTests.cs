@@ -34,8 +34,8 @@ public sealed class GiveUpTests(PostgresServer postgres)
         await using RedisServer redis = new();
         string connection = await redis.GetConnectionStringAsync();
         ServerPorts ports = ServerPorts.Find();
-        await using (ServerProcessHandle founder = await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "1", "--shards", "4"))
-            Assert.Equal(0, await founder.TerminateAsync());
+        await using (HostedServer founder = await HostedServer.StartAsync(ports, data.Path, "--nodes", "1", "--shards", "4"))
+            await founder.StopAsync();
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
             ServerProcessHandle.Arguments(ports, data.Path, "--ledger-folder", Path.Combine(data.Path, "ledger")),
             new Dictionary<string, string>

@@ -14,10 +14,10 @@ public sealed class PortChangeTests
         using DataFolder data = new();
         ServerPorts before = ServerPorts.Find(), after = ServerPorts.Find();
         BlobId id;
-        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(before, data.Path, "--nodes", "4", "--shards", "10"))
+        await using (HostedServer server = await HostedServer.StartAsync(before, data.Path, "--nodes", "4", "--shards", "10"))
         {
             id = (await new WalrusTestClient(server.Gateway).StoreAsync(new byte[500], epochs: 5)).BlobId;
-            Assert.Equal(0, await server.TerminateAsync());
+            await server.StopAsync();
         }
 
         // A node with an empty disk asks the others for slivers as soon as it wakes.
@@ -25,13 +25,13 @@ public sealed class PortChangeTests
         // The program on the old port may be another network, or silent as here.
         using TcpListener other = new(IPAddress.Loopback, before.NodeBase);
         other.Start();
-        await using ServerProcessHandle moved = await ServerProcessHandle.StartAsync(after, data.Path);
+        await using HostedServer moved = await HostedServer.StartAsync(after, data.Path);
         LedgerInfo info = await new LedgerClient(moved.Gateway).GetInfoAsync();
         Assert.Equal(Enumerable.Range(after.NodeBase, 4), info.Members.Select(static member => member.Url.Port).Order());
         WalrusTestClient client = new(moved.Gateway);
         Assert.Equal(500, (await client.ReadAsync(id)).Length);
         await client.StoreAsync(new byte[600], epochs: 5);
         Assert.False(other.Pending());
-        Assert.Equal(0, await moved.TerminateAsync());
+        await moved.StopAsync();
     }
 }

@@ -72,8 +72,8 @@ public sealed class StartRefusalTests : IDisposable
     public async Task A_key_of_the_network_that_is_missing_or_damaged()
     {
         string[] arguments = [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size)];
-        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(arguments, environment: null))
-            Assert.Equal(0, await server.TerminateAsync());
+        await using (HostedServer server = await HostedServer.StartAsync(arguments, environment: null))
+            await server.StopAsync();
         foreach (string name in new[] { "gateway.account.key", "node-1.protocol.key" })
         {
             string key = Path.Combine(_data.Path, "keys", name);

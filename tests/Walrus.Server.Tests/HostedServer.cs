@@ -1,0 +1,63 @@
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Walrus.Hosting;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+
+namespace Walrus.Server.Tests;
+
+/// <summary>
+/// The server's host inside the test's process, with real options, files and sockets. Its code is compiled once for all tests, so it starts
+/// in a fraction of the time. Tests of kills, signals, exit codes and output use <see cref="ServerProcessHandle"/>.
+/// </summary>
+internal sealed class HostedServer(ServerOptions options, ServerProcess process, IHost host) : IAsyncDisposable
+{
+    private bool _isStopped;
+
+    public HttpClient Gateway { get; } = new() { BaseAddress = new Uri($"http://127.0.0.1:{options.GatewayPort}"), Timeout = TimeSpan.FromMinutes(2) };
+
+    public static Task<HostedServer> StartAsync(ServerPorts ports, string data, params string[] more) =>
+        StartAsync(ServerProcessHandle.Arguments(ports, data, more), environment: null);
+
+    public static async Task<HostedServer> StartAsync(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
+            builder.Configuration[name.Replace("__", ":", StringComparison.Ordinal)] = value;
+        Assert.Equal(0, await new ServerCommand().RunAsync([.. arguments], given =>
+        {
+            builder.Configuration.AddInMemoryCollection(given);
+            return Task.FromResult(0);
+        }));
+        ServerOptions options = ServerOptions.From(builder.Configuration);
+        ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, CancellationToken.None);
+        WalrusServer.Configure(builder, options, process);
+        IHost host = builder.Build();
+        await host.StartAsync();
+        return new HostedServer(options, process, host);
+    }
+
+    /// <summary>Stops as on SIGTERM and closes the data folder. Fails where the program would have ended by itself.</summary>
+    public async Task StopAsync()
+    {
+        bool gaveUp = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
+        Exception? failure = WalrusServer.FailureOf(host);
+        await DisposeAsync();
+        Assert.False(gaveUp, $"The server stopped by itself. {failure}");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isStopped, true))
+            return;
+        Gateway.Dispose();
+        // On a busy machine the drain may run out of time, which the program does not count as a failure either.
+        await host.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await ((IAsyncDisposable)host).DisposeAsync();
+        await process.DisposeAsync();
+        using SqliteConnection grainState = new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(options.DataFolder!, OrleansDefaults.FileName) }.ConnectionString);
+        SqliteConnection.ClearPool(grainState);
+    }
+}
