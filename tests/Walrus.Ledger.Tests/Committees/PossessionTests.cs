@@ -3,6 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Tests.Support;
 
 namespace Walrus.Ledger.Tests;
 
