@@ -51,6 +51,9 @@ internal static unsafe class Compression<TWord, TLanes>
             CompressOne(state, message, counter, isLast);
         else if (TLanes.HasRegistersForPairs)
             PairCompression<TWord, TLanes>.InRegisters(state, message, counter, isLast);
+        // Leaves of two bytes are soon looked up: compiling another method for them would only delay a start.
+        else if (counter is > 3 and <= sizeof(ulong))
+            PairCompression<TWord, TLanes>.OfOneWord(state, message, counter);
         else
             PairCompression<TWord, TLanes>.InMemory(state, message, counter, isLast);
     }

@@ -39,7 +39,11 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
     }
 
     /// <summary>Whether every symbol of the groups equals <paramref name="previous"/>, as the padding of small blobs does.</summary>
-    public static bool Repeat(in Workspace<TWord> work, int groups, in SymbolBatch symbols, byte* previous)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static bool Repeat(in Workspace<TWord> work, int groups, in SymbolBatch symbols, byte* previous) =>
+        (symbols.SymbolSize == 0 || *previous == *work.Lefts[0]) && AllEqual(work, groups, symbols, previous);
+
+    private static bool AllEqual(in Workspace<TWord> work, int groups, in SymbolBatch symbols, byte* previous)
     {
         ReadOnlySpan<byte> symbol = new(previous, symbols.SymbolSize);
         for (int lane = 0; lane < groups * TLanes.Count; lane++)
@@ -96,7 +100,9 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
             word++;
         }
 
-        for (; word < Compression<TWord, TLanes>.MessageWords; word++)
-            message[word] = TLanes.Broadcast(0);
+        for (; word % 4 != 0; word++)
+            message[word] = default;
+        for (TWord* quad = message + word; quad < message + Compression<TWord, TLanes>.MessageWords; quad += 4)
+            quad[0] = quad[1] = quad[2] = quad[3] = TLanes.Broadcast(0);
     }
 }

@@ -47,17 +47,17 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
     /// word before it.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static void Mix(TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, in MixedWords words)
+    public static void Mix(TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, in MixedWords words, bool areZero = false)
     {
         // Places are spelled out, because the compiler would spend an instruction on each reference.
         int second = (first + 1) % 4;
-        TWord x1 = Sum(v[first], message, words.X1, b1), x2 = Sum(v[second], message, words.X2, b2);
+        TWord x1 = Sum(v[first], message, words.X1, b1, areZero), x2 = Sum(v[second], message, words.X2, b2, areZero);
         TWord y1 = TLanes.Rotate32(TLanes.Xor(x1, v[12 + (first + 3 * shift) % 4])), y2 = TLanes.Rotate32(TLanes.Xor(x2, v[12 + (second + 3 * shift) % 4]));
         TWord z1 = TLanes.Add(y1, v[8 + (first + 2 * shift) % 4]), z2 = TLanes.Add(y2, v[8 + (second + 2 * shift) % 4]);
         b1 = TLanes.Rotate24(TLanes.Xor(b1, z1));
         b2 = TLanes.Rotate24(TLanes.Xor(b2, z2));
-        x1 = Sum(x1, message, words.Y1, b1);
-        x2 = Sum(x2, message, words.Y2, b2);
+        x1 = Sum(x1, message, words.Y1, b1, areZero);
+        x2 = Sum(x2, message, words.Y2, b2, areZero);
         v[first] = x1;
         v[second] = x2;
         y1 = TLanes.Rotate16(TLanes.Xor(y1, x1));
@@ -70,6 +70,16 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
         v[8 + (second + 2 * shift) % 4] = z2;
         b1 = TLanes.Rotate63(TLanes.Xor(b1, z1));
         b2 = TLanes.Rotate63(TLanes.Xor(b2, z2));
+    }
+
+    /// <summary>As <see cref="Mix"/> for a message of one word, which only the functions that take it have to read.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void MixShort(TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, byte* schedule, int taker)
+    {
+        if (taker == first)
+            Mix(v, first, ref b1, ref b2, shift, message, new MixedWords(schedule, 4 * shift + first, 4 * shift + (first + 1) % 4));
+        else
+            Mix(v, first, ref b1, ref b2, shift, message, default, areZero: true);
     }
 
     /// <summary>Folds the working state, of which the words b are given, into the chaining value.</summary>
@@ -87,7 +97,8 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static TWord Sum(TWord a, TWord* message, nint word, TWord b) => TLanes.Add(TLanes.Add(a, *(TWord*)((byte*)message + word * TLanes.Count)), b);
+    private static TWord Sum(TWord a, TWord* message, nint word, TWord b, bool isZero) =>
+        TLanes.Add(isZero ? a : TLanes.Add(a, *(TWord*)((byte*)message + word * TLanes.Count)), b);
 }
 
 /// <summary>The entries of a round's schedule for two of its eight mixing functions, read once for both groups.</summary>

@@ -93,4 +93,34 @@ internal static unsafe class PairCompression<TWord, TLanes>
         MixingInMemory<TWord, TLanes>.End(v, state, v4, v5, v6, v7);
         MixingInMemory<TWord, TLanes>.End(w, state + 8, w4, w5, w6, w7);
     }
+
+    /// <summary>As <see cref="InMemory"/> for whole messages of up to eight bytes: most additions of their words add zero, and are left out.</summary>
+    [SkipLocalsInit]
+    public static void OfOneWord(TWord* state, TWord* message, ulong counter)
+    {
+        byte* memory = stackalloc byte[MixingInMemory<TWord, TLanes>.Size];
+        TWord* v = MixingInMemory<TWord, TLanes>.Align(memory), w = v + MixingInMemory<TWord, TLanes>.Words;
+        TWord* message2 = message + Compression<TWord, TLanes>.MessageWords;
+        MixingInMemory<TWord, TLanes>.Begin(v, state, counter, isLast: true);
+        MixingInMemory<TWord, TLanes>.Begin(w, state + 8, counter, isLast: true);
+        TWord v4 = state[4], v5 = state[5], v6 = state[6], v7 = state[7];
+        TWord w4 = state[12], w5 = state[13], w6 = state[14], w7 = state[15];
+
+        byte* schedule = Mixing<TWord, TLanes>.Pointer(Schedule), takers = Mixing<TWord, TLanes>.Pointer(FirstWordTakers);
+        for (byte* end = schedule + Schedule.Length; schedule != end; schedule += Compression<TWord, TLanes>.MessageWords)
+        {
+            int taker = *takers++;
+            MixingInMemory<TWord, TLanes>.MixShort(v, 0, ref v4, ref v5, 0, message, schedule, taker);
+            MixingInMemory<TWord, TLanes>.MixShort(v, 2, ref v6, ref v7, 0, message, schedule, taker);
+            MixingInMemory<TWord, TLanes>.MixShort(w, 0, ref w4, ref w5, 0, message2, schedule, taker);
+            MixingInMemory<TWord, TLanes>.MixShort(w, 2, ref w6, ref w7, 0, message2, schedule, taker);
+            MixingInMemory<TWord, TLanes>.MixShort(v, 3, ref v4, ref v5, 1, message, schedule, taker);
+            MixingInMemory<TWord, TLanes>.MixShort(v, 1, ref v6, ref v7, 1, message, schedule, taker);
+            MixingInMemory<TWord, TLanes>.MixShort(w, 3, ref w4, ref w5, 1, message2, schedule, taker);
+            MixingInMemory<TWord, TLanes>.MixShort(w, 1, ref w6, ref w7, 1, message2, schedule, taker);
+        }
+
+        MixingInMemory<TWord, TLanes>.End(v, state, v4, v5, v6, v7);
+        MixingInMemory<TWord, TLanes>.End(w, state + 8, w4, w5, w6, w7);
+    }
 }
