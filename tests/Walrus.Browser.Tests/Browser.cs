@@ -5,7 +5,8 @@ namespace Walrus.Browser.Tests;
 /// <summary>Debian's chromium, one for all tests.</summary>
 public sealed class Browser : IAsyncLifetime
 {
-    private const string Chromium = "/usr/bin/chromium";
+    // The same engine without the toolbar, for which the full browser starts one more renderer with every window.
+    private const string Chromium = "/usr/bin/chromium-headless-shell";
 
     // No services of its own, and no traffic but that of the pages.
     private static readonly string[] Flags =
@@ -18,6 +19,8 @@ public sealed class Browser : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
+        // The default of 5 s is too short on a busy machine.
+        Assertions.SetDefaultExpectTimeout(30_000);
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Chromium, Args = Flags });
     }

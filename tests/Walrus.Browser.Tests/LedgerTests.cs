@@ -22,6 +22,8 @@ public sealed class LedgerTests(Browser browser, Network network)
         await Expect(page.GetByRole(AriaRole.Row, new() { NameRegex = new("^Supply") })).ToBeVisibleAsync(new() { Timeout = 30_000 });
 
         await page.GetByRole(AriaRole.Link, new() { Name = "Ledger" }).First.ClickAsync();
+        // A new page moves the focus to its heading, away from a field that was filled too early.
+        await Expect(page.GetByRole(AriaRole.Heading, new() { Name = "Ledger", Exact = true })).ToBeFocusedAsync();
         await page.GetByLabel("Block, transaction, account").FillAsync("1");
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator("h1")).ToHaveTextAsync("Block 1");
