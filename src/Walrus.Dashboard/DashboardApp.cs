@@ -5,6 +5,7 @@ using MudBlazor.Services;
 using Walrus.Client.Buffers;
 using Walrus.Client.Quilts;
 using Walrus.Dashboard.Auditing;
+using Walrus.Dashboard.Buckets;
 using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Development;
 using Walrus.Dashboard.Explorer;
@@ -63,6 +64,7 @@ public static class DashboardApp
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlobContents>(process));
         services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<StoredFiles>(process, viewer.GetRequiredService<LedgerBook>(), CreateQuiltFiles(process)));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<SliverSurvey>(process));
+        services.AddScoped<S3Session>().AddScoped<ObjectSurvey>();
         services.AddMudServices();
     }
 

@@ -1,3 +1,5 @@
+using Walrus.Dashboard.Buckets;
+
 namespace Walrus.Dashboard;
 
 /// <summary>The settings that the host gives the dashboard.</summary>
@@ -15,6 +17,8 @@ public sealed record DashboardOptions(int? GatewayPort)
 
     /// <summary>Path of the dashboard's pages, with a slash at both ends.</summary>
     public string BasePath { get; init; } = "/";
+
+    internal S3Location S3 { get; init; } = new();
 
     /// <summary>Address of the gateway for a browser that reached the dashboard under <paramref name="address"/>; null without one.</summary>
     public string? GatewayUrl(string address) => Gateway?.ToString().TrimEnd('/')

@@ -11,10 +11,12 @@ public sealed class Network : IAsyncLifetime
 
     private readonly DataFolder _data = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
-    private readonly int _port = ServerPorts.FindRow(1);
+    private readonly int _port = ServerPorts.FindRow(2);
     private ServerProcessHandle? _server;
 
     public Uri Dashboard { get; private set; } = null!;
+
+    public string Data => _data.Path;
 
     public HttpClient Gateway => _server!.Gateway;
 
@@ -38,7 +40,7 @@ public sealed class Network : IAsyncLifetime
     /// <summary>Starts the server, again on the same ports and data.</summary>
     public async Task StartAsync()
     {
-        _server = await ServerProcessHandle.StartAsync(_ports, _data.Path, "--nodes", "10", "--shards", "100", "--epoch", "1h", "--dashboard-port", $"{_port}", "--dashboard-url", $"http://127.0.0.1:{_port}/walrus/");
+        _server = await ServerProcessHandle.StartAsync(_ports, _data.Path, "--nodes", "10", "--shards", "100", "--epoch", "1h", "--s3-port", $"{_port + 1}", "--dashboard-port", $"{_port}", "--dashboard-url", $"http://127.0.0.1:{_port}/walrus/");
         // Its link is the first thing that the server says.
         string first = _server.Output.First();
         Assert.StartsWith(Banner, first, StringComparison.Ordinal);

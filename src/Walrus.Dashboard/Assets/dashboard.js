@@ -11,6 +11,13 @@ document.addEventListener('click', event => {
   document.getElementById('main').focus();
 }, true);
 
+// Copies the field beside the button. Pages without HTTPS have no navigator.clipboard.
+document.addEventListener('click', event => {
+  if (!event.target.matches?.('[data-copy]')) return;
+  event.target.parentElement.querySelector('input').select();
+  if (document.execCommand('copy')) event.target.firstChild.data = 'Copied';
+});
+
 // Style sheets that the first paint does not wait for.
 for (const late of document.querySelectorAll('link[data-late]')) {
   const use = () => { late.media = 'all'; };

@@ -14,10 +14,10 @@ internal static class SecurityHeaders
     public static void UseSecurityHeaders(this IApplicationBuilder app, DashboardOptions options) => app.Use((http, next) =>
     {
         IHeaderDictionary headers = http.Response.Headers;
-        // Files go from the browser straight to the gateway.
-        headers.ContentSecurityPolicy = options.GatewayUrl($"{http.Request.Scheme}://{http.Request.Host}") is { } gateway
-            ? $"{Policy} {new Uri(gateway).GetLeftPart(UriPartial.Authority)}"
-            : Policy;
+        // Files go from the browser straight to the gateway and to S3.
+        string page = $"{http.Request.Scheme}://{http.Request.Host}";
+        string?[] parts = [Policy, options.GatewayUrl(page) is { } gateway ? new Uri(gateway).GetLeftPart(UriPartial.Authority) : null, options.S3.PolicySource(page)];
+        headers.ContentSecurityPolicy = string.Join(' ', parts.OfType<string>());
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "no-referrer";
         return next(http);

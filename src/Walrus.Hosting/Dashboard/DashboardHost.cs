@@ -12,6 +12,7 @@ using Walrus.Dashboard;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.ServiceDefaults;
 
@@ -73,6 +74,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         builder.Services.AddWalrusDashboard(services, parts.Options with
         {
             GatewayPort = parts.GatewayPort,
+            S3 = parts.Options.S3 with { FindLocal = services.GetService<S3Host>() is { } s3 ? () => s3.LocalUrl : null },
             IsDevelopment = services.GetRequiredService<DevelopmentMode>().IsOn,
             BasePath = parts.PublicUrl is { } url ? $"{url.AbsolutePath.TrimEnd('/')}/" : "/",
         });

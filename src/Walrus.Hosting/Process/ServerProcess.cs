@@ -136,20 +136,22 @@ public sealed class ServerProcess : IAsyncDisposable
             NodeSettings = _options.NodeSettings,
             Account = account,
             Gateway = _options.Roles.HasFlag(ServerRoles.Gateway) ? OpenGateway(members) : null,
-            Dashboard = _options.Roles.HasFlag(ServerRoles.Dashboard) ? PlanDashboard() : null,
         };
         if (_options.Roles.HasFlag(ServerRoles.S3))
         {
             (S3Parts? s3, S3Obstacle) = S3Parts.Open(_options, _keys, SpoolFolder, _options.Dev ? members.Development() : null);
             Parts = Parts with { S3 = s3 };
         }
+
+        if (_options.Roles.HasFlag(ServerRoles.Dashboard))
+            Parts = Parts with { Dashboard = PlanDashboard() };
     }
 
     private DashboardParts PlanDashboard() =>
         new(DashboardEndpoint, _options.DashboardPort is not null, _options.Roles.HasFlag(ServerRoles.Gateway) ? _options.GatewayPort : null)
         {
             PublicUrl = _options.DashboardUrl,
-            Options = _options.DashboardOptions,
+            Options = _options.DashboardOptions with { S3 = new(_options.S3Url, S3Obstacle) },
         };
 
     /// <summary>The genesis in the journal if there is one, else the file, else a new one from the options.</summary>

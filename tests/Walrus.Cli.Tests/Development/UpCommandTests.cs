@@ -22,12 +22,13 @@ public sealed class UpCommandTests : IDisposable
         // Windows has no signal that reaches one process alone.
         if (OperatingSystem.IsWindows())
             return;
-        int port = FindFreePort();
-        using Process up = Start("up", "--json", "--", "--data", _folder.Of("data"), "--nodes", "1", "--shards", "4", "--gateway-port", Text(port), "--node-base-port", Text(FindFreePort()), "--dashboard-port", Text(FindFreePort()));
+        int port = FindFreePort(), s3 = FindFreePort();
+        using Process up = Start("up", "--json", "--", "--data", _folder.Of("data"), "--nodes", "1", "--shards", "4", "--gateway-port", Text(port), "--node-base-port", Text(FindFreePort()), "--s3-port", Text(s3), "--dashboard-port", Text(FindFreePort()));
         using CancellationTokenSource limit = new(Patience);
         JsonElement ready = await ReadObjectAsync(up.StandardOutput, limit.Token);
         string url = ready.GetProperty("url").GetString()!;
         Assert.Equal($"http://127.0.0.1:{port}", url);
+        Assert.Equal($"http://127.0.0.1:{s3}", ready.GetProperty("s3").GetString());
         using Process store = Start("store", _folder.Write("file", [1, 2, 3]), "--url", url, "--wallet", ready.GetProperty("wallet").GetString()!, "--trace-cli", $"file={_folder.Of("trace")}");
         Assert.Contains("blob id", await store.StandardOutput.ReadToEndAsync(limit.Token), StringComparison.Ordinal);
         await store.WaitForExitAsync(limit.Token);

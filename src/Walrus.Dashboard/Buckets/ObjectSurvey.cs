@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using Walrus.Client.S3;
+using Walrus.Core.Identifiers;
+using Walrus.Dashboard.Contents;
+using Walrus.Dashboard.Views;
+
+namespace Walrus.Dashboard.Buckets;
+
+/// <summary>The safety of an object in one sentence, with the blob that it is about.</summary>
+internal sealed record ObjectSafety(Level Level, string Sentence, BlobId? Blob = null, string? Note = null)
+{
+    /// <summary>"4 would do" holds for any four: it counts the nodes with the fewest shards.</summary>
+    public static ObjectSafety Of(BlobId blob, IReadOnlyList<NodeSlivers> nodes, int shardsToRead)
+    {
+        int holders = nodes.Count(static node => node.Present?.Length == node.Shards.Length), shards = 0;
+        int enough = 1 + nodes.Select(static node => node.Shards.Length).Order().TakeWhile(count => (shards += count) < shardsToRead).Count();
+        Level level = holders == nodes.Count ? Level.Good : CountPresent(nodes) >= shardsToRead ? Level.Warning : Level.Alarm;
+        return new ObjectSafety(level, $"{holders} of {Words.Count(nodes.Count, "node")} {(holders == 1 ? "has" : "have")} it, {enough} would do", blob);
+    }
+
+    public static int CountPresent(IEnumerable<NodeSlivers> nodes) => nodes.Sum(static node => node.Present?.Length ?? 0);
+}
+
+/// <summary>Asks the nodes about the objects that one viewer sees. Files of the same quilt share one survey.</summary>
+internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : IDisposable
+{
+    private const int MaxBlobs = 16, ObjectsAtOnce = 4;
+
+    private readonly SemaphoreSlim _turns = new(ObjectsAtOnce);
+    private readonly CancellationTokenSource _leaving = new();
+    private readonly Dictionary<BlobId, Task<ImmutableArray<NodeSlivers>>> _answers = [];
+    private string? _moment;
+
+    /// <summary>The object is as safe as its weakest blob. Answers of the nodes are reused while <paramref name="moment"/> stays the same.</summary>
+    public async Task<ObjectSafety> AskAsync(string bucket, string key, int shardsToRead, string moment, CancellationToken cancellationToken)
+    {
+        await _turns.WaitAsync(cancellationToken);
+        try
+        {
+            S3PlacementBody placement = await session.Client.GetPlacementAsync(bucket, key, cancellationToken);
+            if (placement.BlobIds is [])
+                return placement.IsWaiting ? new(Level.Notice, "In the database, waiting for a quilt") : new(Level.Good, "Empty, so only its name is stored");
+
+            List<(BlobId Blob, ImmutableArray<NodeSlivers> Nodes)> blobs = [];
+            foreach (BlobId blob in placement.BlobIds.Take(MaxBlobs).Select(static id => BlobId.Parse(id)))
+                blobs.Add((blob, await AskAsync(blob, moment).WaitAsync(cancellationToken)));
+            (BlobId weakest, ImmutableArray<NodeSlivers> nodes) = blobs.MinBy(static blob => ObjectSafety.CountPresent(blob.Nodes));
+            ObjectSafety safety = ObjectSafety.Of(weakest, nodes, shardsToRead);
+            return placement switch
+            {
+                { IsWaiting: true } => safety with { Level = safety.Level == Level.Good ? Level.Notice : safety.Level, Note = "a part still waits in the database" },
+                { BlobIds.Length: > MaxBlobs and int count } => safety with { Note = $"the weakest of the first {MaxBlobs} of its {count} blobs" },
+                { BlobIds.Length: > 1 and int count } => safety with { Note = $"the weakest of its {count} blobs" },
+                _ => safety,
+            };
+        }
+        finally
+        {
+            _turns.Release();
+        }
+    }
+
+    public void Dispose() => _leaving.Cancel();
+
+    private Task<ImmutableArray<NodeSlivers>> AskAsync(BlobId blob, string moment)
+    {
+        if (_moment != moment)
+            _answers.Clear();
+        _moment = moment;
+        return _answers.GetValueOrDefault(blob) ?? (_answers[blob] = slivers.AskAsync(blob, _leaving.Token));
+    }
+}

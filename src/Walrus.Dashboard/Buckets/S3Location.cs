@@ -1,0 +1,25 @@
+namespace Walrus.Dashboard.Buckets;
+
+/// <summary>The addresses of S3, for the dashboard and for browsers.</summary>
+/// <param name="PublicUrl">The value of <c>--s3-url</c>.</param>
+/// <param name="Obstacle">The reason why this process has no S3 although its roles include it.</param>
+internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null)
+{
+    /// <summary>Finds the S3 of this process, which starts after the dashboard; null if the process has none.</summary>
+    public Func<Uri?>? FindLocal { get; init; }
+
+    public Uri? Endpoint => FindLocal is null ? PublicUrl : FindLocal();
+
+    /// <summary>The reason why there is no endpoint.</summary>
+    public string Absence => FindLocal is not null ? "S3 is starting. This page resumes automatically."
+        : Obstacle is not null ? $"S3 is off: {Obstacle.TrimEnd('.')}."
+        : "This process does not serve S3. Add s3 to its --roles, or name the server that does with --s3-url.";
+
+    /// <summary>The address for a browser that reached the dashboard at <paramref name="dashboard"/>.</summary>
+    public Uri? ForBrowser(string dashboard) => PublicUrl
+        ?? (Endpoint is { } local && Uri.TryCreate(dashboard, UriKind.Absolute, out Uri? page) ? new UriBuilder(local) { Host = page.Host }.Uri : null);
+
+    /// <summary>The same for a content security policy. A page that loads while S3 starts cannot know its port yet.</summary>
+    public string? PolicySource(string dashboard) => ForBrowser(dashboard)?.GetLeftPart(UriPartial.Authority)
+        ?? (FindLocal is not null && Uri.TryCreate(dashboard, UriKind.Absolute, out Uri? page) ? $"http://{page.Host}:*" : null);
+}

@@ -1,0 +1,77 @@
+using Bunit;
+using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Server.ProtectedBrowserStorage;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.S3;
+using Walrus.Dashboard.Buckets;
+using Walrus.Dashboard.Contents;
+using Walrus.Dashboard.Pages;
+using Walrus.Dashboard.Tests.Pages;
+using Walrus.Dashboard.Views;
+
+namespace Walrus.Dashboard.Tests.Buckets;
+
+public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
+{
+    [Theory]
+    [InlineData(null, Level.Notice, "No blob")]
+    [InlineData(0ul, Level.Alarm, "does not cover")]
+    [InlineData(335ul, Level.Warning, "only 13 d 23 h")]
+    [InlineData(336ul, Level.Good, "14 days")]
+    [InlineData(ulong.MaxValue, Level.Good, "over 100 years")]
+    public void The_balance_warns_below_14_days(ulong? hours, Level level, string words)
+    {
+        BalanceOutlook outlook = BalanceOutlook.Of(new S3StatusBody(Key: null!, "", Balance: 1, CostPerEpoch: 1, hours, LastSnapshot: null, []), epochMs: 3_600_000);
+        Assert.Equal(level, outlook.Level);
+        Assert.Contains(words, outlook.Sentence, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(7, Level.Good, "3 of 3 nodes have it, 3 would do")]
+    [InlineData(1, Level.Warning, "2 of 3 nodes have it, 3 would do")]
+    [InlineData(0, Level.Alarm, "2 of 3 nodes have it, 3 would do")]
+    public void Safety_counts_shards_and_not_just_nodes(int present, Level level, string sentence)
+    {
+        NodeSlivers[] nodes = [new(default, "a", [.. Enumerable.Range(0, 7)], [.. Enumerable.Range(0, present)]), new(default, "b", [7, 8], [7, 8]), new(default, "c", [9], [9])];
+        ObjectSafety safety = ObjectSafety.Of(default, nodes, shardsToRead: 4);
+        Assert.Equal((level, sentence), (safety.Level, safety.Sentence));
+    }
+
+    [Fact]
+    public void Browsers_get_the_public_address_or_their_own_host()
+    {
+        Uri inside = new("http://127.0.0.1:9"), outside = new("https://s3.example");
+        S3Location local = new() { FindLocal = () => inside }, proxied = local with { PublicUrl = outside };
+        Assert.Equal("http://box.example:9", local.PolicySource("http://box.example:8/path/"));
+        Assert.Equal((inside, outside), (proxied.Endpoint, proxied.ForBrowser("http://box.example")));
+        Assert.Equal("http://box.example:*", new S3Location { FindLocal = static () => null }.PolicySource("http://box.example:8"));
+        Assert.Null(new S3Location().PolicySource("http://box.example:8"));
+    }
+
+    [Theory]
+    [InlineData(null, null, "--s3-url")]
+    [InlineData(null, "it needs PostgreSQL", "S3 is off: it needs PostgreSQL.")]
+    [InlineData("https://s3.example", null, "could read your key")]
+    public async Task The_page_says_why_it_has_no_sign_in(string? url, string? obstacle, string words)
+    {
+        Use(new DashboardOptions(GatewayPort: null) { Gateway = new("http://localhost/files"), S3 = new(url is null ? null : new Uri(url), obstacle) });
+        IRenderedComponent<BucketsPage> page = await ShowAsync<BucketsPage>();
+        Assert.Contains(words, page.Find(".empty").TextContent, StringComparison.Ordinal);
+        Assert.Empty(page.FindAll("form"));
+    }
+
+    [Fact]
+    public async Task A_dashboard_without_S3_signs_in_at_the_named_one_and_shows_the_account_to_fund()
+    {
+        Use(new DashboardOptions(GatewayPort: null) { S3 = new((await Live.Network.ListenAsync()).S3) });
+        IRenderedComponent<BucketsPage> page = await ShowAsync<BucketsPage>(until: "form");
+        await page.Find("input").ChangeAsync(new ChangeEventArgs { Value = Live.Network.S3.AccessKey });
+        await page.Find("[type=password]").ChangeAsync(new ChangeEventArgs { Value = Live.Network.S3.SecretKey });
+        await page.Find("form").SubmitAsync();
+        Assert.Matches("^walrus send-wal --to 0x[0-9a-f]{64} ", (await page.WaitForElementAsync(".cost pre", TimeSpan.FromSeconds(30))).TextContent);
+    }
+
+    private void Use(DashboardOptions options) =>
+        Services.AddSingleton(options).AddSingleton<IDataProtectionProvider>(new EphemeralDataProtectionProvider()).AddScoped<ProtectedSessionStorage>();
+}
