@@ -42,6 +42,9 @@ internal sealed class S3Environment
         ("S3_ENDPOINT_URL", Url),
         ("MC_HOST_walrus", $"{_endpoint.Scheme}://{_accessKey}:{_secretKey}@{_endpoint.Authority}"),
         ("RCLONE_CONFIG_WALRUS_TYPE", "s3"), ("RCLONE_CONFIG_WALRUS_PROVIDER", "Other"), ("RCLONE_CONFIG_WALRUS_ENDPOINT", Url), ("RCLONE_CONFIG_WALRUS_ENV_AUTH", "true"),
+
+        // Older versions of rclone would ask for private objects, which a public bucket refuses.
+        ("RCLONE_CONFIG_WALRUS_ACL", "bucket-owner-full-control"),
     ];
 
     public static Uri? FindEndpoint(string text) => NetworkOptions.Find(text) is { PathAndQuery: "/", UserInfo: "", Fragment: "" } url ? url : null;
