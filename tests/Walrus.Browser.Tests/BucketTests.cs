@@ -4,8 +4,8 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The page Buckets from signing in to deleting, in one window.</summary>
-public sealed class BucketTests(Browser browser, Network network)
+/// <summary>The page Buckets from signing in to deleting, in one window. It has its own server, so that S3's keepers add no blobs to the other tests' network.</summary>
+public sealed class BucketTests(Browser browser, Network network) : IClassFixture<Network>
 {
     private const string OddFolder = "a//b/../c+d %2F&é", OddName = "<img src=x> é+%41 #?.txt";
 
