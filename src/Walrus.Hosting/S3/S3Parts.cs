@@ -31,7 +31,8 @@ internal sealed record S3Parts(S3Options Options, IPEndPoint? Endpoint = null)
     public static (S3Parts? Parts, string? Obstacle) Open(ServerOptions options, KeyRing keys, string spoolFolder, Ed25519Account? sponsor)
     {
         bool isTemporary = options is { Journal: StorageKind.Memory, Ledger: null };
-        string? postgres = isTemporary ? null : options.S3Connection ?? options.PostgresConnection;
+        string? shared = options.IsCluster || options.Journal == StorageKind.Postgres ? options.PostgresConnection : null;
+        string? postgres = isTemporary ? null : options.S3Connection ?? shared;
         if (postgres is null && !isTemporary && (options.IsCluster || options.DataFolder is null))
             return Off($"{(options.IsCluster ? "a cluster" : "a process without a data folder")} needs PostgreSQL for its names; set ConnectionStrings:{ServerOptions.S3Name}");
         if (!isTemporary && keys.BucketsFile is null && options.Seed is null)

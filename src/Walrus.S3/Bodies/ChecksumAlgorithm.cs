@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Hashing;
@@ -136,6 +137,8 @@ internal sealed class ChecksumAlgorithm
 /// <summary>Computes the length, the MD5 and further checksums of bytes as they pass.</summary>
 internal sealed class Digests(params ChecksumAlgorithm?[] algorithms) : IDisposable
 {
+    private const int MinParallelBytes = 128 << 10;
+
     private readonly Dictionary<ChecksumAlgorithm, ChecksumAlgorithm.Hasher> _hashers = algorithms.OfType<ChecksumAlgorithm>()
         .Union([ChecksumAlgorithm.Md5]).ToDictionary(static algorithm => algorithm, static algorithm => new ChecksumAlgorithm.Hasher(algorithm));
 
@@ -146,6 +149,21 @@ internal sealed class Digests(params ChecksumAlgorithm?[] algorithms) : IDisposa
         Length += bytes.Length;
         foreach (ChecksumAlgorithm.Hasher hasher in _hashers.Values)
             hasher.Append(bytes);
+    }
+
+    /// <summary>MD5 takes longer than all other work on an arriving body, so a second processor does it for long runs.</summary>
+    public Task AppendAsync(ReadOnlySequence<byte> bytes)
+    {
+        if (bytes.Length >= MinParallelBytes)
+            return Task.Run(AppendAll);
+        AppendAll();
+        return Task.CompletedTask;
+
+        void AppendAll()
+        {
+            foreach (ReadOnlyMemory<byte> segment in bytes)
+                Append(segment.Span);
+        }
     }
 
     public byte[] Get(ChecksumAlgorithm algorithm) => _hashers[algorithm].GetValue();

@@ -74,7 +74,7 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
         byte[]? md5 = request.Header("Content-MD5") is { } text ? ChecksumAlgorithm.Md5.Decode(text, "Content-MD5", "InvalidDigest") : null;
         byte[]? checksum = Decode(algorithm is null ? null : request.Header(algorithm.Header));
         long? announced = Length;
-        await (IsChunked ? CopyChunksAsync(Take) : CopyPlainAsync(Take));
+        await (IsChunked ? CopyChunksAsync(sink, digests) : CopyPlainAsync(sink, digests));
 
         if (digests.Length < announced)
             throw Incomplete($"The body ends after {digests.Length} of {announced} bytes.");
@@ -84,27 +84,21 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
             algorithm!.Require(sent, digests.Get(algorithm));
 
         byte[]? Decode(string? value) => value is null ? null : algorithm?.Decode(value, algorithm.Header, "InvalidRequest");
-
-        ValueTask Take(ReadOnlyMemory<byte> bytes)
-        {
-            digests.Append(bytes.Span);
-            return digests.Length > announced ? throw Incomplete($"The body is longer than the announced {announced} bytes.") : sink(bytes);
-        }
     }
 
-    private async Task CopyPlainAsync(ByteSink sink)
+    private async Task CopyPlainAsync(ByteSink sink, Digests digests)
     {
         bool isSigned = _form != SignatureV4.UnsignedPayload;
         if (isSigned && (_form.Length != 2 * SHA256.HashSizeInBytes || !_form.All(char.IsAsciiHexDigit)))
             throw S3Exception.InvalidValue(PayloadHeader, _form, $"a SHA-256 in hex, {SignatureV4.UnsignedPayload}, {SignedChunks}, {SignedTrailer} or {UnsignedChunks}");
 
         using IncrementalHash? hash = isSigned ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
-        await CopyBytesAsync(long.MaxValue, sink, hash);
+        await CopyBytesAsync(long.MaxValue, sink, digests, hash);
         if (hash?.GetHashAndReset().SequenceEqual(Convert.FromHexString(_form)) == false)
             throw new S3Exception(400, "XAmzContentSHA256Mismatch", $"The body does not have the SHA-256 that {PayloadHeader} names.");
     }
 
-    private async Task CopyChunksAsync(ByteSink sink)
+    private async Task CopyChunksAsync(ByteSink sink, Digests digests)
     {
         SignatureChain? chain = _form == UnsignedChunks ? null : signatures ?? throw S3Exception.AccessDenied("Signed chunks need a signed request.");
         using IncrementalHash? hash = chain is null ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -114,7 +108,9 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
             string[] head = (await ReadLineAsync() ?? throw Incomplete("The body ends before its last chunk.")).Split(";chunk-signature=", 2);
             if (!long.TryParse(head[0], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out size) || size < 0)
                 throw Incomplete("A chunk does not start with its size in hex.");
-            if (await CopyBytesAsync(size, sink, hash) < size || (size > 0 && await ReadLineAsync() != ""))
+            if (size > Length - digests.Length)
+                throw Incomplete($"The body is longer than the announced {Length} bytes.");
+            if (await CopyBytesAsync(size, sink, digests, hash) < size || (size > 0 && await ReadLineAsync() != ""))
                 throw Incomplete($"A chunk does not have the {size} bytes that it announces.");
             chain?.VerifyChunk(hash!.GetHashAndReset(), head.ElementAtOrDefault(1));
         }
@@ -142,7 +138,7 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
     }
 
     /// <summary>Copies up to <paramref name="count"/> bytes, and returns how many there were.</summary>
-    private async ValueTask<long> CopyBytesAsync(long count, ByteSink sink, IncrementalHash? hash)
+    private async ValueTask<long> CopyBytesAsync(long count, ByteSink sink, Digests digests, IncrementalHash? hash)
     {
         long copied = 0;
         for (bool hasEnded = false; copied < count && !hasEnded;)
@@ -150,6 +146,7 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
             ReadResult read = await ReadAsync();
             ReadOnlySequence<byte> bytes = read.Buffer.Slice(0, Math.Min(count - copied, read.Buffer.Length));
             (copied, hasEnded) = (copied + bytes.Length, read.IsCompleted);
+            Task digesting = digests.AppendAsync(bytes);
             try
             {
                 foreach (ReadOnlyMemory<byte> segment in bytes)
@@ -160,6 +157,7 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
             }
             finally
             {
+                await digesting;
                 _reader.AdvanceTo(bytes.End);
             }
         }

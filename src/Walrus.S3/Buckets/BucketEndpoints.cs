@@ -44,7 +44,7 @@ internal sealed class BucketEndpoints(NameDatabase names, S3Options options, Net
             throw S3Exception.NotImplemented($"the bucket setting {unknown.Name.LocalName}");
         }
 
-        await names.WriteAsync(async db =>
+        await names.WriteAsync(request, async db =>
         {
             if (await db.FindBucketAsync(bucket.Name) is not { } existing)
                 await db.InsertBucketAsync(bucket);
@@ -64,7 +64,7 @@ internal sealed class BucketEndpoints(NameDatabase names, S3Options options, Net
 
     public async Task DeleteAsync(S3Request request)
     {
-        await names.WriteAsync(db => db.DeleteBucketAsync(request.Bucket));
+        await names.WriteAsync(request, db => db.DeleteBucketAsync(request.Bucket));
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 

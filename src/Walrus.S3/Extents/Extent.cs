@@ -37,7 +37,7 @@ internal static class ExtentTable
         long? blob = placement is null ? null : await db.ClaimBlobAsync(bucket, placement, extent.Length);
         await db.ExecuteAsync(
             "INSERT INTO extent (id, bucket, refs, length, created, sealed_key, blob, first_column, end_column, data) VALUES ($1, $2, 1, $3, $4, $5, $6, $7, $8, $9)",
-            id, bucket, extent.Length, db.Now, extent.SealedKey, blob, placement?.Columns?.Start.Value, placement?.Columns?.End.Value, extent.Data);
+            id, bucket, extent.Length, db.Now, extent.SealedKey, blob, placement?.Columns?.Start, placement?.Columns?.End, extent.Data);
         return id;
     }
 
@@ -49,7 +49,7 @@ internal static class ExtentTable
 
         await db.ExecuteAsync(
             "UPDATE extent SET data = NULL, blob = $2, first_column = $3, end_column = $4 WHERE id = $1",
-            extent.Id, await db.ClaimBlobAsync(bucket, placement, extent.Length), placement.Columns?.Start.Value, placement.Columns?.End.Value);
+            extent.Id, await db.ClaimBlobAsync(bucket, placement, extent.Length), placement.Columns?.Start, placement.Columns?.End);
         if (old is { } blob)
             await db.ReleaseBlobAsync(blob, extent.Length);
     }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Networks;
+using Walrus.S3.Addressing;
 
 namespace Walrus.S3.Names;
 
@@ -45,6 +46,14 @@ internal sealed partial class NameDatabase(ISqlEngine engine, S3Options options,
             throw NoteFailure(failure);
         }
     }
+
+    /// <summary>A write for a client. If that has given up, it may have sent a newer write since, which this one must not undo.</summary>
+    public Task<T> WriteAsync<T>(S3Request request, Func<SqlSession, Task<T>> write) =>
+        WriteAsync(db => request.Aborted.IsCancellationRequested ? Task.FromCanceled<T>(request.Aborted) : write(db));
+
+    /// <inheritdoc cref="WriteAsync{T}(S3Request, Func{SqlSession, Task{T}})"/>
+    public Task WriteAsync(S3Request request, Func<SqlSession, Task> write) =>
+        WriteAsync(db => request.Aborted.IsCancellationRequested ? Task.FromCanceled(request.Aborted) : write(db));
 
     public async Task<T> WriteAsync<T>(Func<SqlSession, Task<T>> write)
     {
@@ -144,7 +153,7 @@ internal sealed partial class NameDatabase(ISqlEngine engine, S3Options options,
         if (await db.FindAsync("SELECT owner FROM state", static row => row.GetString(0)) is var found && found != owner)
         {
             throw S3Exception.ServiceUnavailable(
-                $"The S3 database belongs to {found}, but this process has {owner}. Give it the buckets.key that the database was created with.");
+                $"The S3 database belongs to {found}, but this process has {owner}. Give it the matching buckets.key, or another database.");
         }
 
         await db.ExecuteAsync("COMMIT");

@@ -77,6 +77,7 @@ internal abstract class SqlSession(DbConnection connection) : IAsyncDisposable
         null => DBNull.Value,
         bool flag => flag ? 1L : 0L,
         int number => (long)number,
+        SliverIndex column => (long)column.Value,
         Epoch epoch => (long)epoch.Value,
         DateTimeOffset time => time.ToUnixTimeMilliseconds(),
         ObjectId id => BcsFormat.ToBytes(id),

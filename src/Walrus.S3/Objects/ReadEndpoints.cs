@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
@@ -16,6 +17,8 @@ namespace Walrus.S3.Objects;
 /// <summary>GetObject, HeadObject, and the other questions about one object.</summary>
 internal sealed class ReadEndpoints(NameDatabase names, ContentReader reader)
 {
+    private const int FlushBytes = 256 << 10;
+
     private static readonly string[] Attributes = ["ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize"];
 
     public async Task GetAsync(S3Request request)
@@ -39,7 +42,7 @@ internal sealed class ReadEndpoints(NameDatabase names, ContentReader reader)
         }
 
         if (hasBody)
-            await reader.CopyToAsync(content, bytes => request.Response.Body.WriteAsync(bytes, request.Aborted), request.Aborted);
+            await reader.CopyToAsync(content, bytes => SendAsync(request, bytes), request.Aborted);
     }
 
     public async Task GetAttributesAsync(S3Request request)
@@ -88,6 +91,16 @@ internal sealed class ReadEndpoints(NameDatabase names, ContentReader reader)
     }
 
     private Task<StoredObject> FindAsync(S3Request request) => names.ReadAsync(db => db.GetObjectAsync(request.Bucket, request.Key));
+
+    /// <summary>The first bytes start the answer. Later frames are sent several at a time, because each flush wakes the socket's thread.</summary>
+    private static async ValueTask SendAsync(S3Request request, ReadOnlyMemory<byte> bytes)
+    {
+        PipeWriter writer = request.Response.BodyWriter;
+        if (request.Response.HasStarted && writer.CanGetUnflushedBytes && writer.UnflushedBytes + bytes.Length < FlushBytes)
+            writer.Write(bytes.Span);
+        else
+            await writer.WriteAsync(bytes, request.Aborted);
+    }
 
     /// <summary>Sets status and headers. Returns the bytes to send; null for "not modified".</summary>
     private static ByteRange? Announce(S3Request request, StoredObject found)

@@ -27,7 +27,7 @@ internal sealed class WriteEndpoints(NameDatabase names, ContentStore store, Cop
         ChecksumAlgorithm algorithm = request.Body.Algorithm ?? ChecksumAlgorithm.Default;
         PendingPart content = await store.ReceiveAsync(request, algorithm);
         ObjectSummary stored = await names.WriteAsync(
-            async db => await db.PutObjectAsync(request, StoredObject.Of(request.Key, Now, await content(db), algorithm, headers)));
+            request, async db => await db.PutObjectAsync(request, StoredObject.Of(request.Key, Now, await content(db), algorithm, headers)));
 
         request.Response.Headers.ETag = stored.ETag;
         request.Response.Headers[algorithm.Header] = stored.Checksum;
@@ -53,7 +53,7 @@ internal sealed class WriteEndpoints(NameDatabase names, ContentStore store, Cop
         PendingPart? content = bucket.IsPublic == request.Bucket.IsPublic && algorithm == source.Summary.Algorithm
             ? null
             : await copier.CopyAsync(request, bucket, source, new ByteRange(0, source.Summary.Size), algorithm);
-        ObjectSummary stored = await names.WriteAsync(async db =>
+        ObjectSummary stored = await names.WriteAsync(request, async db =>
         {
             if (content is not null)
                 return await db.PutObjectAsync(request, StoredObject.Of(request.Key, Now, await content(db), algorithm, headers));
@@ -68,7 +68,7 @@ internal sealed class WriteEndpoints(NameDatabase names, ContentStore store, Cop
     public async Task DeleteAsync(S3Request request)
     {
         ObjectHeaders.RefuseMissingFeatures(request);
-        await names.WriteAsync(db => DeleteAsync(db, request.Bucket, request.Key, request.Header("If-Match")));
+        await names.WriteAsync(request, db => DeleteAsync(db, request.Bucket, request.Key, request.Header("If-Match")));
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -80,7 +80,7 @@ internal sealed class WriteEndpoints(NameDatabase names, ContentStore store, Cop
             throw S3Exception.MalformedXml($"A request deletes 1 to {S3Request.MaxPageSize} objects, and each needs a Key of valid Unicode.");
 
         List<XElement> results = [];
-        await names.WriteAsync(async db =>
+        await names.WriteAsync(request, async db =>
         {
             foreach (XElement entry in entries)
                 results.Add(await DeleteEntryAsync(db, request.Bucket, entry));

@@ -32,7 +32,7 @@ internal sealed class MultipartEndpoints(NameDatabase names, ContentStore store,
         };
 
         MultipartUpload upload = new(Id: 0, request.Key, Guid.CreateVersion7(Now).ToString("N"), Now, algorithm, isComposite, ObjectHeaders.Read(request));
-        await names.WriteAsync(async db =>
+        await names.WriteAsync(request, async db =>
         {
             await db.RequireBucketAsync(request.Bucket);
             await db.InsertUploadAsync(request.Bucket, upload);
@@ -81,7 +81,7 @@ internal sealed class MultipartEndpoints(NameDatabase names, ContentStore store,
     public async Task CompleteAsync(S3Request request)
     {
         XElement list = Parse(await request.Body.ReadDocumentAsync(checksumCoversBody: false), "CompleteMultipartUpload");
-        ObjectSummary stored = await names.WriteAsync(async db =>
+        ObjectSummary stored = await names.WriteAsync(request, async db =>
         {
             // A client whose answer was lost repeats the request.
             if (await db.FindObjectAsync(request.Bucket, request.Key) is { } current && current.Upload == request.Query["uploadId"]
@@ -106,7 +106,7 @@ internal sealed class MultipartEndpoints(NameDatabase names, ContentStore store,
 
     public async Task AbortAsync(S3Request request)
     {
-        await names.WriteAsync(async db => await db.DeleteUploadAsync((await db.GetUploadAsync(request)).Id));
+        await names.WriteAsync(request, async db => await db.DeleteUploadAsync((await db.GetUploadAsync(request)).Id));
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -124,7 +124,7 @@ internal sealed class MultipartEndpoints(NameDatabase names, ContentStore store,
         return (await names.ReadAsync(db => db.GetUploadAsync(request)), (int)number);
     }
 
-    private Task<Part> CommitPartAsync(S3Request request, int number, PendingPart content) => names.WriteAsync(async db =>
+    private Task<Part> CommitPartAsync(S3Request request, int number, PendingPart content) => names.WriteAsync(request, async db =>
     {
         MultipartUpload upload = await db.GetUploadAsync(request);
         Part part = await content(db) with { Number = number };

@@ -1,0 +1,53 @@
+using Microsoft.Extensions.Configuration;
+using Walrus.Client.Founding;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.S3;
+
+namespace Walrus.Hosting.Tests.S3;
+
+public sealed class S3PartsTests : IDisposable
+{
+    private readonly string _data = Directory.CreateTempSubdirectory("walrus-s3-").FullName;
+
+    public void Dispose() => Directory.Delete(_data, recursive: true);
+
+    [Theory]
+    [InlineData("S3AccessKey=id", "give both")]
+    [InlineData("S3AccessKey=id|S3SecretKey=hush", "at least 8")]
+    [InlineData("S3AccessKey=a/b|S3SecretKey=hush-hush", "slashes")]
+    [InlineData("S3Inline=1MiB", "256KiB")]
+    [InlineData("S3Domain=https://example.com", "host name")]
+    [InlineData("S3Url=https://example.com/s3", "signatures cover the path")]
+    public void A_wrong_option_is_explained_without_the_secret(string settings, string words)
+    {
+        string message = Assert.Throws<OptionException>(() => Parse(settings)).Message;
+
+        Assert.Contains(words, message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hush", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_cluster_without_PostgreSQL_has_no_S3()
+    {
+        ServerOptions cluster = Parse("Roles=all") with { IsCluster = true };
+
+        Assert.Contains("needs PostgreSQL", FindObstacle(cluster), StringComparison.Ordinal);
+        Assert.Throws<OptionException>(() => FindObstacle(cluster with { Roles = ServerRoles.S3 }));
+        Assert.Null(FindObstacle(cluster with { S3Connection = "Host=127.0.0.1" }));
+    }
+
+    [Fact]
+    public void A_lost_key_is_not_replaced()
+    {
+        ServerOptions options = Parse("Roles=all");
+        Directory.CreateDirectory(Path.Combine(_data, "s3"));
+
+        Assert.Contains("restore it from a backup", FindObstacle(options), StringComparison.Ordinal);
+        Assert.False(File.Exists(Path.Combine(options.KeysFolder!, "buckets.key")));
+    }
+
+    private string? FindObstacle(ServerOptions options) => S3Parts.Open(options, new KeyRing(options.KeysFolder, seed: null), _data, sponsor: null).Obstacle;
+
+    private ServerOptions Parse(string settings) => ServerOptions.From(new ConfigurationBuilder()
+        .AddCommandLine([.. settings.Split('|').Append($"Data={_data}").Select(static setting => $"Walrus:{setting}")]).Build());
+}

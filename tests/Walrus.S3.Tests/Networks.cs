@@ -1,0 +1,43 @@
+using Walrus.S3.Tests;
+using Walrus.Servers;
+using Walrus.Testing;
+
+[assembly: AssemblyFixture(typeof(Networks))]
+
+namespace Walrus.S3.Tests;
+
+public enum Database { Sqlite, Postgres }
+
+/// <summary>One shared network for each database, and fresh ones for tests that move the clock or break something.</summary>
+public sealed class Networks : IAsyncDisposable
+{
+    private readonly Dictionary<Database, Lazy<Task<WalrusNetwork>>> _shared;
+    private int _names;
+
+    public Networks() =>
+        _shared = Enum.GetValues<Database>().ToDictionary(static database => database, database => new Lazy<Task<WalrusNetwork>>(() => StartAsync(database)));
+
+    public static TheoryData<Database> Both => [Database.Sqlite, Database.Postgres];
+
+    public PostgresServer Postgres { get; } = new();
+
+    /// <summary>With 10 shards, a quilt holds six files and a blob 1.8 MB.</summary>
+    public async Task<WalrusNetwork> StartAsync(Database database, TimeSpan? epoch = null) => await WalrusNetwork.StartAsync(new()
+    {
+        Nodes = 4,
+        Epoch = epoch ?? TimeSpan.FromDays(30),
+        S3Connection = database == Database.Postgres ? await Postgres.CreateDatabaseAsync(NewName()) : null,
+    });
+
+    public async Task<TestBucket> CreateBucketAsync(Database database = Database.Sqlite, bool isPublic = false) =>
+        await TestBucket.CreateAsync(await _shared[database].Value, NewName(), isPublic);
+
+    public string NewName() => $"test{Interlocked.Increment(ref _names)}";
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (Lazy<Task<WalrusNetwork>> network in _shared.Values.Where(static network => network.IsValueCreated))
+            await (await network.Value).DisposeAsync();
+        await Postgres.DisposeAsync();
+    }
+}

@@ -1,0 +1,128 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using System.Xml.Linq;
+using Amazon.Runtime;
+using Amazon.S3;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.S3;
+using Walrus.Ledger.Objects;
+using Walrus.S3.Addressing;
+using Walrus.S3.Extents;
+using Walrus.S3.Names;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests;
+
+/// <summary>A bucket as the holder of one key sees it; without a key, requests are not signed.</summary>
+public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credentials? Key)
+{
+    public static async Task<TestBucket> CreateAsync(WalrusNetwork network, string name = "bucket", bool isPublic = false)
+    {
+        TestBucket bucket = new(network, name, new S3Credentials(network.S3.AccessKey, network.S3.SecretKey));
+        (await bucket.SendAsync("PUT ", headers: $"x-amz-acl: {(isPublic ? "public-read" : "private")}")).Is("200");
+        return bucket;
+    }
+
+    public static byte[] Bytes(int length, int seed = 0)
+    {
+        byte[] bytes = new byte[length];
+        new Random(length + seed).NextBytes(bytes);
+        return bytes;
+    }
+
+    /// <summary>Sends "METHOD key?query". Headers are "name: value", separated by bars.</summary>
+    public Task<Reply> SendAsync(string line, byte[]? body = null, string headers = "")
+    {
+        string[] words = line.Split(' ', 2), target = words[1].Split('?', 2);
+        HttpRequestMessage request = new S3Signer(new Uri(Network.S3.Url), Key?.AccessKey ?? "", Key?.SecretKey ?? "", TimeProvider.System).CreateRequest(
+            new HttpMethod(words[0]), target[0].StartsWith('/') ? target[0] : $"/{Name}/{target[0]}", S3Request.ParseQuery(target.ElementAtOrDefault(1)),
+            headers.Split('|', StringSplitOptions.RemoveEmptyEntries).Select(static header => header.Split(": ", 2)).ToDictionary(static field => field[0], static field => field[1]),
+            body);
+        if (Key is null)
+            request.Headers.Remove("Authorization");
+        return SendAsync(request);
+    }
+
+    public async Task<Reply> SendAsync(HttpRequestMessage request)
+    {
+        using HttpClient http = new(Network.S3.CreateHandler());
+        using HttpResponseMessage response = await http.SendAsync(request);
+        return new Reply(
+            (int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(),
+            response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated)
+                .ToDictionary(static header => header.Key, static header => header.Value.ToString(), StringComparer.OrdinalIgnoreCase));
+    }
+
+    public async Task<Reply> PutAsync(string key, byte[] bytes, string headers = "") => (await SendAsync($"PUT {key}", bytes, headers)).Is("200");
+
+    public async Task<Reply> GetAsync(string target, string headers = "") => (await SendAsync($"GET {target}", headers: headers)).Is("200");
+
+    public async Task AssertHoldsAsync(string key, byte[] expected) => Assert.True((await GetAsync(key)).Body.AsSpan().SequenceEqual(expected), $"'{key}' has other bytes.");
+
+    public async Task DeleteAsync(string key) => (await SendAsync($"DELETE {key}")).Is("204");
+
+    public async Task<string[]> ListAsync() => (await GetAsync("")).All("Key");
+
+    public async Task<string> StartUploadAsync(string key, string headers = "") => (await SendAsync($"POST {key}?uploads", headers: headers)).Is("200").All("UploadId")[0];
+
+    public Task<Reply> CompleteAsync(string key, string upload, (int Number, string ETag)[] parts, string headers = "") => SendAsync(
+        $"POST {key}?uploadId={upload}",
+        new XElement("CompleteMultipartUpload", parts.Select(static part => new XElement("Part", new XElement("PartNumber", part.Number), new XElement("ETag", part.ETag))))
+            .ToString().ToUtf8(),
+        headers);
+
+    public async Task<TestBucket> WithNewKeyAsync(string query)
+    {
+        S3KeyBody key = (await SendAsync($"POST /_walrus/keys?{query}")).Is("200").Json(S3Json.Default.S3KeyBody);
+        return this with { Key = new S3Credentials(key.AccessKey, key.SecretKey!) };
+    }
+
+    public AmazonS3Client CreateSdk(bool pathStyle = true) => new(Key!.AccessKey, Key.SecretKey, new AmazonS3Config
+    {
+        ServiceURL = Network.S3.Url,
+        AuthenticationRegion = "us-east-1",
+        ForcePathStyle = pathStyle,
+        MaxErrorRetry = 0,
+        HttpClientFactory = new InMemory(Network.S3.CreateHandler()),
+    });
+
+    internal T Service<T>() where T : notnull => Network.Services(0).GetRequiredService<T>();
+
+    internal async Task<S3PlacementBody> LocateAsync(string key) => (await GetAsync($"{key}?walrus")).Json(S3Json.Default.S3PlacementBody);
+
+    /// <summary>The blob objects of the S3 account on the ledger: its snapshots, or all others.</summary>
+    internal BlobObject[] OwnedBlobs(bool snapshots = false) =>
+        [.. Service<BlobAccount>().ListBlobs().SelectMany(static page => page).Where(blob => blob.Attributes?.Find("s3-snapshot") is not null == snapshots)];
+
+    /// <summary>Lets time pass in steps, as it does for a keeper that is woken often.</summary>
+    public async Task WaitAsync(int minutes)
+    {
+        for (; minutes > 0; minutes -= 5)
+            await Network.Clock.AdvanceAsync(TimeSpan.FromMinutes(Math.Min(minutes, 5)));
+    }
+
+    private sealed class InMemory(HttpMessageHandler handler) : HttpClientFactory
+    {
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => new(handler);
+    }
+}
+
+public sealed record Reply(int Status, byte[] Body, Dictionary<string, string> Headers)
+{
+    public string Text => Encoding.UTF8.GetString(Body);
+
+    /// <summary>The status, followed by the code of an error.</summary>
+    public string Outcome => Status >= 400 && Body.Length > 0 ? $"{Status} {All("Code")[0]}" : $"{Status}";
+
+    public Reply Is(string outcome)
+    {
+        Assert.True(Outcome == outcome, $"Expected {outcome}, but got {Outcome}. {(Status >= 400 ? Text : "")}");
+        return this;
+    }
+
+    public string[] All(string element) => [.. XElement.Parse(Text, LoadOptions.PreserveWhitespace).Descendants()
+        .Where(found => found.Name.LocalName == element).Select(static found => found.Value)];
+
+    public T Json<T>(JsonTypeInfo<T> type) => JsonSerializer.Deserialize(Body, type)!;
+}
