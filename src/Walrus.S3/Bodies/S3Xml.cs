@@ -5,7 +5,6 @@ using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Text;
 using Walrus.S3.Addressing;
-using static Walrus.S3.Bodies.S3Xml;
 
 namespace Walrus.S3.Bodies;
 

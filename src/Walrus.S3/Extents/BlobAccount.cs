@@ -1,5 +1,4 @@
 using System.Threading.RateLimiting;
-using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Http;

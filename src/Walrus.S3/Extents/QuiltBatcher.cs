@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Encoding;
-using Walrus.S3.Buckets;
 
 namespace Walrus.S3.Extents;
 

@@ -25,10 +25,10 @@ internal sealed partial class BucketGrain(
     BucketKeeper keeper, AccountKeeper account, NameSnapshots snapshots, S3Metrics metrics, NetworkClock clock, IHostApplicationLifetime lifetime,
     ILogger<BucketGrain> logger) : Grain, IBucketGrain
 {
-    // A store that finds no quorum has paid for its registration all the same.
+    // A store that finds no quorum has paid for its registration all the same. The pause doubles up to three times.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
 
-    private readonly Dictionary<string, DateTimeOffset> _pausedUntil = [];
+    private readonly Dictionary<string, (int Count, DateTimeOffset RetryAt)> _failures = [];
 
     public async Task<bool> KeepAsync()
     {
@@ -49,7 +49,8 @@ internal sealed partial class BucketGrain(
     /// <summary>A chore that fails does not hold up the others.</summary>
     private async Task<int> RunAsync(string chore, Func<Task<int>> run, TimeSpan retryPause)
     {
-        if (clock.GetUtcNow() < _pausedUntil.GetValueOrDefault(chore))
+        (int failures, DateTimeOffset retryAt) = _failures.GetValueOrDefault(chore);
+        if (clock.GetUtcNow() < retryAt)
             return 0;
 
         try
@@ -60,15 +61,15 @@ internal sealed partial class BucketGrain(
                 return await run();
             });
             metrics.CountChore(chore, "done", items);
-            _pausedUntil.Remove(chore);
+            _failures.Remove(chore);
             return items;
         }
         catch (Exception failure) when (!lifetime.ApplicationStopping.IsCancellationRequested)
         {
             metrics.CountChore(chore, "failed", 1);
-            if (!_pausedUntil.ContainsKey(chore))
+            if (failures == 0)
                 LogFailure(chore, this.GetPrimaryKeyLong(), failure.Message);
-            _pausedUntil[chore] = clock.GetUtcNow() + retryPause;
+            _failures[chore] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)));
             return 0;
         }
     }

@@ -1,5 +1,3 @@
-using Walrus.Ledger.State;
-
 namespace Walrus.S3.Names;
 
 /// <summary>The tables, which are the same in SQLite and PostgreSQL. docs/reference/s3.md explains them.</summary>
@@ -8,6 +6,9 @@ internal static class NameSchema
     /// <summary>The tables that snapshots save, each with the column that is 0 in rows that they leave out. Ids are unique across all of them.</summary>
     public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables =
         [("access_key", "id"), ("bucket", "id"), ("object", "id"), ("upload", "id"), ("part", "id"), ("extent", "id"), ("blob", "bucket")];
+
+    // A later migration adds the triggers of its own tables.
+    private const int FirstSavedTables = 7;
 
     // Append a step for each change, and never edit a released one. A new column needs a default, so that older snapshots still load.
     private static readonly Func<ISqlEngine, string>[] Migrations = [CreateTables];
@@ -61,6 +62,6 @@ internal static class NameSchema
         CREATE INDEX blob_dying ON blob (touched) WHERE 2 * live <= size;
 
         {engine.CreateFunctions}
-        {string.Join(";\n", SavedTables.Take(7).Select(saved => engine.TrackChanges(saved.Table, saved.Filter)))}
+        {string.Join(";\n", SavedTables.Take(FirstSavedTables).Select(saved => engine.TrackChanges(saved.Table, saved.Filter)))}
         """;
 }

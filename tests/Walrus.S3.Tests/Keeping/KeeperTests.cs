@@ -1,7 +1,6 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Walrus.Client.Ledger;
 using Walrus.Client.S3;
 using Walrus.Core.Encoding;
 using Walrus.Ledger.Commands;

@@ -2,10 +2,8 @@ using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Walrus.Client.S3;
-using Walrus.S3.Buckets;
 using Walrus.S3.Extents;
 using Walrus.S3.Names;
-using Walrus.S3.Objects;
 
 namespace Walrus.S3.Tests.Objects;
 

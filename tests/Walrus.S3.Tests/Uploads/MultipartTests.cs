@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Transfer;
 using Walrus.Client.S3;
-using Walrus.S3.Bodies;
 
 namespace Walrus.S3.Tests.Uploads;
 
