@@ -4,7 +4,7 @@ using Walrus.S3.Listing;
 
 namespace Walrus.S3.Names;
 
-/// <summary>The names of a cluster, in the schema <c>walrus_s3</c>. All settings are local to a transaction, so a pooler may sit in between.</summary>
+/// <summary>The names of a cluster, in the schema <c>walrus_s3</c>. Its settings are local to each transaction.</summary>
 internal sealed class PostgresEngine(string connectionString) : ISqlEngine
 {
     // The server ends the session of a frozen process, which would otherwise keep the write lock. Statistics lag behind a bucket that fills
@@ -20,7 +20,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
 
     // Later keywords win, so these are defaults. A few gateways must fit into PostgreSQL's 100 connections.
     private readonly NpgsqlDataSource _source = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(
-        $"Maximum Pool Size=16;Timeout=10;Command Timeout=20;No Reset On Close=true;{connectionString}"));
+        $"Maximum Pool Size=16;Timeout=10;Command Timeout=20;No Reset On Close=true;Max Auto Prepare=100;{connectionString}"));
 
     public bool MayExist => true;
 

@@ -52,6 +52,7 @@ public sealed class KeeperTests(Networks networks)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.WaitAsync(minutes: 1);
         string upload = await bucket.StartUploadAsync("open");
         string etag = (await bucket.PutAsync($"open?uploadId={upload}&partNumber=1", TestBucket.Bytes(100_000))).Headers["ETag"];
         (await bucket.SendAsync("PUT damaged", TestBucket.Bytes(2_000_000), "x-amz-checksum-crc32: AAAAAA==")).Is("400 BadDigest");

@@ -29,7 +29,8 @@ public sealed class OutageTests(Networks networks)
             link.State = LinkState.Open;
 
             // The keeper may still be waiting on a connection from the outage.
-            await bucket.SendAsync("HEAD key");
+            for (int retries = 0; (await bucket.SendAsync("HEAD key")).Status == 503; retries++)
+                Assert.InRange(retries, 0, 20);
             await bucket.AssertHoldsAsync("key", [1]);
         }
 
