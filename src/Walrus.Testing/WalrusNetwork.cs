@@ -389,13 +389,5 @@ public sealed class WalrusNetwork : IAsyncDisposable
     }
 }
 
-/// <summary>The addresses at which a test network listens.</summary>
-/// <param name="Gateway">Publisher, aggregator, ledger API and development controls.</param>
-public sealed record WalrusAddresses(Uri Gateway)
-{
-    /// <summary>The S3 interface.</summary>
-    public Uri S3 { get; init; } = null!;
-}
-
 /// <summary>An assertion about a network failed. The message has the seed and the faults that were injected.</summary>
 public sealed class WalrusAssertionException(string message, Exception? innerException = null) : Exception(message, innerException);

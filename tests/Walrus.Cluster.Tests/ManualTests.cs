@@ -15,7 +15,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
     private readonly DataFolder _folder = new();
 
     [Fact]
-    public async Task Readme()
+    public async Task Readme_and_S3()
     {
         Dictionary<string, string> places = new()
         {
@@ -29,7 +29,8 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         // The folder is a clone as far as the page looks at it. Its first command has a terminal of its own.
         shell.Paste($"cd {_folder.Path}\ncp -r {ManualPage.Repository}/docs .\ncp docs/images/dashboard-overview-light.png picture.jpg\n");
         shell.Paste($"serve() {{ dotnet {BesideTests("Walrus.Server.dll")} & {Healthy}}}\n");
-        foreach (PageSection section in ManualPage.Read("../README.md"))
+        shell.Paste($"walrus() {{ dotnet {BesideTests("walrus.dll")} \"$@\"; }}\n");
+        foreach (PageSection section in ManualPage.Read("../README.md").Concat(ManualPage.Read("s3.md")))
             shell.Paste(section.Commands);
         shell.Paste("stop\n");
         await shell.RunAsync();
@@ -83,6 +84,9 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
             ["Walrus__GatewayPort"] = Text(ports.Gateway),
             ["Walrus__DashboardPort"] = Text(ServerPorts.FindRow(1)),
             ["Walrus__S3Port"] = Text(ServerPorts.FindRow(1)),
+            ["Walrus__S3Port"] = Text(ServerPorts.FindRow(1)),
+            ["AWS_EC2_METADATA_DISABLED"] = "true",
+            ["RESTIC_CACHE_DIR"] = Path.Combine(_folder.Path, "restic"),
             ["Walrus__NodeBasePort"] = Text(ports.NodeBase),
             ["WALRUS_URL"] = $"http://127.0.0.1:{ports.Gateway}",
         });
