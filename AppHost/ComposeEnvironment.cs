@@ -16,8 +16,6 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
     private const string Database = "postgres", Password = "${POSTGRES_PASSWORD:?is missing from .env}";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private bool HasDatabase => network.Topology == Topology.Postgres;
-
     public static void Add(IDistributedApplicationBuilder builder, NetworkSettings network)
     {
         ComposeEnvironment compose = new(network);
@@ -30,11 +28,12 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
         string folder = context.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory();
         string secrets = WriteSecrets(folder);
         Map services = [], volumes = [], files = [];
-        if (HasDatabase)
-            (services[Database], volumes[Database]) = (DescribeDatabase(), new Map());
+        (services[Database], volumes[Database]) = (DescribeDatabase(), new Map());
         foreach (ContainerResource container in context.Model.Resources.OfType<ContainerResource>())
         {
             string[] own = ["genesis.bin", .. Directory.GetFiles(Path.Combine(secrets, "keys"), $"{container.Name}.*.key").Order().Select(static key => $"keys/{Path.GetFileName(key)}")];
+            if (ServesS3(container))
+                own = [.. own, "keys/buckets.key"];
             services[container.Name] = await DescribeAsync(container, own, context);
             foreach (ContainerMountAnnotation volume in container.Annotations.OfType<ContainerMountAnnotation>())
                 volumes[volume.Source!] = new Map();
@@ -59,11 +58,12 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
         File.WriteAllText(Path.Combine(secrets, ".gitignore"), "*\n");
         NetworkFolder.Prepare(network with { Data = secrets });
         string variables = Path.Combine(folder, ".env"), draft = Path.Combine(secrets, ".env");
-        if (!File.Exists(variables))
+        string kept = File.Exists(variables) ? File.ReadAllText(variables) : network.Topology == Topology.Azure ? "TABLES=\nBLOBS=\n" : "";
+        if (!kept.Contains("POSTGRES_PASSWORD", StringComparison.Ordinal))
         {
-            File.WriteAllText(draft, HasDatabase ? $"POSTGRES_PASSWORD={RandomNumberGenerator.GetHexString(48)}\n" : "TABLES=\nBLOBS=\n");
+            File.WriteAllText(draft, $"POSTGRES_PASSWORD={RandomNumberGenerator.GetHexString(48)}\n{kept}");
             SetMode(draft, OwnerOnly);
-            File.Move(draft, variables);
+            File.Move(draft, variables, overwrite: true);
         }
 
         return secrets;
@@ -77,6 +77,8 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             throw new DistributedApplicationException($"The settings of {container.Name} cannot be published.", failure);
         Dictionary<string, int?> ports = container.ResolveEndpoints().ToDictionary(static port => port.Endpoint.Name, static port => port.TargetPort.Value);
         IEnumerable<string> awaited = container.Annotations.OfType<WaitAnnotation>().Select(static wait => wait.Resource.Name);
+        if (network.Topology == Topology.Postgres || ServesS3(container))
+            awaited = awaited.Append(Database);
         Map service = new()
         {
             ["image"] = network.Image,
@@ -86,15 +88,19 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             ["environment"] = configuration.EnvironmentVariables.ToDictionary(static variable => variable.Key, variable => Resolve(variable.Value, ports)),
             ["volumes"] = container.Annotations.OfType<ContainerMountAnnotation>().Select(static volume => $"{volume.Source}:{volume.Target}"),
             ["secrets"] = secrets.Select(secret => new { source = Path.GetFileName(secret), target = network.In(secret) }),
-            ["depends_on"] = awaited.Concat(HasDatabase ? [Database] : []).ToDictionary(static name => name, static _ => new { condition = "service_healthy" }),
+            ["depends_on"] = awaited.ToDictionary(static name => name, static _ => new { condition = "service_healthy" }),
             // The image has bash, but neither curl nor wget.
             ["healthcheck"] = HealthCheck("bash", "-c", $@"exec 3<>/dev/tcp/127.0.0.1/{ports["http"]} && printf 'GET /health HTTP/1.0\r\n\r\n' >&3 && head -1 <&3 | grep -q ' 200 '"),
         };
-        // The gateway pays for every store and the dashboard has no login, so both start out on loopback.
-        if (ports.TryGetValue("dashboard", out int? dashboard))
-            service["ports"] = new[] { $"${{GATEWAY_BIND:-127.0.0.1}}:{ports["http"]}:{ports["http"]}", $"127.0.0.1:{dashboard}:{dashboard}" };
+        // The gateway pays for every store and the dashboard has no login, so all ports start out on loopback.
+        if (ports.ContainsKey("dashboard"))
+            service["ports"] = new[] { Expose("http", "${GATEWAY_BIND:-127.0.0.1}"), Expose("dashboard", "127.0.0.1"), Expose("s3", "${S3_BIND:-127.0.0.1}") };
         return service;
+
+        string Expose(string endpoint, string address) => $"{address}:{ports[endpoint]}:{ports[endpoint]}";
     }
+
+    private static bool ServesS3(ContainerResource container) => container.GetEndpoint("s3").Exists;
 
     private Map DescribeDatabase() => new()
     {
@@ -112,7 +118,7 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
     /// <summary>Replaces the expressions of Aspire's manifest with their values under Compose.</summary>
     private static string Resolve(string text, Dictionary<string, int?> ports) => ManifestExpression().Replace(text, match => match.Groups[1].Value.Split('.') switch
     {
-        ["walrusdb", "connectionString"] => $"Host={Database};Username=postgres;Password={Password};Database=walrus;Maximum Pool Size=10",
+        ["walrusdb" or "s3db", "connectionString"] => $"Host={Database};Username=postgres;Password={Password};Database=walrus;Maximum Pool Size=10",
         [string name, "connectionString"] => $"${{{name.ToUpperInvariant()}:?is missing from .env}}",
         [_, "bindings", string endpoint, "targetPort"] => $"{ports[endpoint]}",
         _ => throw new DistributedApplicationException($"{match.Value} has no value under Docker Compose."),

@@ -21,8 +21,12 @@ internal static class NetworkFolder
                 RequireSame(BcsFormat.FromBytes<Genesis>(File.ReadAllBytes(network.GenesisFile)), network);
             else
                 Found(network);
+
+            // The folders of older networks lack this key.
+            if (network.S3Database is not null)
+                new KeyRing(network.KeysFolder, seed: null).Buckets();
         }
-        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or ProtocolException)
+        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or ProtocolException or InvalidDataException)
         {
             throw new SettingException($"Walrus:Data {network.Data}: {unusable.Message}");
         }

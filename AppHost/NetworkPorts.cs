@@ -24,6 +24,8 @@ internal static class NetworkPorts
                where Uri.IsWellFormedUriString(url, UriKind.Absolute)
                select (new Uri(url).Port, name),
         ];
+        if (network is { S3Database: not null, S3Port: int s3 })
+            ports = ports.Append((s3, "Walrus:S3Port"));
         string[] taken = [.. ports.Where(port => IsTaken(network.Bind, port.Port)).DistinctBy(static port => port.Option)
             .Select(static port => $"Port {port.Port} is taken. Stop the program that listens there, or choose another port with --{port.Option}=…")];
         if (taken.Length > 0)

@@ -41,6 +41,12 @@ internal sealed record NetworkSettings
     /// <summary>Port of the network's dashboard.</summary>
     public required int DashboardPort { get; init; }
 
+    /// <summary>Port of S3; null: a free one.</summary>
+    public int? S3Port { get; init; }
+
+    /// <summary>Name of the connection string of the PostgreSQL database for S3's names; null when there is none, and so no S3.</summary>
+    public string? S3Database { get; init; }
+
     /// <summary>Port of storage node 0.</summary>
     public required int NodeBasePort { get; init; }
 
@@ -74,6 +80,7 @@ internal sealed record NetworkSettings
         Topology topology = TopologyOf(section, isPublished ? Topology.Postgres : Topology.Local);
         if (isPublished && topology == Topology.Local)
             throw new SettingException("Walrus:Topology local: files of one machine cannot be published. Expected postgres or azure.");
+        bool hasS3Database = isPublished ? topology == Topology.Azure : builder.Configuration.GetConnectionString("s3db") is not null;
         NetworkSettings settings = new()
         {
             Topology = topology,
@@ -83,6 +90,9 @@ internal sealed record NetworkSettings
             Epoch = EpochOf(section),
             GatewayPort = Number(section, "GatewayPort", 31415, 1, 65535),
             DashboardPort = Number(section, "DashboardPort", 31416, 1, 65535),
+            // A network with another gateway port may run beside one that has the usual ports.
+            S3Port = !isPublished && section["S3Port"] is null && section["GatewayPort"] is not null ? null : Number(section, "S3Port", 31417, 1, 65535),
+            S3Database = hasS3Database ? "s3db" : topology == Topology.Postgres ? "walrusdb" : null,
             NodeBasePort = Number(section, "NodeBasePort", 9185, 1, 65535 - 150),
             Bind = AddressOf(section, isPublished ? "0.0.0.0" : "127.0.0.1"),
             // The user of the image owns this folder, and so a new volume that is mounted there.

@@ -37,7 +37,7 @@ for (int index = 0; index < network.Nodes; index++)
 
 IResourceBuilder<ProjectResource> gateway = AddServer(
     "gateway", network.GatewayPort,
-    "--roles", "gateway,dashboard", "--gateway-port", Text(network.GatewayPort), "--dashboard-port", Text(network.DashboardPort))
+    "--roles", "gateway,dashboard,s3", "--gateway-port", Text(network.GatewayPort), "--dashboard-port", Text(network.DashboardPort))
     .WithExternalHttpEndpoints()
     .WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = (url.Url + "/v1/ledger/info", "Ledger"))
     // Added after the line that opens endpoints to the world: the dashboard has no login.
@@ -45,6 +45,14 @@ IResourceBuilder<ProjectResource> gateway = AddServer(
     .WithUrlForEndpoint("dashboard", static url => url.DisplayText = "Dashboard of the network");
 foreach (IResourceBuilder<ProjectResource> node in nodes)
     gateway.WaitFor(node);
+
+if (network.S3Database is { } names)
+{
+    gateway.WithHttpEndpoint(network.S3Port, network.S3Port, "s3", "Walrus__S3Port", isProxied: false)
+        .WithUrlForEndpoint("s3", static url => url.DisplayText = "S3");
+    if (!shared.Connections.Any(connection => connection.Resource.Name == names))
+        gateway.WithReference(builder.AddConnectionString(names));
+}
 
 if (builder.ExecutionContext.IsRunMode)
 {

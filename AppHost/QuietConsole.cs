@@ -17,6 +17,9 @@ internal static class QuietConsole
             .AddFilter("Aspire.Hosting.Dcp.DcpHost", LogLevel.Error));
         gateway.OnResourceReady(static (resource, _, _) =>
         {
+            Console.WriteLine(resource.GetEndpoint("s3") is { Exists: true } s3
+                ? $"s3: {s3.Url}"
+                : "s3: off, because a cluster needs PostgreSQL for its names; set ConnectionStrings:s3db");
             Console.WriteLine($"ready: {resource.GetEndpoint("dashboard").Url}");
             return Task.CompletedTask;
         });

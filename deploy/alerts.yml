@@ -97,3 +97,31 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: All capacity is sold in {{ printf "%.0f" $value }} days.
+
+      - alert: WalrusS3FundsLow
+        expr: walrus_s3_funded_time_seconds < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The S3 account can extend its blobs by only {{ humanizeDuration $value }}.
+
+      - alert: WalrusS3NamesUnsaved
+        expr: walrus_s3_unsaved_time_seconds > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: S3 names have changed, and their last snapshot is {{ humanizeDuration $value }} old.
+
+      - alert: WalrusS3ChoresFail
+        expr: increase(walrus_s3_chores_total{result="failed"}[10m]) > 0
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: The S3 chore {{ $labels.chore }} keeps failing on {{ $labels.instance }}.
+
+      # The series starts with the first loss, which increase() would miss.
+      - alert: WalrusS3ObjectsLost
+        expr: walrus_s3_chores_total{result="lost"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: S3 objects are lost; the log of {{ $labels.instance }} names their blobs.

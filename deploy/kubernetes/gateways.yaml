@@ -9,6 +9,8 @@ spec:
   ports:
     - name: http
       port: 31415
+    - name: s3
+      port: 31417
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -55,7 +57,7 @@ spec:
       containers:
         - name: walrus
           image: walrus-server
-          args: ["--roles", "gateway", "--gateway-port", "31415", "--admin-token-file", "/admin/admin-token"]
+          args: ["--roles", "gateway,s3", "--gateway-port", "31415", "--s3-port", "31417", "--admin-token-file", "/admin/admin-token"]
           envFrom:
             - configMapRef:
                 name: settings
@@ -76,6 +78,8 @@ spec:
           ports:
             - name: http
               containerPort: 31415
+            - name: s3
+              containerPort: 31417
             - name: silo
               containerPort: 11111
           lifecycle:

@@ -34,8 +34,9 @@ secretGenerator:
       - secrets/keys/node-2.protocol.key
       - secrets/keys/node-3.account.key
       - secrets/keys/node-3.protocol.key
-  # Each gateway pays with its own account, named after its pod.
+  # Each gateway pays with its own account, named after its pod. All share the key of the S3 buckets.
   - name: gateway-keys
     files:
       - gateway-0.account.key=secrets/keys/gateway.account.key
       - gateway-1.account.key=secrets/keys/gateway-1.account.key
+      - secrets/keys/buckets.key

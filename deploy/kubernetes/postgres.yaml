@@ -1,4 +1,4 @@
-# The database with the ledger's journal and the members of the cluster. For one with a standby, put its connection string into
+# The database with the ledger's journal, the names of S3 and the members of the cluster. For one with a standby, put its connection string into
 # secrets/database.env and take this file out of kustomization.yaml.
 apiVersion: v1
 kind: Service

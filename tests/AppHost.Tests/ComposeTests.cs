@@ -38,7 +38,7 @@ public sealed class ComposeTests : IAsyncDisposable
             Assert.NotNull(service["healthcheck"]);
             Assert.Equal(name == "gateway", service["ports"] is not null);
             Assert.All(Texts(service["command"]).Where(Path.IsPathRooted), path => Assert.StartsWith(volume[1] + "/", path, StringComparison.Ordinal));
-            Assert.All(service["secrets"]?.AsArray() ?? [], secret => Assert.Matches($@"^(genesis|{name})\.", $"{secret!["source"]}"));
+            Assert.All(service["secrets"]?.AsArray() ?? [], secret => Assert.Matches($@"^(genesis|{(name == "gateway" ? "gateway|buckets" : name)})\.", $"{secret!["source"]}"));
         }
 
         string variables = await File.ReadAllTextAsync(In(".env"));
@@ -53,12 +53,25 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task On_Azure_only_the_gateway_needs_PostgreSQL_and_existing_variables_stay()
+    {
+        await File.WriteAllTextAsync(In(".env"), "TABLES=ours\nBLOBS=ours");
+        JsonNode services = (await PublishAsync("--Walrus:Topology=azure"))["services"]!;
+
+        Assert.Matches("^POSTGRES_PASSWORD=[0-9A-F]+\nTABLES=ours\nBLOBS=ours$", await File.ReadAllTextAsync(In(".env")));
+        Assert.StartsWith("Host=postgres;", $"{services["gateway"]!["environment"]!["ConnectionStrings__s3db"]}", StringComparison.Ordinal);
+        Assert.NotNull(services["gateway"]!["depends_on"]!["postgres"]);
+        Assert.DoesNotContain("postgres", services["node-0"]!.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("Category", "Cluster")]
     public async Task The_commands_and_health_checks_run_as_processes()
     {
-        int port = ServerPorts.FindRow(4);
+        int port = ServerPorts.FindRow(5);
         JsonNode compose = await PublishAsync(
-            "--Walrus:Nodes=2", "--Walrus:Shards=10", "--Walrus:Bind=127.0.0.1", $"--Walrus:NodeBasePort={port}", $"--Walrus:GatewayPort={port + 2}", $"--Walrus:DashboardPort={port + 3}");
+            "--Walrus:Nodes=2", "--Walrus:Shards=10", "--Walrus:Bind=127.0.0.1", $"--Walrus:NodeBasePort={port}", $"--Walrus:GatewayPort={port + 2}",
+            $"--Walrus:DashboardPort={port + 3}", $"--Walrus:S3Port={port + 4}");
         // Compose resolves the names of services; here they are all this machine.
         Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(In("secrets/genesis.bin")));
         Assert.Equal([$"http://node-0:{port}", $"http://node-1:{port + 1}"], genesis.Nodes.Select(node => node.Url));
@@ -72,6 +85,12 @@ public sealed class ComposeTests : IAsyncDisposable
         WalrusBlob blob = await walrus.StoreAsync(new MemoryStream("composed"u8.ToArray()));
         using StreamReader copy = new(await walrus.OpenReadAsync(blob.BlobId));
         Assert.Equal("composed", await copy.ReadToEndAsync());
+
+        S3Probe s3 = new(In("gateway/home/app/gateway"));
+        await s3.SendAsync(HttpMethod.Put, "/photos");
+        Assert.Equal($"http://127.0.0.1:{port + 4}", s3.Variables["AWS_ENDPOINT_URL"]);
+        Assert.Contains($"${{S3_BIND:-127.0.0.1}}:{port + 4}:{port + 4}", Texts(compose["services"]!["gateway"]!["ports"]));
+        Assert.Equal(await File.ReadAllTextAsync(In("secrets/keys/buckets.key")), await File.ReadAllTextAsync(In("gateway/home/app/keys/buckets.key")));
     }
 
     /// <summary>Publishes, has Compose check the file against its schema, and returns the file.</summary>

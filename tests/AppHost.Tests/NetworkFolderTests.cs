@@ -32,6 +32,19 @@ public sealed class NetworkFolderTests : IDisposable
     }
 
     [Fact]
+    public void An_older_network_gets_the_key_of_the_buckets_once()
+    {
+        NetworkSettings network = Settings with { S3Database = "s3db" };
+        string file = Path.Combine(network.KeysFolder, "buckets.key");
+        NetworkFolder.Prepare(network);
+        File.Delete(file);
+        NetworkFolder.Prepare(network);
+        string key = File.ReadAllText(file);
+        NetworkFolder.Prepare(network);
+        Assert.Equal(key, File.ReadAllText(file));
+    }
+
+    [Fact]
     public void Settings_that_the_network_was_not_founded_with_are_refused_by_name()
     {
         NetworkFolder.Prepare(Settings);

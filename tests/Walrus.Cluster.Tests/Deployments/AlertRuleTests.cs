@@ -20,6 +20,6 @@ public sealed partial class AlertRuleTests
 
     private static string[] NamesIn(string file) => [.. Names().Matches(File.ReadAllText(file)).Select(static name => name.Groups["name"].Value)];
 
-    [GeneratedRegex("^ *- alert(name)?: (?<name>[A-Za-z]+)$", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex("^ *- alert(name)?: (?<name>[A-Za-z0-9]+)$", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex Names();
 }

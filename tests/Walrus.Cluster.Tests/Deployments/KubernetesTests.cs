@@ -40,7 +40,8 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
         {
             (V1StatefulSet set, int ordinal) = index < nodeCount ? (nodes, index) : (gateways, index - nodeCount);
             int http = set.Spec.Template.Spec.Containers[0].Ports.Single(static port => port.Name == "http").ContainerPort;
-            pods.Add(new Pod(set, ordinal, _objects.OfType<V1ConfigMap>(), _folder.Path, new Dictionary<int, int> { [http] = first + index, [11111] = first + nodeCount + gatewayCount + index }));
+            Dictionary<int, int> ports = new() { [http] = first + index, [11111] = first + nodeCount + gatewayCount + index, [31417] = ServerPorts.FindRow(1) };
+            pods.Add(new Pod(set, ordinal, _objects.OfType<V1ConfigMap>(), _folder.Path, ports));
         }
 
         Assert.All(pods, static pod => Assert.Empty(KnownOptions.Missing(pod.Arguments, pod.Environment.Keys)));
@@ -48,6 +49,7 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
         try
         {
             await AssertServesAsync(pods, processes[nodeCount..]);
+            await AssertServesS3Async(pods[^2], pods[^1]);
             TimeSpan grace = TimeSpan.FromSeconds(nodes.Spec.Template.Spec.TerminationGracePeriodSeconds!.Value);
             Assert.All(await Task.WhenAll(processes.Select(process => process.TerminateAsync().WaitAsync(grace))), static exitCode => Assert.Equal(0, exitCode));
         }
@@ -80,6 +82,18 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
         Assert.All(nodes, static node => Assert.Equal("running", node.GetProperty("state").GetString()));
     }
 
+    /// <summary>Funds the account as the manual says, stores through one gateway, and reads through the other.</summary>
+    private async Task AssertServesS3Async(Pod first, Pod second)
+    {
+        S3Probe writer = new(first.Environment["Walrus__Data"]), reader = new(second.Environment["Walrus__Data"]);
+        Assert.Equal($"http://127.0.0.1:{second.PortOf("s3")}", reader.Variables["AWS_ENDPOINT_URL"]);
+        await writer.SendAsync(HttpMethod.Put, "/photos");
+        await writer.SendAsync(HttpMethod.Put, "/photos/large", new byte[70_000], HttpStatusCode.Forbidden);
+        await RunManualAsync("S3", new() { ["http://127.0.0.1:31415"] = $"http://127.0.0.1:{first.PortOf("http")}" });
+        await writer.SendAsync(HttpMethod.Put, "/photos/large", new byte[70_000]);
+        Assert.Equal(new string('\0', 70_000), await reader.SendAsync(HttpMethod.Get, "/photos/large"));
+    }
+
     private V1StatefulSet Find(string name) => _objects.OfType<V1StatefulSet>().Single(set => set.Metadata.Name == name);
 
     /// <summary>Makes the secrets by the commands of the manual.</summary>
@@ -87,12 +101,17 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
     {
         NpgsqlConnectionStringBuilder database = new(await postgres.CreateDatabaseAsync("kubernetes"));
         Dictionary<string, string> places = Enumerable.Range(0, nodes).ToDictionary(static node => $"http://node-{node}.node:9185", node => $"http://127.0.0.1:{firstNode + node}");
-        places["deploy/kubernetes"] = _folder.Path;
-        places["/opt/walrus/walrus"] = $"dotnet {Path.Combine(AppContext.BaseDirectory, "walrus.dll")}";
         places["Host=postgres;Username=walrus"] = $"Host={database.Host};Port={database.Port};Username={database.Username}";
         places["Database=walrus"] = $"Database={database.Database}";
+        await RunManualAsync("Kubernetes", places);
+    }
+
+    private async Task RunManualAsync(string heading, Dictionary<string, string> places)
+    {
+        places["deploy/kubernetes"] = _folder.Path;
+        places["/opt/walrus/walrus"] = $"dotnet {Path.Combine(AppContext.BaseDirectory, "walrus.dll")}";
         PageShell shell = new(places, new Dictionary<string, string>());
-        shell.Paste(ManualPage.Read("deployment.md").Single(static section => section.Heading == "Kubernetes").Commands);
+        shell.Paste(ManualPage.Read("deployment.md").Single(section => section.Heading == heading).Commands);
         await shell.RunAsync();
     }
 }

@@ -153,3 +153,41 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: 'gateway:31415'}
             exp_annotations: {summary: All capacity is sold in 12 days.}
+
+  - name: S3 recovers from short trouble, then runs out of funds
+    interval: 1m
+    input_series:
+      - {series: 'walrus_s3_funded_time_seconds{instance="gateway:31415"}', values: 1209600x30 1123200x40}
+      - {series: 'walrus_s3_unsaved_time_seconds{instance="gateway:31415"}', values: 3600x28 90000 0 7200x40}
+      - {series: 'walrus_s3_chores_total{instance="gateway:31415", chore="prolong", result="done"}', values: 0+1x70}
+      - {series: 'walrus_s3_chores_total{instance="gateway:31415", chore="prolong", result="failed"}', values: 1+1x5 6x25 7+1x40}
+      - {series: 'walrus_s3_chores_total{instance="gateway:31415", chore="prolong", result="lost"}', values: _x60 1x10}
+    alert_rule_test:
+      - alertname: WalrusS3FundsLow
+        eval_time: 30m
+      - alertname: WalrusS3FundsLow
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {instance: 'gateway:31415', severity: warning}
+            exp_annotations: {summary: 'The S3 account can extend its blobs by only 13d 0h 0m 0s.'}
+      - alertname: WalrusS3NamesUnsaved
+        eval_time: 29m
+      - alertname: WalrusS3NamesUnsaved
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {instance: 'gateway:31415', severity: warning}
+            exp_annotations: {summary: 'S3 names have changed, and their last snapshot is 2h 0m 0s old.'}
+      - alertname: WalrusS3ChoresFail
+        eval_time: 25m
+      - alertname: WalrusS3ChoresFail
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: {instance: 'gateway:31415', severity: warning, chore: prolong, result: failed}
+            exp_annotations: {summary: 'The S3 chore prolong keeps failing on gateway:31415.'}
+      - alertname: WalrusS3ObjectsLost
+        eval_time: 59m
+      - alertname: WalrusS3ObjectsLost
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {instance: 'gateway:31415', severity: critical, chore: prolong, result: lost}
+            exp_annotations: {summary: 'S3 objects are lost; the log of gateway:31415 names their blobs.'}

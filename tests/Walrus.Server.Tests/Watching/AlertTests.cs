@@ -16,6 +16,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
         string[] named = [.. Metrics().Matches(await File.ReadAllTextAsync(FileOf(file))).Select(static name => name.Value).Distinct()];
         Assert.NotEmpty(named);
         await network.StoreAndReadAsync(seed: 1);
+        await network.UseS3Async();
         string[] missing = [];
         await WatchedNetwork.EventuallyAsync(
             async () =>
@@ -31,6 +32,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     public async Task Every_metric_that_is_exported_has_its_line_on_the_page()
     {
         await network.StoreAndReadAsync(seed: 2);
+        await network.UseS3Async();
         string page = await File.ReadAllTextAsync(FileOf("docs/metrics.md"));
         IEnumerable<string> exported = (await Scrape.TakeAsync(network.Gateway)).Names
             .Where(static name => name.StartsWith("walrus_", StringComparison.Ordinal))
@@ -89,9 +91,9 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
 
     private static string FileOf(string path) => Path.Combine(AppContext.BaseDirectory, path);
 
-    [GeneratedRegex(@"\bwalrus_[a-z_]+")]
+    [GeneratedRegex(@"\bwalrus_[a-z0-9_]+")]
     private static partial Regex Metrics();
 
-    [GeneratedRegex("- alert: (?<name>[A-Za-z]+)")]
+    [GeneratedRegex("- alert: (?<name>[A-Za-z0-9]+)")]
     private static partial Regex Alerts();
 }

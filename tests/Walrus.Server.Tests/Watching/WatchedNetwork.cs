@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
@@ -23,7 +24,8 @@ public sealed class WatchedNetwork : IAsyncLifetime
             ["OTEL_BSP_SCHEDULE_DELAY"] = "100",
             ["Orleans__EnableDistributedTracing"] = "true",
         };
-        _server = await ServerProcessHandle.StartAsync(ServerProcessHandle.Arguments(ports, _data.Path, "--shards", "10"), environment, ports.Gateway);
+        _server = await ServerProcessHandle.StartAsync(
+            ServerProcessHandle.Arguments(ports, _data.Path, "--shards", "10", "--roles", "node,gateway,s3", "--s3-port", $"{ServerPorts.FindRow(1)}"), environment, ports.Gateway);
     }
 
     public async ValueTask DisposeAsync()
@@ -41,6 +43,14 @@ public sealed class WatchedNetwork : IAsyncLifetime
         WalrusTestClient client = new(Gateway);
         StoredBlob stored = await client.StoreAsync(bytes, epochs: 5);
         Assert.Equal(bytes, await client.ReadAsync(stored.BlobId));
+    }
+
+    /// <summary>Makes S3 export its metrics: a request opens its database, and a step of the clock wakes its keepers.</summary>
+    internal async Task UseS3Async()
+    {
+        await new S3Probe(_data.Path).SendAsync(HttpMethod.Get, "/");
+        using HttpResponseMessage answer = await Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 1 });
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
     /// <summary>Looks again until something is so.</summary>
