@@ -4,5 +4,5 @@ RUN install -d -o 1654 -g 1654 /data
 COPY --chown=1654:1654 . /app
 USER 1654
 VOLUME /data
-EXPOSE 31415 31416
+EXPOSE 31415 31416 31417
 ENTRYPOINT ["dotnet", "/app/Walrus.Server.dll"]

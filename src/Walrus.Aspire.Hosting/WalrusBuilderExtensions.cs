@@ -2,14 +2,16 @@ using System.Globalization;
 using System.Net.Http.Json;
 using System.Net.NetworkInformation;
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Aspire.Hosting;
 
 /// <summary>Adds a Walrus storage network to an application.</summary>
-public static class WalrusBuilderExtensions
+public static partial class WalrusBuilderExtensions
 {
-    private const int ContainerGatewayPort = 31415, ContainerDashboardPort = 31416, MaxNodes = 150;
+    private const int ContainerGatewayPort = 31415, ContainerDashboardPort = 31416, ContainerS3Port = 31417, MaxNodes = 150;
     private const string ContainerData = "/data";
 
     // Nodes need consecutive ports, which Aspire does not allocate. These are below its range, and that of outgoing connections.
@@ -22,27 +24,68 @@ public static class WalrusBuilderExtensions
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
+    /// <param name="accessKey">The id of S3's root key; null: a generated one.</param>
+    /// <param name="secretKey">Its secret, at least 8 characters; null: a generated one.</param>
     /// <param name="port">The gateway's port; null: a free one.</param>
     /// <example><code>
     /// var storage = builder.AddWalrus("storage").WithDataFolder("../data");
     /// builder.AddProject&lt;Projects.Api&gt;("api").WithReference(storage).WaitFor(storage);
     /// </code></example>
-    public static IResourceBuilder<WalrusResource> AddWalrus(this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port = null)
+    public static IResourceBuilder<WalrusResource> AddWalrus(
+        this IDistributedApplicationBuilder builder, [ResourceName] string name,
+        IResourceBuilder<ParameterResource>? accessKey = null, IResourceBuilder<ParameterResource>? secretKey = null, int? port = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(name);
         string server = FindServer(builder);
         bool isPublished = builder.ExecutionContext.IsPublishMode;
-        WalrusResource resource = new(name, Path.GetDirectoryName(server)!);
+        WalrusResource resource = new(name, Path.GetDirectoryName(server)!)
+        {
+            RootKey = (accessKey?.Resource ?? Generate("access-key"), secretKey?.Resource ?? Generate("secret-key")),
+        };
         // Without a proxy: the server opens its development controls by the user at the other end of a connection.
         IResourceBuilder<WalrusResource> walrus = builder.AddResource(resource)
             .WithHttpEndpoint(port, isPublished ? ContainerGatewayPort : port, env: "Walrus__GatewayPort", isProxied: false)
             .WithHttpEndpoint(null, isPublished ? ContainerDashboardPort : null, "dashboard", "Walrus__DashboardPort", isProxied: false)
+            .WithHttpEndpoint(null, isPublished ? ContainerS3Port : null, "s3", "Walrus__S3Port", isProxied: false)
+            .WithUrlForEndpoint("s3", static url => url.DisplayText = "S3")
             .WithUrlForEndpoint("dashboard", static url => url.DisplayText = "Walrus dashboard")
             .WithHttpHealthCheck("/health", endpointName: "http")
             .WithEnvironment(context => Configure(context, resource))
             .WithOtlpExporter();
         return isPublished ? PublishAsContainer(walrus) : AddCommands(walrus.WithArgs(server));
+
+        ParameterResource Generate(string part) => ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{name}-{part}", special: false);
+    }
+
+    /// <summary>Adds a network with its gateway on this port, and a generated key for S3.</summary>
+    public static IResourceBuilder<WalrusResource> AddWalrus(this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port) =>
+        builder.AddWalrus(name, accessKey: null, secretKey: null, port);
+
+    /// <summary>Adds a private S3 bucket. A running AppHost creates it, and <c>WaitFor</c> waits for that; a published application has to create it itself.</summary>
+    /// <param name="builder">The network.</param>
+    /// <param name="name">The name of the resource and of its connection string.</param>
+    /// <param name="bucketName">The name in S3; null: that of the resource, in lower case.</param>
+    /// <example><code>
+    /// var photos = builder.AddWalrus("storage").AddBucket("photos");
+    /// builder.AddProject&lt;Projects.Gallery&gt;("gallery").WithReference(photos).WaitFor(photos);
+    /// </code></example>
+    public static IResourceBuilder<WalrusBucketResource> AddBucket(this IResourceBuilder<WalrusResource> builder, [ResourceName] string name, string? bucketName = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        bucketName ??= name.ToLowerInvariant();
+        if (bucketName.Length is < 3 or > 63 || !BucketName().IsMatch(bucketName))
+        {
+            throw new ArgumentException(
+                $"Invalid bucket name '{bucketName}'. Use a host name of 3 to 63 lower-case letters, digits, hyphens and dots.", nameof(bucketName));
+        }
+
+        IResourceBuilder<WalrusBucketResource> bucket = builder.ApplicationBuilder.AddResource(new WalrusBucketResource(name, bucketName, builder.Resource));
+        if (builder.Resource.IsPublishedAsConnectionString)
+            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(bucket);
+        builder.ApplicationBuilder.Services.AddHealthChecks().AddCheck($"{name}_bucket", new BucketHealthCheck(bucket.Resource));
+        return bucket.WithHealthCheck($"{name}_bucket").OnInitializeResource(FollowNetworkAsync);
     }
 
     /// <summary>Keeps the network between runs in a folder, relative to the AppHost's.</summary>
@@ -66,12 +109,25 @@ public static class WalrusBuilderExtensions
         return builder;
     }
 
-    /// <summary>Makes the manifest ask for the connection string of an existing network instead of describing a container.</summary>
+    /// <summary>Makes the manifest ask for the connection strings of an existing network and its buckets instead of describing a container.</summary>
     public static IResourceBuilder<WalrusResource> PublishAsConnectionString(this IResourceBuilder<WalrusResource> builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(builder);
+        builder.Resource.IsPublishedAsConnectionString = true;
+        foreach (WalrusBucketResource bucket in builder.ApplicationBuilder.Resources.OfType<WalrusBucketResource>().Where(bucket => bucket.Parent == builder.Resource))
+            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(builder.ApplicationBuilder.CreateResourceBuilder(bucket));
         return builder;
+    }
+
+    // Aspire passes a container's state on to its children, but not an executable's. Health checks run only in the state Running.
+    private static async Task FollowNetworkAsync(WalrusBucketResource bucket, InitializeResourceEvent initialized, CancellationToken cancellationToken)
+    {
+        await foreach (ResourceEvent changed in initialized.Notifications.WatchAsync(cancellationToken))
+        {
+            if (changed.Resource == bucket.Parent)
+                await initialized.Notifications.PublishUpdateAsync(bucket, snapshot => snapshot with { State = changed.Snapshot.State });
+        }
     }
 
     private static string FindServer(IDistributedApplicationBuilder builder)
@@ -87,6 +143,7 @@ public static class WalrusBuilderExtensions
         Dictionary<string, object> variables = context.EnvironmentVariables;
         variables["Walrus__Nodes"] = Text(resource.Nodes);
         variables["Walrus__Shards"] = Text(resource.Shards);
+        (variables["Walrus__S3AccessKey"], variables["Walrus__S3SecretKey"]) = resource.RootKey!.Value;
         if (context.ExecutionContext.IsPublishMode)
             (variables["Walrus__Data"], variables["Walrus__Bind"], variables["Walrus__Dev"]) = (ContainerData, "0.0.0.0", "false");
         else
@@ -151,6 +208,10 @@ public static class WalrusBuilderExtensions
     }
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
+
+    // The labels of a host name, but not an IP address.
+    [GeneratedRegex(@"^(?!([0-9]+\.){3}[0-9]+\z)[a-z0-9]+((-+|\.)[a-z0-9]+)*\z")]
+    private static partial Regex BucketName();
 
     private sealed record NodeList(ListedNode[] Nodes);
 

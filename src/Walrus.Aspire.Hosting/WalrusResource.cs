@@ -1,6 +1,6 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>A Walrus network in one process: storage nodes, ledger, gateway and dashboard.</summary>
+/// <summary>A Walrus network in one process: storage nodes, ledger, gateway, S3 and dashboard.</summary>
 /// <param name="name">The name of the resource.</param>
 /// <param name="workingDirectory">The folder of the server.</param>
 public sealed class WalrusResource([ResourceName] string name, string workingDirectory)
@@ -9,8 +9,15 @@ public sealed class WalrusResource([ResourceName] string name, string workingDir
     /// <summary>The gateway.</summary>
     public EndpointReference PrimaryEndpoint => field ??= new EndpointReference(this, "http");
 
+    /// <summary>The S3 interface.</summary>
+    public EndpointReference S3Endpoint => field ??= new EndpointReference(this, "s3");
+
     /// <summary>The connection string: <c>Endpoint=http://host:port</c>.</summary>
     public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"Endpoint={PrimaryEndpoint.Property(EndpointProperty.Url)}");
+
+    internal (ParameterResource AccessKey, ParameterResource SecretKey)? RootKey { get; init; }
+
+    internal bool IsPublishedAsConnectionString { get; set; }
 
     internal int Nodes { get; set; } = 10;
 

@@ -16,13 +16,17 @@ public sealed class AddWalrusTests : IDisposable
     [Trait("Category", "Cluster")]
     public async Task Published_it_is_a_container_that_keeps_its_blobs_in_a_volume()
     {
-        JsonNode resources = await PublishAsync(storage => storage.WithNodes(1, shards: 10).WithDataFolder("local"));
+        JsonNode resources = await PublishAsync(storage => storage.WithNodes(1, shards: 10).WithDataFolder("local").AddBucket("Photos"));
         JsonNode container = resources["storage"]!;
         Assert.Equal("container.v1", (string?)container["type"]);
         Assert.EndsWith("Dockerfile", (string?)container["build"]!["dockerfile"], StringComparison.Ordinal);
         Assert.Null(container["args"]);
         Assert.Equal("Endpoint={storage.bindings.http.url}", (string?)container["connectionString"]);
         Assert.Equal("{storage.connectionString}", (string?)resources["service"]!["env"]!["ConnectionStrings__storage"]);
+        Assert.Equal(
+            "Endpoint={storage.bindings.s3.url};AccessKey={storage-access-key.value};SecretKey={storage-secret-key.value};Bucket=photos",
+            (string?)resources["Photos"]!["connectionString"]);
+        Assert.True((bool)resources["storage-secret-key"]!["inputs"]!["value"]!["secret"]!);
 
         ServerPorts ports = ServerPorts.Find();
         Dictionary<string, string> local = new()
@@ -31,17 +35,41 @@ public sealed class AddWalrusTests : IDisposable
             ["0.0.0.0"] = "127.0.0.1",
             ["{storage.bindings.http.targetPort}"] = $"{ports.Gateway}",
             ["{storage.bindings.dashboard.targetPort}"] = $"{ServerPorts.FindRow(1)}",
+            ["{storage.bindings.s3.targetPort}"] = $"{ServerPorts.FindRow(1)}",
+            ["{storage-secret-key.value}"] = "generated",
         };
         Dictionary<string, string> environment = container["env"]!.AsObject().ToDictionary(item => item.Key, item => local.GetValueOrDefault($"{item.Value}", $"{item.Value}"));
         Assert.StartsWith(_folder.Path, environment["Walrus__Data"], StringComparison.Ordinal);
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(["--node-base-port", $"{ports.NodeBase}"], environment, ports.Gateway);
         using WalrusClient walrus = new(server.Gateway);
         Assert.NotNull(await walrus.FindAsync((await walrus.StoreAsync(new MemoryStream([1]))).BlobId));
+        S3Probe s3 = new(environment["Walrus__Data"]);
+        Assert.Equal("generated", s3.Variables["AWS_SECRET_ACCESS_KEY"]);
+        await s3.SendAsync(HttpMethod.Put, "/photos");
     }
 
     [Fact]
-    public async Task It_can_be_published_as_a_connection_string() =>
-        Assert.Equal("parameter.v0", (string?)(await PublishAsync(storage => storage.PublishAsConnectionString()))["storage"]!["type"]);
+    public async Task It_can_be_published_as_connection_strings()
+    {
+        JsonNode resources = await PublishAsync(storage =>
+        {
+            storage.AddBucket("before");
+            storage.PublishAsConnectionString().AddBucket("after");
+        });
+        Assert.All(["storage", "before", "after"], name => Assert.Equal("parameter.v0", (string?)resources[name]!["type"]));
+    }
+
+    [Fact]
+    public void Keys_bucket_name_and_port_can_be_chosen()
+    {
+        IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder([]);
+        WalrusBucketResource bucket = builder.AddWalrus("storage", builder.AddParameter("id"), builder.AddParameter("secret")).AddBucket("photos", "our.photos-1").Resource;
+
+        Assert.EndsWith(";AccessKey={id.value};SecretKey={secret.value};Bucket=our.photos-1", bucket.ConnectionStringExpression.ValueExpression, StringComparison.Ordinal);
+        Assert.Equal(
+            [7, 8, null],
+            new[] { builder.AddWalrus("a", 7), builder.AddWalrus("b", port: 8), builder.AddWalrus("c", null) }.Select(walrus => walrus.Resource.PrimaryEndpoint.TargetPort));
+    }
 
     [Fact]
     public async Task Two_networks_have_their_own_ports_and_data()
@@ -74,6 +102,10 @@ public sealed class AddWalrusTests : IDisposable
         Assert.Throws<ArgumentNullException>("path", () => storage.WithDataFolder(null!));
         Assert.Throws<ArgumentOutOfRangeException>("nodes", () => storage.WithNodes(11, shards: 10));
         Assert.Throws<ArgumentOutOfRangeException>("shards", () => storage.WithNodes(1, shards: 3));
+        Assert.Throws<ArgumentNullException>("name", () => storage.AddBucket(null!));
+        Assert.All(
+            ["ab", "Photos", "a..b", "a-.b", "a;b=c", "abc\n", "10.0.0.1", new string('a', 64)],
+            name => Assert.Throws<ArgumentException>("bucketName", () => storage.AddBucket("photos", name)));
     }
 
     private async Task<JsonNode> PublishAsync(Action<IResourceBuilder<WalrusResource>> configure)

@@ -1,0 +1,33 @@
+using System.Net;
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Walrus.Client.S3;
+
+namespace Aspire.Hosting;
+
+/// <summary>Healthy once the bucket exists. It creates a missing one, because a network in memory loses its buckets at every restart.</summary>
+internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCheck
+{
+    private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false });
+
+    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        string accessKey = await bucket.AccessKey.GetValueAsync(cancellationToken) ?? "", secretKey = await bucket.SecretKey.GetValueAsync(cancellationToken) ?? "";
+        if ((accessKey + secretKey).Contains(';'))
+            return HealthCheckResult.Unhealthy($"The parameters '{bucket.AccessKey.Name}' and '{bucket.SecretKey.Name}' go into a connection string, and cannot contain ';'.");
+
+        S3Signer signer = new(new Uri(bucket.Parent.S3Endpoint.Url), accessKey, secretKey, TimeProvider.System);
+        if (await SendAsync(HttpMethod.Head) is (HttpStatusCode.OK, _))
+            return HealthCheckResult.Healthy();
+
+        (HttpStatusCode status, string error) = await SendAsync(HttpMethod.Put);
+        return status == HttpStatusCode.OK ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy($"The bucket '{bucket.BucketName}' cannot be created: {error}");
+
+        async Task<(HttpStatusCode, string)> SendAsync(HttpMethod method)
+        {
+            using HttpRequestMessage request = signer.CreateRequest(method, $"/{bucket.BucketName}");
+            using HttpResponseMessage response = await Http.SendAsync(request, cancellationToken);
+            return (response.StatusCode, await response.Content.ReadAsStringAsync(cancellationToken));
+        }
+    }
+}

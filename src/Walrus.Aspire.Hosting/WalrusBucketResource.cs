@@ -1,0 +1,25 @@
+namespace Aspire.Hosting.ApplicationModel;
+
+/// <summary>An S3 bucket in a Walrus network.</summary>
+public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusResource>, IResourceWithConnectionString
+{
+    internal WalrusBucketResource(string name, string bucketName, WalrusResource parent) : base(name)
+    {
+        (BucketName, Parent) = (bucketName, parent);
+        (AccessKey, SecretKey) = parent.RootKey ?? throw new InvalidOperationException($"The network '{parent.Name}' has no S3 key. Add it with AddWalrus.");
+    }
+
+    /// <summary>The network.</summary>
+    public WalrusResource Parent { get; }
+
+    /// <summary>The bucket's name in S3.</summary>
+    public string BucketName { get; }
+
+    /// <summary>The connection string: <c>Endpoint=http://host:port;AccessKey=…;SecretKey=…;Bucket=name</c>.</summary>
+    public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create(
+        $"Endpoint={Parent.S3Endpoint.Property(EndpointProperty.Url)};AccessKey={AccessKey};SecretKey={SecretKey};Bucket={BucketName}");
+
+    internal ParameterResource AccessKey { get; }
+
+    internal ParameterResource SecretKey { get; }
+}
