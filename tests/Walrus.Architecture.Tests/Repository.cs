@@ -3,7 +3,7 @@ namespace Walrus.Architecture.Tests;
 /// <summary>The checkout that these tests were built from.</summary>
 internal static class Repository
 {
-    private static readonly string[] ProductFolders = ["src", "ServiceDefaults", "AppHost"];
+    private static readonly string[] ProductFolders = ["src", "ServiceDefaults", "AppHost", "samples"];
 
     /// <summary>Folders of tools and of what the build makes; they are not part of the project's text.</summary>
     private static readonly string[] NotOurs =

@@ -7,8 +7,10 @@ namespace Walrus.Architecture.Tests;
 /// <param name="Xml">The file.</param>
 internal sealed record ProjectFile(string Path, XElement Xml)
 {
+    /// <summary>Without the samples, which build against the packages.</summary>
     public static IReadOnlyList<ProjectFile> All { get; } =
-        [.. Repository.Files(".csproj").Select(path => new ProjectFile(path, XElement.Parse(Repository.Read(path))))];
+        [.. Repository.Files(".csproj").Where(path => !path.StartsWith("samples/", StringComparison.Ordinal))
+            .Select(path => new ProjectFile(path, XElement.Parse(Repository.Read(path))))];
 
     public string Name => System.IO.Path.GetFileNameWithoutExtension(Path);
 

@@ -6,17 +6,19 @@ using Walrus.Server.Tests;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>The four kinds of users, each with the folder feed and the first example of their page.</summary>
+/// <summary>The four kinds of users, each with the folder feed and the examples of their page, and the gallery sample.</summary>
 [Collection("One at a time")]
 public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
 {
     // Replaces the last line of the AppHost's example: does what a person would do with the running application.
     private const string AppHostDriver = """
         var api = builder.CreateResourceBuilder<ProjectResource>("api").WithHttpEndpoint();
+        gallery.WithReference(storage).WithHttpEndpoint().WithHttpHealthCheck("/");
         await using var app = builder.Build();
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
         await app.StartAsync(limit.Token);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("api", limit.Token);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("gallery", limit.Token);
         using HttpClient http = new();
         string files = api.GetEndpoint("http").Url + "/files", gateway = storage.GetEndpoint("http").Url;
         string id = await (await http.PutAsync(files, new StringContent("a file of the service"))).EnsureSuccessStatusCode().Content.ReadAsStringAsync();
@@ -25,7 +27,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
             if (await app.ResourceCommands.ExecuteCommandAsync("storage", command) is { Success: false } failed)
                 throw new Exception($"{command}: {failed.Message}");
         }
-        string[] pages = [$"{files}/{id}", $"{gateway}/dev/v1/nodes", $"{gateway}/v1/ledger/info", storage.GetEndpoint("dashboard").Url];
+        string[] pages = [$"{files}/{id}", $"{gateway}/dev/v1/nodes", $"{gateway}/v1/ledger/info", gallery.GetEndpoint("http").Url + "/photos", storage.GetEndpoint("dashboard").Url];
         File.WriteAllLines("answers.txt", await Task.WhenAll(pages.Select(page => http.GetStringAsync(page))));
         await app.StopAsync();
         """;
@@ -57,19 +59,21 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
 
     private async Task UsePackagesAsync()
     {
-        Assert.All(Directory.GetFiles(_user["feed"]), AssertComplete);
+        Assert.All(Directory.GetFiles(_user["feed"], "*.nupkg"), AssertComplete);
         await Task.WhenAll(BuildProjectsAsync(), UseToolAsync());
         Assert.DoesNotContain("Walrus.Client", File.ReadLines(_user["Hello/inputs.txt"]));
-        Assert.DoesNotContain(File.ReadLines(_user["Tests/inputs.txt"]), input => input is "Orleans.Analyzers" or "Orleans.CodeGenerator");
+        Assert.DoesNotContain(File.ReadLines(_user["sample/Gallery.Tests/inputs.txt"]), input => input is "Orleans.Analyzers" or "Orleans.CodeGenerator");
 
-        string[] printed = await Task.WhenAll(_user.RunProjectAsync("Hello"), _user.RunProjectAsync("Tests"), _user.RunProjectAsync("Host"));
+        string[] printed = await Task.WhenAll(_user.RunProjectAsync("Hello"), _user.RunProjectAsync("sample/Gallery.Tests"), _user.RunProjectAsync("Host"));
 
         Assert.EndsWith(": hello, walrus", printed[0], StringComparison.Ordinal);
-        Assert.Contains("Total: 1, Errors: 0, Failed: 0, Skipped: 0", printed[1], StringComparison.Ordinal);
+        Assert.Contains("Total: 5, Errors: 0, Failed: 0, Skipped: 0", printed[1], StringComparison.Ordinal);
         string[] answers = await File.ReadAllLinesAsync(_user["answers.txt"]);
         Assert.Equal("a file of the service", answers[0]);
         Assert.Equal(1, (int)Assert.Single(JsonNode.Parse(answers[1])!["nodes"]!.AsArray(), node => (string?)node!["state"] == "stopped")!["index"]!);
         Assert.Equal(2, (int)JsonNode.Parse(answers[2])!["epoch"]!);
+        // The gallery can list its bucket only if the AppHost has created it.
+        Assert.Empty(JsonNode.Parse(answers[3])!["cards"]!.AsArray());
     }
 
     private static void AssertComplete(string file)
@@ -105,13 +109,15 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         string hello = UserFolder.Example("dotnet.md", 0, ("http://127.0.0.1:31415", Gateway));
         Assert.InRange(hello.AsSpan().Count('\n'), 1, 10);
         string host = UserFolder.Example(
-            "aspire-integration.md", 0, ("(args)", "(new DistributedApplicationOptions { DisableDashboard = true })"), ("builder.Build().Run();", AppHostDriver));
+            "aspire-integration.md", 0, ("(args)", "(new DistributedApplicationOptions { DisableDashboard = true })"),
+            ("builder.Build().Run();", UserFolder.Example("aspire-integration.md", 2) + AppHostDriver));
         _user.WriteProject("Hello", "Microsoft.NET.Sdk", "Walrus", hello);
-        _user.WriteProject(
-            "Tests", "Microsoft.NET.Sdk", "Walrus.Testing", UserFolder.Example("testing.md", 0), $"""<PackageReference Include="xunit.v3" Version="{UserFolder.VersionOf("xunit.v3")}" />""");
+        _user.CopySample(UserFolder.Example("testing.md", 0), UserFolder.Example("testing.md", 1));
         _user.WriteProject("Api", "Microsoft.NET.Sdk.Web", "Walrus.Aspire.Client", UserFolder.Example("aspire-integration.md", 1));
-        _user.WriteProject("Host", $"Aspire.AppHost.Sdk/{UserFolder.VersionOf("Aspire.Hosting")}", "Walrus.Aspire.Hosting", host, """<ProjectReference Include="../Api/Api.csproj" />""");
-        IEnumerable<string> projects = new[] { "Hello", "Tests", "Api", "Host" }.Select(name => $"""<Project Path="{name}/{name}.csproj" />""");
+        _user.WriteProject("Host", $"Aspire.AppHost.Sdk/{UserFolder.VersionOf("Aspire.Hosting")}", "Walrus.Aspire.Hosting", host,
+            """<ProjectReference Include="../Api/Api.csproj;../sample/Gallery/Gallery.csproj" />""");
+        IEnumerable<string> projects = new[] { "Hello", "Api", "Host", "sample/Gallery", "sample/Gallery.AppHost", "sample/Gallery.Tests" }
+            .Select(name => $"""<Project Path="{name}/{Path.GetFileName(name)}.csproj" />""");
         await File.WriteAllTextAsync(_user["all.slnx"], $"<Solution>{string.Concat(projects)}</Solution>");
         await _user.RunAsync("dotnet", "build", "all.slnx", "--verbosity", "quiet", "-m:1", "-clp:ErrorsOnly");
     }

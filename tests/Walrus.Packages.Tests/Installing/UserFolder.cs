@@ -12,6 +12,10 @@ namespace Walrus.Packages.Tests;
 /// </summary>
 internal sealed partial class UserFolder(ITestOutputHelper output) : IDisposable
 {
+    private const string ListInputs = """
+        <Target Name="ListInputs" AfterTargets="CoreCompile"><WriteLinesToFile File="inputs.txt" Lines="@(Analyzer->'%(Filename)');@(ReferencePath->'%(Filename)')" /></Target>
+        """;
+
     private readonly DataFolder _folder = new();
     private readonly List<Process> _processes = [];
     private readonly Dictionary<string, string> _environment = new() { ["MSBUILDDISABLENODEREUSE"] = "1", ["DOTNET_NOLOGO"] = "1", ["NuGetAudit"] = "false" };
@@ -51,9 +55,27 @@ internal sealed partial class UserFolder(ITestOutputHelper output) : IDisposable
             <Project Sdk="{sdk}">
               <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
               <ItemGroup><PackageReference Include="{package}" Version="{_version}" />{items}</ItemGroup>
-              <Target Name="ListInputs" AfterTargets="CoreCompile"><WriteLinesToFile File="inputs.txt" Lines="@(Analyzer->'%(Filename)');@(ReferencePath->'%(Filename)')" /></Target>
+              {ListInputs}
             </Project>
             """);
+    }
+
+    /// <summary>Copies the gallery into the folder <c>sample</c>, with these examples among its tests.</summary>
+    public void CopySample(params string[] examples)
+    {
+        string source = Path.Combine(Repository.Root, "samples", "Gallery");
+        IEnumerable<string> files = Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(source, file));
+        foreach (string file in files.Where(file => !file.Split(Path.DirectorySeparatorChar).Any(folder => folder is "bin" or "obj" or "data")))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(this[$"sample/{file}"])!);
+            File.Copy(Path.Combine(source, file), this[$"sample/{file}"]);
+        }
+
+        foreach ((int index, string example) in examples.Index())
+            File.WriteAllText(this[$"sample/Gallery.Tests/Example{index}.cs"], $"namespace Examples;\n{example}");
+        File.WriteAllText(this["sample/Gallery.Tests/Gallery.Tests.csproj.user"], $"<Project>{ListInputs}</Project>");
+        _environment["WalrusFeed"] = this["feed"];
+        _environment["AWS_EC2_METADATA_DISABLED"] = "true";
     }
 
     public Process Start(string program, params string[] arguments)
@@ -80,7 +102,7 @@ internal sealed partial class UserFolder(ITestOutputHelper output) : IDisposable
         return text[0].Trim();
     }
 
-    public Task<string> RunProjectAsync(string name, params string[] arguments) => RunAsync("dotnet", [$"{name}/bin/Debug/net10.0/{name}.dll", .. arguments]);
+    public Task<string> RunProjectAsync(string name, params string[] arguments) => RunAsync("dotnet", [$"{name}/bin/Debug/net10.0/{Path.GetFileName(name)}.dll", .. arguments]);
 
     public void Dispose()
     {

@@ -1,0 +1,127 @@
+using System.Net;
+using System.Net.Http.Json;
+using Amazon.Runtime;
+using Amazon.S3;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.Logging;
+using Walrus.Testing;
+using Xunit;
+
+namespace Gallery.Tests;
+
+/// <summary>Each test has the gallery and a storage network of its own, in memory: no port and no container.</summary>
+public sealed class GalleryTests : IAsyncLifetime
+{
+    private static readonly string Examples = Path.Combine(AppContext.BaseDirectory, "examples");
+    private static readonly byte[] Film = File.ReadAllBytes(Directory.GetFiles(Examples, "*.webm")[0]);
+    private static readonly byte[] Picture = File.ReadAllBytes(Directory.GetFiles(Examples, "*.jpg")[0]);
+
+    private WalrusNetwork _network = null!;
+    private Album _album = null!;
+    private WebApplication _app = null!;
+    private HttpClient _browser = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _network = await WalrusNetwork.StartAsync();
+        WalrusTestBuckets buckets = _network.S3;
+        AmazonS3Client s3 = new(
+            buckets.AccessKey, buckets.SecretKey, new AmazonS3Config { ServiceURL = buckets.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(buckets) });
+        await s3.PutBucketAsync("photos");
+        _album = new Album(s3, "photos", new HttpClient(buckets.CreateHandler()));
+
+        WebApplicationBuilder builder = WebApplication.CreateBuilder();
+        builder.WebHost.UseTestServer();
+        builder.Logging.SetMinimumLevel(LogLevel.Error);
+        _app = builder.Build();
+        _app.MapGallery(_album, new Inspector(_network.Gateway, new HttpClient(_network.CreateVerifyingOptions().NodeHandler!), dashboard: null));
+        await _app.StartAsync();
+        _browser = _app.GetTestClient();
+        _browser.DefaultRequestHeaders.Add("X-Requested-With", "test");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _app.DisposeAsync();
+        await _network.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_film_outlives_three_nodes_and_sixty_epochs()
+    {
+        Uri film = await UploadAsync("A day", Film);
+        // A store returns at a quorum, and the other nodes follow.
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
+        while ((await BadgeAsync()).Nodes.Contains(false))
+            limit.Token.ThrowIfCancellationRequested();
+
+        foreach (WalrusTestNode node in _network.Nodes.Take(3))
+            await node.StopAsync();
+        Assert.Equal(Film, await _browser.GetByteArrayAsync(film));
+        Badge first = await BadgeAsync();
+        Assert.Equal((7, 10), (first.Nodes.Count(holds => holds), first.Nodes.Length));
+        Assert.Equal(_network.Genesis.MaxEpochsAhead, (first.SafeUntil - _network.Clock.Read().Now).TotalHours, tolerance: 0.5);
+
+        await _network.Clock.AdvanceEpochsAsync(60);
+        Assert.InRange(_network.Clock.Read().Now, first.SafeUntil, (await BadgeAsync()).SafeUntil);
+        Assert.Equal(Film, await _browser.GetByteArrayAsync(film));
+        Assert.Equal(Picture, await _browser.GetByteArrayAsync($"{film}/thumbnail"));
+    }
+
+    [Fact]
+    public async Task The_examples_are_added_once_and_their_film_can_seek_and_be_deleted()
+    {
+        await _album.AddExamplesAsync(Examples);
+        await _album.AddExamplesAsync(Examples);
+        Card[] cards = await ListAsync();
+        Assert.Equal(["video/webm", .. Enumerable.Repeat("image/webp", 20)], cards.Select(card => card.Photo.Type));
+
+        string film = $"/photos/{cards[0].Photo.Id}";
+        using HttpResponseMessage part = await _browser.SendAsync(new(HttpMethod.Get, film) { Headers = { Range = new(70_000, null) } });
+        Assert.Equal((HttpStatusCode.PartialContent, 70_000L), (part.StatusCode, part.Content.Headers.ContentRange?.From));
+        Assert.Equal(Film[70_000..], await part.Content.ReadAsByteArrayAsync());
+
+        await _browser.DeleteAsync(film);
+        Assert.Equal(20, (await ListAsync()).Length);
+        Assert.Equal(HttpStatusCode.NotFound, (await _browser.GetAsync($"{film}/thumbnail")).StatusCode);
+    }
+
+    [Fact]
+    public async Task Names_stay_text_and_only_pictures_and_films_are_stored()
+    {
+        const string Name = "../<b>Tromsø</b> 100%\r\n.html";
+        using HttpResponseMessage served = await _browser.GetAsync(await UploadAsync(Name, Picture));
+        Assert.Equal("image/jpeg", served.Content.Headers.ContentType?.MediaType);
+        Assert.Equal(["nosniff"], served.Headers.GetValues("X-Content-Type-Options"));
+
+        byte[] drawing = "<svg onload='alert(1)'/>"u8.ToArray();
+        await UploadAsync("drawing.jpg", drawing, HttpStatusCode.UnsupportedMediaType);
+        await UploadAsync("drawing.jpg", Picture, HttpStatusCode.BadRequest, thumbnail: drawing);
+        await UploadAsync(new string('n', 201), Picture, HttpStatusCode.BadRequest);
+        _browser.DefaultRequestHeaders.Clear();
+        await UploadAsync("from another site", Picture, HttpStatusCode.Forbidden);
+        Assert.Equal(Name, Assert.Single(await ListAsync()).Photo.Name);
+    }
+
+    private async Task<Uri> UploadAsync(string name, byte[] original, HttpStatusCode expected = HttpStatusCode.Created, byte[]? thumbnail = null)
+    {
+        using MultipartFormDataContent form = new()
+        {
+            { new ByteArrayContent(original), "original", "original" },
+            { new ByteArrayContent(thumbnail ?? Picture), "thumbnail", "thumbnail" },
+        };
+        using HttpResponseMessage response = await _browser.PostAsync($"/photos?name={Uri.EscapeDataString(name)}", form);
+        Assert.True(response.StatusCode == expected, $"{response.StatusCode}: {await response.Content.ReadAsStringAsync()}");
+        return response.Headers.Location!;
+    }
+
+    private async Task<Card[]> ListAsync() => (await _browser.GetFromJsonAsync<GalleryPage>("/photos"))!.Cards;
+
+    private async Task<Badge> BadgeAsync() => Assert.IsType<Badge>(Assert.Single(await ListAsync()).Badge);
+
+    private sealed class InMemory(WalrusTestBuckets buckets) : HttpClientFactory
+    {
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => new(buckets.CreateHandler());
+    }
+}

@@ -1,0 +1,65 @@
+using Amazon.S3;
+using Amazon.S3.Model;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Gallery;
+
+/// <summary>The page and its API.</summary>
+internal static class GalleryEndpoints
+{
+    private const long MaxUploadBytes = 100 << 20;
+    private const string Id = "{id:regex(^[0-9a-f]+$)}";
+
+    public static void MapGallery(this WebApplication app, Album album, Inspector inspector)
+    {
+        app.Use(GuardAsync).UseFileServer();
+        app.MapGet("/photos", async (string? after) =>
+        {
+            (Photo[] photos, string? next) = await album.ListAsync(after);
+            return await inspector.DescribeAsync(photos, next);
+        });
+        app.MapPost("/photos", [RequestSizeLimit(MaxUploadBytes)] async (string name, IFormFile original, IFormFile thumbnail) =>
+        {
+            await using Stream large = original.OpenReadStream(), small = thumbnail.OpenReadStream();
+            return Results.Created($"/photos/{await album.AddAsync(name, large, small, DateTimeOffset.UtcNow)}", null);
+        }).DisableAntiforgery();
+        app.MapGet($"/photos/{Id}", (string id, HttpContext http) => SendAsync(album, Album.Originals + id, http));
+        app.MapGet($"/photos/{Id}/thumbnail", (string id, HttpContext http) => SendAsync(album, Album.Thumbnails + id, http));
+        app.MapDelete($"/photos/{Id}", album.DeleteAsync);
+    }
+
+    /// <summary>Passes the browser's range on to S3, which lets a film seek.</summary>
+    private static async Task SendAsync(Album album, string key, HttpContext http)
+    {
+        using GetObjectResponse stored = await album.OpenAsync(key, http.Request.Headers.Range, http.RequestAborted);
+        HttpResponse response = http.Response;
+        response.StatusCode = (int)stored.HttpStatusCode;
+        response.ContentType = stored.Headers.ContentType;
+        response.ContentLength = stored.ContentLength;
+        response.Headers.ContentRange = stored.ContentRange;
+        response.Headers.AcceptRanges = "bytes";
+        await stored.ResponseStream.CopyToAsync(response.Body, http.RequestAborted);
+    }
+
+    /// <summary>Allows only the page's own script, refuses forms of other sites, and turns a refusal into a sentence for the page.</summary>
+    private static async Task GuardAsync(HttpContext http, RequestDelegate next)
+    {
+        http.Response.Headers.ContentSecurityPolicy = "default-src 'self'; media-src 'self' blob:; object-src 'none'; base-uri 'none'; frame-ancestors 'none'";
+        http.Response.Headers.XContentTypeOptions = "nosniff";
+        try
+        {
+            // Another site cannot make a browser send this header.
+            if (HttpMethods.IsPost(http.Request.Method) && http.Request.Headers.XRequestedWith.Count == 0)
+                throw new BadHttpRequestException("Uploads need the header X-Requested-With.", StatusCodes.Status403Forbidden);
+            await next(http);
+        }
+        catch (BadHttpRequestException refused) when (!http.Response.HasStarted)
+        {
+            await Results.Text(refused.Message, statusCode: refused.StatusCode).ExecuteAsync(http);
+        }
+        catch (AmazonS3Exception refused) when (!http.Response.HasStarted)
+        {
+            await Results.Text(refused.Message, statusCode: (int)refused.StatusCode).ExecuteAsync(http);
+        }
+    }
+}
