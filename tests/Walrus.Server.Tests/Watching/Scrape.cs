@@ -16,6 +16,6 @@ internal sealed partial class Scrape
 
     public static async Task<Scrape> TakeAsync(HttpClient server) => new(await server.GetStringAsync(new Uri("/metrics", UriKind.Relative)));
 
-    [GeneratedRegex(@"^(?<series>[a-z_]+(\{[^}]*\})?) (?<value>\S+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"^(?<series>[a-z0-9_]+(\{[^}]*\})?) (?<value>\S+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex Lines();
 }
