@@ -42,8 +42,12 @@ internal sealed class ReadEndpoints(NameDatabase names, ContentReader reader)
                 request.Response.Headers["x-walrus-quilt-patch-id"] = new QuiltPatchId(first.Blob, columns).ToString();
         }
 
-        if (hasBody)
-            await reader.CopyToAsync(content, bytes => SendAsync(request, bytes), request.Aborted);
+        if (!hasBody)
+            return;
+
+        // Kestrel does not flush the end of an answer whose length is known.
+        await reader.CopyToAsync(content, bytes => SendAsync(request, bytes), request.Aborted);
+        await request.Response.BodyWriter.FlushAsync(request.Aborted);
     }
 
     public async Task GetAttributesAsync(S3Request request)

@@ -130,6 +130,17 @@ public sealed class ObjectTests(Networks networks)
     }
 
     [Fact]
+    public async Task The_last_frames_arrive_over_a_socket()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        S3Signer signer = new(await bucket.Network.S3.ListenAsync(), bucket.Key!.AccessKey, bucket.Key.SecretKey, TimeProvider.System);
+        await bucket.PutAsync("key", TestBucket.Bytes(150_000));
+        using HttpClient http = new();
+
+        Assert.Equal(TestBucket.Bytes(150_000), await http.GetByteArrayAsync(signer.Presign(HttpMethod.Get, $"/{bucket.Name}/key", TimeSpan.FromHours(1))));
+    }
+
+    [Fact]
     public async Task Medium_files_that_arrive_together_share_quilts()
     {
         TestBucket bucket = await networks.CreateBucketAsync();
