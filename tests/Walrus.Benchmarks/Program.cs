@@ -3,6 +3,7 @@ using Walrus.Benchmarks;
 using Walrus.Benchmarks.Challenges;
 using Walrus.Benchmarks.Ledger;
 using Walrus.Benchmarks.Network;
+using Walrus.Benchmarks.S3;
 using Walrus.Benchmarks.Storage;
 
 // Throughput and latency of a whole component are no matter of nanoseconds: such measurements have a verb of their own.
@@ -16,5 +17,7 @@ if (args is ["challenge", ..])
     return await ChallengeCosts.RunAsync(args[1..]);
 if (args is ["network", ..])
     return await NetworkBenchmark.RunAsync(args[1..]);
+if (args is ["s3", ..])
+    return await S3Benchmark.RunAsync(args[1..]);
 BenchmarkSwitcher.FromAssembly(typeof(InProcessConfig).Assembly).Run(args, new InProcessConfig());
 return 0;

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Npgsql;
 
@@ -17,6 +18,8 @@ public sealed class PostgresServer : IAsyncDisposable
     public PostgresServer() => _started = new Lazy<Task>(StartAsync);
 
     private string Data => Path.Combine(_folder, "data");
+
+    private string PidFile => Path.Combine(Data, "postmaster.pid");
 
     /// <summary>How to reach its one database, once it runs.</summary>
     public async Task<string> GetConnectionStringAsync()
@@ -61,9 +64,19 @@ public sealed class PostgresServer : IAsyncDisposable
         await ControlAsync("-o", Options, "-l", Path.Combine(_folder, "log"), "start");
     }
 
+    /// <summary>SIGKILL for all its processes.</summary>
+    public async Task KillAsync()
+    {
+        await ServerProcess.KillAsync(Process.GetProcessById(int.Parse(File.ReadLines(PidFile).First(), CultureInfo.InvariantCulture)));
+        File.Delete(PidFile);
+    }
+
+    /// <summary>Starts it after <see cref="KillAsync"/>.</summary>
+    public Task RestartAsync() => ControlAsync("-o", Options, "-l", Path.Combine(_folder, "log"), "start");
+
     public async ValueTask DisposeAsync()
     {
-        if (_started.IsValueCreated)
+        if (File.Exists(PidFile))
             await ControlAsync("-m", "immediate", "stop");
         Directory.Delete(_folder, recursive: true);
     }

@@ -1,0 +1,64 @@
+namespace Walrus.S3.Clients.Tests;
+
+[Trait("Category", "Campaign")]
+public sealed class OneServerClientTests(OneServer place) : AllClients(place), IClassFixture<OneServer>;
+
+[Trait("Category", "Campaign")]
+public sealed class TwoGatewaysClientTests(TwoGateways place) : AllClients(place), IClassFixture<TwoGateways>;
+
+/// <summary>The campaign: the common clients at full size, and the others.</summary>
+public abstract class AllClients(Place place) : CommonClients(place, isCampaign: true)
+{
+    [Fact]
+    public Task Each_checksum_of_a_multipart_upload_follows_from_its_parts() => Shell.RunAsync("boto multipart_checksums");
+
+    [Fact]
+    public Task S5cmd_copies_a_tree_there_and_away() => RoundTripAsync("""
+        s5cmd mb s3://$BUCKET
+        s5cmd cp tree/ s3://$BUCKET/
+        s5cmd cp "s3://$BUCKET/*" back/
+        s5cmd rm "s3://$BUCKET/*"
+        s5cmd rb s3://$BUCKET
+        """);
+
+    [Fact]
+    public Task Mc_mirrors_a_tree_there_and_away() => RoundTripAsync("""
+        mc mb s3/$BUCKET
+        mc mirror tree s3/$BUCKET >/dev/null
+        mc diff tree s3/$BUCKET | diff - /dev/null
+        mc stat s3/$BUCKET/big
+        mc mirror s3/$BUCKET back >/dev/null
+        mc rm --recursive --force s3/$BUCKET >/dev/null
+        mc rb s3/$BUCKET
+
+        mc mb s3/$BUCKET
+        echo last | mc pipe s3/$BUCKET/piped
+        [ "$(mc cat s3/$BUCKET/piped)" = last ]
+        mc rb --force s3/$BUCKET
+        """);
+
+    [Fact]
+    public Task S3cmd_syncs_a_tree_there_and_away() => RoundTripAsync("""
+        s3cmd mb s3://$BUCKET
+        s3cmd sync tree/ s3://$BUCKET/ >/dev/null
+        s3cmd mv s3://$BUCKET/big s3://$BUCKET/moved
+        mv tree/big tree/moved
+        s3cmd info s3://$BUCKET s3://$BUCKET/moved
+        mkdir back
+        s3cmd sync s3://$BUCKET/ back/ >/dev/null
+        s3cmd del --recursive --force s3://$BUCKET >/dev/null
+        s3cmd rb s3://$BUCKET
+        """);
+
+    [Theory]
+    [InlineData("aws")]
+    [InlineData("minio")]
+    public Task A_javascript_sdk_copies_a_tree_there_and_away(string sdk) => RoundTripAsync($"javascript {sdk}");
+
+    private Task RoundTripAsync(string script)
+    {
+        Shell.WriteTree(Files);
+        Shell.WriteFile("tree/big", BigBytes);
+        return Shell.RunAsync($"{script}\ndiff -r tree back");
+    }
+}

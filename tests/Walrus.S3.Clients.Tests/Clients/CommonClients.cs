@@ -1,0 +1,140 @@
+using Amazon.S3;
+using Amazon.S3.Transfer;
+
+namespace Walrus.S3.Clients.Tests;
+
+/// <summary>The gate: Debian's clients, one server, little data.</summary>
+public sealed class SmallTreeTests(OneServer place) : CommonClients(place, isCampaign: false), IClassFixture<OneServer>;
+
+/// <summary>The clients of the gate, for any place and size. Removing a bucket proves that it is empty.</summary>
+public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
+{
+    protected Terminal Shell { get; } = new(place, prefersCurrent: isCampaign);
+
+    protected int Files => isCampaign ? Terminal.CampaignFiles : 24;
+
+    /// <summary>At full size 70 MB, which every client uploads in parts.</summary>
+    protected int BigBytes => isCampaign ? 12_000_000 + 29_000 * Files : 9_000_000;
+
+    [Fact]
+    public async Task Aws_cli_syncs_a_tree_there_and_back_and_sends_nothing_twice()
+    {
+        Shell.WriteTree(Files);
+        Shell.WriteFile("tree/big", BigBytes);
+        await Shell.RunAsync("""
+            aws s3 mb s3://$BUCKET
+            aws s3 cp --no-progress tree/big s3://$BUCKET/elsewhere
+            aws s3 mv --no-progress s3://$BUCKET/elsewhere s3://$BUCKET/big
+            aws s3 sync --only-show-errors tree s3://$BUCKET
+            """);
+
+        // The small files move from the database into quilts.
+        await place.AdvanceAsync(minutes: 6);
+        await Shell.RunAsync("""
+            aws s3 sync --only-show-errors s3://$BUCKET back
+            diff -r tree back
+            aws s3 sync tree s3://$BUCKET
+            """);
+        Assert.Empty(Shell.Lines);
+    }
+
+    [Fact]
+    public Task Boto3_handles_keys_that_no_file_can_have() => Shell.RunAsync("boto unusual_keys");
+
+    [Fact]
+    public Task One_of_fifty_conditional_stores_wins() => Shell.RunAsync("boto race");
+
+    [Fact]
+    public Task Each_checksum_is_kept_when_right_and_refused_when_wrong() => Shell.RunAsync("boto checksums");
+
+    [Fact]
+    public Task Curl_uses_presigned_links_until_they_end()
+    {
+        Shell.WriteFile("file", BigBytes / 2);
+        return Shell.RunAsync("""
+            key='a//b c+d%é'
+            ending=$(aws s3 presign "s3://$BUCKET/$key" --expires-in 1)
+            curl -sS --fail-with-body -T file "$(boto upload_link "$key")"
+            curl -sS --fail "$(aws s3 presign "s3://$BUCKET/$key")" | cmp - file
+
+            SECONDS=0
+            while status=$(curl -sS -r 0-0 -o answer -w '%{http_code}' "$ending") && ((status == 206 && SECONDS < 30)); do :; done
+            [ "$status" = 403 ]
+            grep 'Request has expired' answer
+            """);
+    }
+
+    [Fact]
+    public Task Rclone_copies_checks_moves_and_purges()
+    {
+        Shell.WriteTree(Files);
+        Shell.WriteFile("tree/big", BigBytes);
+
+        // As a client of Amazon it sends other requests, and needs TLS.
+        return Shell.RunAsync($"""
+            export RCLONE_S3_PROVIDER={(place.CertificateFile is not null && Shell.HasCurrentClients ? "AWS" : "Other")}
+            rclone copy --s3-upload-cutoff 8M tree s3:$BUCKET/first
+            rclone check --download tree s3:$BUCKET/first
+            rclone move s3:$BUCKET/first s3:$BUCKET/second
+            [ "$(rclone lsf s3:$BUCKET)" = second/ ]
+            rclone check tree s3:$BUCKET/second
+            rclone purge s3:$BUCKET
+            rclone lsf s3: --include "$BUCKET/" | cmp - /dev/null
+            """);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task Restic_backs_up_checks_restores_and_prunes(int stoppedNodes)
+    {
+        Shell.WriteTree(Files);
+        Shell.WriteFile("tree/big", BigBytes / 4);
+        await Shell.RunAsync("""
+            restic init
+            restic backup tree
+            rm -r tree/plain
+            restic backup tree
+            """);
+        await place.AdvanceAsync(minutes: 6);
+        try
+        {
+            await SwitchNodesAsync("stop");
+            await Shell.RunAsync("""
+                restic check --read-data
+                restic forget --keep-last 1 --prune --max-unused 0
+                restic restore latest --target back
+                diff -r tree back/tree
+                """);
+        }
+        finally
+        {
+            await SwitchNodesAsync("start");
+        }
+
+        Task SwitchNodesAsync(string verb) => Task.WhenAll(Enumerable.Range(0, stoppedNodes).Select(node => place.ControlAsync($"nodes/{3 * node}/{verb}")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_dotnet_sdk_transfers_a_large_file(bool inParts)
+    {
+        Shell.WriteFile("big", isCampaign ? 100_000_000 : BigBytes);
+        using AmazonS3Client sdk = place.CreateSdk();
+        using TransferUtility transfer = new(sdk, new TransferUtilityConfig { MinSizeBeforePartUpload = inParts ? 5 << 20 : long.MaxValue });
+        await sdk.PutBucketAsync(Shell.Bucket);
+
+        await transfer.UploadAsync(Shell.PathOf("big"), Shell.Bucket, "a//b c+d%é");
+        await transfer.DownloadAsync(Shell.PathOf("back"), Shell.Bucket, "a//b c+d%é").WaitAsync(TimeSpan.FromMinutes(2));
+
+        await Shell.RunAsync("cmp big back");
+        Assert.Equal(inParts, Assert.Single((await sdk.ListObjectsAsync(Shell.Bucket)).S3Objects).ETag.Contains('-', StringComparison.Ordinal));
+    }
+
+    public void Dispose()
+    {
+        Shell.Dispose();
+        GC.SuppressFinalize(this);
+    }
+}

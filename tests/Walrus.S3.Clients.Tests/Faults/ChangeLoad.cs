@@ -1,0 +1,187 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Sockets;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Amazon.S3.Transfer;
+
+namespace Walrus.S3.Clients.Tests;
+
+/// <summary>
+/// Stores, overwrites and deletes at random, and knows what each key may hold: its last acknowledged value, or a later one whose request
+/// failed. Every key has one writer, which checks it before each change, so that no overwrite hides a loss.
+/// </summary>
+internal sealed class ChangeLoad : IDisposable
+{
+    private const string Bucket = "changes", ValueHeader = "x-amz-meta-value";
+    private const int Writers = 10, KeysPerWriter = 200;
+
+    // Objects of these sizes are stored in two pieces, all others in one.
+    private const int TwoParts = 5_400_000, TwoBlobs = 26_000_000;
+
+    private static readonly TimeSpan MaxOutage = TimeSpan.FromMinutes(2);
+
+    private readonly AmazonS3Client _sdk;
+    private readonly HttpClient _http;
+    private readonly Random[] _dice;
+    private readonly ConcurrentDictionary<string, Value?[]> _possible = new();
+    private readonly ConcurrentDictionary<string, int> _failures = new();
+    private int _acknowledged;
+
+    private ChangeLoad(Place place, Random dice) =>
+        (_sdk, _http, _dice) = (place.CreateSdk(), place.CreateHttpClient(), [.. Enumerable.Range(0, Writers).Select(_ => new Random(dice.Next()))]);
+
+    public int Acknowledged => Volatile.Read(ref _acknowledged);
+
+    public static async Task<ChangeLoad> CreateAsync(Place place, Random dice)
+    {
+        ChangeLoad load = new(place, dice);
+        await load._sdk.PutBucketAsync(Bucket);
+        return load;
+    }
+
+    /// <summary>Returns when so many more changes are acknowledged.</summary>
+    public Task RunAsync(int changes) => Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => Task.Run(async () =>
+    {
+        using PeriodicTimer retry = new(TimeSpan.FromMilliseconds(250));
+        while (Interlocked.Decrement(ref changes) >= 0)
+        {
+            long start = Stopwatch.GetTimestamp();
+            while (!await TryChangeAsync($"{writer}/{_dice[writer].Next(KeysPerWriter)}", _dice[writer]))
+            {
+                Assert.True(Stopwatch.GetElapsedTime(start) < MaxOutage, $"S3 does not come back: {this}");
+                await retry.WaitForNextTickAsync();
+            }
+
+            Interlocked.Increment(ref _acknowledged);
+        }
+    })));
+
+    /// <summary>An open multipart upload rightly keeps its parts.</summary>
+    public async Task AbortUploadsAsync()
+    {
+        foreach (MultipartUpload upload in (await _sdk.ListMultipartUploadsAsync(Bucket)).MultipartUploads ?? [])
+            await _sdk.AbortMultipartUploadAsync(Bucket, upload.Key, upload.UploadId);
+    }
+
+    /// <summary>Reads every key, compares the listing, and returns where the bytes are.</summary>
+    public async Task<IReadOnlyCollection<Piece>> VerifyAsync()
+    {
+        ConcurrentBag<Piece> pieces = [];
+        await Parallel.ForEachAsync(_possible.Keys, new ParallelOptions { MaxDegreeOfParallelism = Writers }, async (key, _) =>
+        {
+            if (await CheckAsync(key, HttpVerb.GET) is not { Size: > 0 } value)
+                return;
+            pieces.Add(await LocateAsync(key, offset: 0));
+            if (value.Size >= TwoParts)
+                pieces.Add(await LocateAsync(key, value.Size - 1));
+        });
+        Assert.Equal(
+            _possible.Where(static key => key.Value is [not null]).Select(static key => key.Key).Order(StringComparer.Ordinal),
+            await _sdk.Paginators.ListObjectsV2(new ListObjectsV2Request { BucketName = Bucket }).S3Objects.Select(static entry => entry.Key).ToListAsync());
+        return pieces;
+    }
+
+    public override string ToString() => $"{Acknowledged} acknowledged, failed: {string.Join(' ', _failures)}";
+
+    public void Dispose()
+    {
+        _sdk.Dispose();
+        _http.Dispose();
+    }
+
+    private async Task<bool> TryChangeAsync(string key, Random dice)
+    {
+        try
+        {
+            Value? current = _possible.ContainsKey(key) ? await CheckAsync(key, dice.Next(10) == 0 ? HttpVerb.GET : HttpVerb.HEAD) : null;
+            Value? next = current is not null && dice.Next(3) == 0 ? null : Value.Draw(dice);
+            _possible[key] = [current, next];
+            await (next is null ? _sdk.DeleteObjectAsync(Bucket, key) : StoreAsync(key, next));
+            _possible[key] = [next];
+            return true;
+        }
+        catch (Exception failure) when (DescribeOutage(failure) is { } outage)
+        {
+            _failures.AddOrUpdate(outage, 1, static (_, count) => count + 1);
+            return false;
+        }
+    }
+
+    /// <summary>A dead process may cause a broken connection, nginx's 502 or S3's 503. Any other failure is a fault.</summary>
+    private static string? DescribeOutage(Exception failure) =>
+        ((int?)((failure as AmazonServiceException)?.StatusCode ?? (failure as HttpRequestException)?.StatusCode) ?? 0) switch
+        {
+            (502 or 503) and var status => $"{status}",
+            0 when failure.GetBaseException() is HttpRequestException or IOException or SocketException => "connection",
+            _ => null,
+        };
+
+    private async Task StoreAsync(string key, Value value)
+    {
+        using TransferUtility transfer = new(_sdk, new TransferUtilityConfig { MinSizeBeforePartUpload = value.Size == TwoParts ? 1 : long.MaxValue });
+        await transfer.UploadAsync(new TransferUtilityUploadRequest
+        {
+            BucketName = Bucket,
+            Key = key,
+            InputStream = new MemoryStream(value.CreateBytes()),
+            Metadata = { [ValueHeader] = value.ToString() },
+        });
+    }
+
+    /// <summary>A value that was seen must stay, like one that was acknowledged.</summary>
+    private async Task<Value?> CheckAsync(string key, HttpVerb verb)
+    {
+        using HttpResponseMessage answer = await SendAsync(key, verb, range: null);
+        string? found = answer.StatusCode == HttpStatusCode.NotFound ? null : answer.EnsureSuccessStatusCode().Headers.GetValues(ValueHeader).Single();
+        Value?[] matches = [.. _possible[key].Where(value => value?.ToString() == found)];
+        Assert.True(matches.Length > 0, $"{key} holds '{found}', but may only hold '{string.Join("' or '", _possible[key].AsEnumerable())}'.");
+        if (verb == HttpVerb.GET && matches[0] is { } expected)
+            Assert.True((await answer.Content.ReadAsByteArrayAsync()).SequenceEqual(expected.CreateBytes()), $"The bytes of {key} are not those of {expected}.");
+        _possible[key] = matches;
+        return matches[0];
+    }
+
+    private async Task<Piece> LocateAsync(string key, int offset)
+    {
+        using HttpResponseMessage answer = await SendAsync(key, HttpVerb.HEAD, new RangeHeaderValue(offset, offset));
+        Assert.True(answer.EnsureSuccessStatusCode().Headers.TryGetValues("x-walrus-blob-id", out IEnumerable<string>? blob), $"{key} is still in the database.");
+        return new Piece(blob.Single(), answer.Headers.TryGetValues("x-walrus-quilt-patch-id", out IEnumerable<string>? patch) ? patch.Single() : null);
+    }
+
+    // The SDK drops the headers that it does not know.
+    private async Task<HttpResponseMessage> SendAsync(string key, HttpVerb verb, RangeHeaderValue? range)
+    {
+        string link = await _sdk.GetPreSignedURLAsync(new GetPreSignedUrlRequest
+        {
+            BucketName = Bucket,
+            Key = key,
+            Verb = verb,
+            Expires = DateTime.UtcNow.AddHours(1),
+            Protocol = Enum.Parse<Protocol>(new Uri(_sdk.Config.ServiceURL).Scheme, ignoreCase: true),
+        });
+        using HttpRequestMessage request = new(HttpMethod.Parse(verb.ToString()), link) { Headers = { Range = range } };
+        return await _http.SendAsync(request);
+    }
+
+    private sealed record Value(int Seed, int Size)
+    {
+        public static Value Draw(Random dice) => new(dice.Next(), dice.Next(1000) switch
+        {
+            < 1 => TwoBlobs,
+            < 4 => TwoParts,
+            < 60 => dice.Next(65_537, 400_000),
+            _ => dice.Next(1 << dice.Next(6, 17)),
+        });
+
+        public byte[] CreateBytes()
+        {
+            byte[] bytes = new byte[Size];
+            new Random(Seed).NextBytes(bytes);
+            return bytes;
+        }
+    }
+}

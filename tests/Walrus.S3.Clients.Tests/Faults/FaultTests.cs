@@ -1,0 +1,123 @@
+namespace Walrus.S3.Clients.Tests;
+
+/// <summary>Gateway, database and nodes are one process here, and die together.</summary>
+[Trait("Category", "Campaign")]
+public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4 })
+{
+    protected override string[][] Victims => [[OneServer.Name]];
+
+    protected override string[] GatewayDatabaseAndNodes => [OneServer.Name];
+}
+
+[Trait("Category", "Campaign")]
+public sealed class TwoGatewaysFaultTests() : FaultTests(new TwoGateways { Nodes = 4, SeparatesNodes = true })
+{
+    // Without two of four nodes there is no quorum.
+    protected override string[][] Victims =>
+        [[TwoGateways.Database], ["node-0", "node-1"], ["gateway-0"], ["gateway-1", "node-2"], [TwoGateways.Database, "gateway-0", "node-3"]];
+
+    protected override string[] GatewayDatabaseAndNodes => [TwoGateways.Database, "node-0", "node-1", "gateway-1"];
+}
+
+/// <summary>Objects outlive processes. Each test has a network of its own.</summary>
+public abstract class FaultTests(Place place) : IAsyncLifetime
+{
+    private readonly Terminal _shell = new(place, prefersCurrent: true);
+
+    /// <summary>Groups of processes that are killed at the same moment.</summary>
+    protected abstract string[][] Victims { get; }
+
+    protected abstract string[] GatewayDatabaseAndNodes { get; }
+
+    [Fact]
+    public async Task Ten_thousand_changes_under_random_kills_lose_no_object_and_leave_no_blob_behind()
+    {
+        int seed = int.TryParse(Environment.GetEnvironmentVariable("WALRUS_TEST_SEED"), out int given) ? given : Random.Shared.Next(1_000_000);
+        Report($"WALRUS_TEST_SEED={seed}");
+        Random dice = new(seed);
+        string[][] rounds = [.. Enumerable.Range(0, 8).Select(round => Victims[round % Victims.Length])];
+        dice.Shuffle(rounds);
+        using ChangeLoad load = await ChangeLoad.CreateAsync(place, dice);
+
+        foreach (string[] victims in rounds)
+        {
+            int keepersStart = load.Acknowledged + dice.Next(100, 700), kill = keepersStart + dice.Next(150);
+            Task changing = load.RunAsync(changes: 1250);
+            await WaitAsync(changing, () => load.Acknowledged >= keepersStart);
+            Task<Exception?> keeping = Record.ExceptionAsync(() => place.AdvanceAsync(minutes: 10)).AsTask();
+            await WaitAsync(changing, () => load.Acknowledged >= kill);
+            Report($"{load}; keepers {(keeping.IsCompleted ? "done" : "at work")}");
+            await CrashAsync(victims);
+            await changing;
+            Assert.True(await keeping is null or HttpRequestException, $"{await keeping}");
+        }
+
+        Report($"{load}");
+        await load.AbortUploadsAsync();
+        for (int minutes = 0; minutes < 60; minutes += 3)
+            await place.AdvanceAsync(minutes: 3);
+        Report("An hour has passed");
+        Report(await BlobCensus.CheckAsync(place, await load.VerifyAsync()));
+    }
+
+    [Fact]
+    public async Task Every_file_that_rclone_copies_while_processes_die_reads_back()
+    {
+        int files = Terminal.CampaignFiles * 5 / 2, largerFiles = files / 20;
+        _shell.WriteTree(files - largerFiles);
+        for (int index = 0; index < largerFiles; index++)
+            _shell.WriteFile($"tree/larger/{index}", 70_000 + index);
+
+        // The larger files need the nodes. One transfer starts with them, the others with the smallest.
+        using CancellationTokenSource stop = new();
+        Task copying = _shell.RunAsync("rclone copy -v --check-first --order-by size,mixed,75 --retries 10 --low-level-retries 20 tree s3:$BUCKET", stop.Token);
+        try
+        {
+            await WaitAsync(copying, () => _shell.Lines.Count(IsCopied) >= files / 5);
+            await CrashAsync(GatewayDatabaseAndNodes);
+            await copying;
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
+
+        // A later pass of rclone would send a lost file again, and hide the loss.
+        Assert.Distinct(_shell.Lines.Where(IsCopied).Select(static line => line.Split(": ")[1]));
+        await place.AdvanceAsync(minutes: 6);
+        await _shell.RunAsync("rclone check --download tree s3:$BUCKET");
+        Assert.Contains(_shell.Lines, line => line.EndsWith($" {files} matching files", StringComparison.Ordinal));
+
+        static bool IsCopied(string line) => line.Contains(": Copied (", StringComparison.Ordinal);
+    }
+
+    public ValueTask InitializeAsync() => place.InitializeAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        _shell.Dispose();
+        await place.DisposeAsync();
+        GC.SuppressFinalize(this);
+    }
+
+    private async Task CrashAsync(string[] victims)
+    {
+        Report($"kill -9 {string.Join(' ', victims)}");
+        await Task.WhenAll(victims.Select(place.KillAsync));
+        foreach (string victim in victims)
+            await place.StartAsync(victim);
+    }
+
+    private static async Task WaitAsync(Task work, Func<bool> hasProgressed)
+    {
+        using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(10));
+        while (!work.IsCompleted && !hasProgressed())
+            await poll.WaitForNextTickAsync();
+        if (!work.IsCompleted)
+            return;
+        await work;
+        Assert.Fail("The work ended before the processes were killed.");
+    }
+
+    private static void Report(string text) => TestContext.Current.TestOutputHelper!.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {text}");
+}
