@@ -20,6 +20,8 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     {
         ProcessStartInfo start = maxFiles is null ? new("dotnet") : new("sh", ["-c", $"ulimit -n {maxFiles} && exec dotnet \"$@\"", "sh"]);
         start.RedirectStandardOutput = start.RedirectStandardError = true;
+        // 2000 calls: a server that lives for seconds gains from optimising only its hottest code.
+        start.Environment["DOTNET_TC_CallCountThreshold"] = "7d0";
         start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, assembly));
         foreach (string argument in arguments)
             start.ArgumentList.Add(argument);
