@@ -13,7 +13,7 @@ namespace Walrus.Dashboard.Watching;
 /// most twice a second. Without viewers it does nothing.
 /// </summary>
 public sealed partial class NetworkWatch(
-    LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger, NetworkTrends? trends = null)
+    LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger, NetworkTrends? trends)
     : IAsyncDisposable
 {
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(500);
@@ -36,6 +36,10 @@ public sealed partial class NetworkWatch(
     private ImmutableDictionary<ObjectId, NodeSign>? _signs;
     private long _asked;
     private EpochHistory _history = EpochHistory.Empty;
+
+    /// <summary>A watch that records no trends.</summary>
+    public NetworkWatch(LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger)
+        : this(replica, clock, probe, historian, meters, logger, trends: null) { }
 
     /// <summary>How many look at present.</summary>
     public int Viewers => _viewers.Count;
