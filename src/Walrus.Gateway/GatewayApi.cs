@@ -117,22 +117,23 @@ public static class GatewayApi
 }
 
 /// <summary>The memory and the turns for encoding. Publisher, relay and S3 share them, so the limits hold for the whole process.</summary>
-internal sealed record StoreResources(BlobUploader Uploader, ConcurrencyLimiter Limiter)
+/// <remarks><c>SerialUploader</c> leaves nothing to the background, so a series of large blobs holds the slivers of one at a time.</remarks>
+internal sealed record StoreResources(BlobUploader Uploader, BlobUploader SerialUploader, ConcurrencyLimiter Limiter)
 {
     public static StoreResources Create(IServiceProvider services, GatewaySettings options)
     {
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
-        BlobUploader uploader = new(
-            services.GetRequiredService<StorageNodeClients>(),
-            new MemoryBudget(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (144L << 20) },
-            services.GetRequiredService<BoundedWork>(),
-            time,
-            services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) },
+        MemoryBudget memory = new(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (144L << 20) };
+        BlobUploaderOptions usual = services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) };
+        return new StoreResources(
+            CreateUploader(usual), CreateUploader(usual with { BackgroundTimeout = TimeSpan.Zero }), Limiters.Create(options.Limits.Stores, waiting: int.MaxValue));
+
+        BlobUploader CreateUploader(BlobUploaderOptions settings) => new(
+            services.GetRequiredService<StorageNodeClients>(), memory, services.GetRequiredService<BoundedWork>(), time, settings,
             verifier: services.GetRequiredService<LedgerFounding>().Signatures,
             meters: services.GetRequiredService<IMeterFactory>())
         {
             Known = services.GetRequiredService<BlobReader>().Known,
         };
-        return new StoreResources(uploader, Limiters.Create(options.Limits.Stores, waiting: int.MaxValue));
     }
 }

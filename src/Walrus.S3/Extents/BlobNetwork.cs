@@ -26,7 +26,7 @@ internal sealed class BlobNetwork
     private readonly BlobAccount _account;
     private readonly RedStuffParameters _parameters;
     private readonly Blocklist? _blocked;
-    private readonly Lazy<Publisher> _publisher;
+    private readonly Lazy<Publisher> _publisher, _serialPublisher;
     private readonly Lazy<Aggregator> _aggregator;
 
     public BlobNetwork(IServiceProvider services, S3Options options, BlobAccount account, LedgerFounding founding, ILogger<Blocklist> logger)
@@ -41,7 +41,9 @@ internal sealed class BlobNetwork
             Reading = options.Gateway.Reading with { MaxBlobSize = null },
         };
         _blocked = gateway.Reading.Blocklist is { } file ? new Blocklist(file, logger) : null;
-        _publisher = new(() => GatewayApi.CreatePublisher(services, gateway, services.GetRequiredService<StoreResources>(), _blocked));
+        StoreResources resources = services.GetRequiredService<StoreResources>();
+        _publisher = new(() => GatewayApi.CreatePublisher(services, gateway, resources, _blocked));
+        _serialPublisher = new(() => GatewayApi.CreatePublisher(services, gateway, resources with { Uploader = resources.SerialUploader }, _blocked));
         _aggregator = new(() => GatewayApi.CreateAggregator(services, gateway, _blocked));
 
         // Small blobs need less memory, and less decoding when nodes are gone. This size keeps their metadata near 5 % of their cost.
@@ -89,7 +91,8 @@ internal sealed class BlobNetwork
         await _account.RequireFundsAsync(UnitsOfBlob(source.Length));
 
         StoreRequest request = new() { Epochs = _account.MaxEpochs, Permanent = false, Receiver = null, Share = false, Force = true, ReuseResources = false };
-        PublishOutcome outcome = await _publisher.Value.StoreAsync(source, request, _publisher.Value.Now(), cancellationToken);
+        Publisher publisher = (source.Length < ExtentBytes ? _publisher : _serialPublisher).Value;
+        PublishOutcome outcome = await publisher.StoreAsync(source, request, publisher.Now(), cancellationToken);
         BlobObject blob = (outcome is PublishOutcome.NewlyCreated created ? _account.Find(created.Blob.Id) : null)
             ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");
         long bytes = files.Sum(static file => file.Length);

@@ -25,6 +25,9 @@ internal sealed class ContentStore(
 {
     private const long MaxQuiltFileBytes = 16 << 20, MaxBodyBytes = 1L << 40;
 
+    // Later buffers wait for the store before them, which they can do on disk.
+    private const int FirstBufferMemory = 32 << 20;
+
     private readonly ConcurrencyLimiter _uploads = Limiters.Create(options.Gateway.Limits.Uploads);
 
     private sealed record Piece(Extent Extent, long PlainLength, Placement? Placement);
@@ -66,7 +69,7 @@ internal sealed class ContentStore(
     private async Task<List<Piece>> CutAsync(Bucket bucket, Func<ByteSink, Task> produce, CancellationToken cancellationToken)
     {
         MasterKey? key = bucket.IsPublic ? null : options.Key;
-        ExtentBuffer buffer = new(space, key);
+        ExtentBuffer buffer = new(space, key, FirstBufferMemory);
         List<Task<Piece>> stores = [];
         DateTimeOffset renewed = clock.GetUtcNow();
         try
@@ -142,15 +145,13 @@ internal sealed class ContentStore(
 /// <summary>Collects the bytes of a new extent in the spool. With a key, they are encrypted before they touch a disk.</summary>
 internal sealed class ExtentBuffer : IAsyncDisposable
 {
-    private const int MemoryBytes = 33 << 20;
-
     private readonly BlobSpool _spool;
     private readonly FrameCipher? _cipher;
     private readonly byte[]? _sealedKey;
 
-    public ExtentBuffer(SpoolSpace space, MasterKey? key)
+    public ExtentBuffer(SpoolSpace space, MasterKey? key, int memoryBytes = BlobSpool.DefaultMemoryThreshold)
     {
-        _spool = new BlobSpool(space, MemoryBytes);
+        _spool = new BlobSpool(space, memoryBytes);
         if (key is not null)
             (_cipher, _sealedKey) = FrameCipher.CreateEncryptor(key, bytes => _spool.WriteAsync(bytes));
     }
