@@ -87,7 +87,7 @@ public sealed class LocalDevice : IStorageDevice
             return;
         int error = SystemCalls.TryLock(handle);
         if (LockedErrors.Contains(error))
-            throw new DeviceLockedException(Location, holder: LockHolder.Find(path));
+            throw new DeviceLockedException(Location, inner: null, LockHolder.Find(path));
         if (error != 0)
             throw new DeviceLockMissingException(Location, Marshal.GetPInvokeErrorMessage(error));
         if (!SystemCalls.RefusesSecondLock(path))
