@@ -84,7 +84,6 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
             ["Walrus__GatewayPort"] = Text(ports.Gateway),
             ["Walrus__DashboardPort"] = Text(ServerPorts.FindRow(1)),
             ["Walrus__S3Port"] = Text(ServerPorts.FindRow(1)),
-            ["Walrus__S3Port"] = Text(ServerPorts.FindRow(1)),
             ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["RESTIC_CACHE_DIR"] = Path.Combine(_folder.Path, "restic"),
             ["Walrus__NodeBasePort"] = Text(ports.NodeBase),
