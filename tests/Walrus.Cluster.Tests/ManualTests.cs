@@ -85,6 +85,8 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
             ["Walrus__DashboardPort"] = Text(ServerPorts.FindRow(1)),
             ["Walrus__S3Port"] = Text(ServerPorts.FindRow(1)),
             ["AWS_EC2_METADATA_DISABLED"] = "true",
+            // Debian's rclone fails if this is set, even without TLS.
+            ["AWS_CA_BUNDLE"] = "",
             ["RESTIC_CACHE_DIR"] = Path.Combine(_folder.Path, "restic"),
             ["Walrus__NodeBasePort"] = Text(ports.NodeBase),
             ["WALRUS_URL"] = $"http://127.0.0.1:{ports.Gateway}",
