@@ -83,7 +83,13 @@ internal sealed class BlobNetwork
     }
 
     /// <summary>Stores one file as a blob, or several as a quilt, for the longest lifetime. Returns when it is certified.</summary>
-    public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, CancellationToken cancellationToken)
+    public Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, CancellationToken cancellationToken) => StoreAsync(_publisher.Value, files, cancellationToken);
+
+    /// <summary>Stores a blob that another will follow, and frees its slivers first.</summary>
+    public async Task<Placement> StoreInSeriesAsync(IBlobSource blob, CancellationToken cancellationToken) =>
+        (await StoreAsync(_serialPublisher.Value, [blob], cancellationToken))[0];
+
+    private async Task<Placement[]> StoreAsync(Publisher publisher, IReadOnlyList<IBlobSource> files, CancellationToken cancellationToken)
     {
         QuiltInput[] inputs = [.. files.Select(static file => new QuiltInput(RandomNumberGenerator.GetHexString(NameLength), file))];
         Quilt? quilt = files.Count > 1 ? Quilt.Build(_parameters, inputs) : null;
@@ -91,7 +97,6 @@ internal sealed class BlobNetwork
         await _account.RequireFundsAsync(UnitsOfBlob(source.Length));
 
         StoreRequest request = new() { Epochs = _account.MaxEpochs, Permanent = false, Receiver = null, Share = false, Force = true, ReuseResources = false };
-        Publisher publisher = (source.Length < ExtentBytes ? _publisher : _serialPublisher).Value;
         PublishOutcome outcome = await publisher.StoreAsync(source, request, publisher.Now(), cancellationToken);
         BlobObject blob = (outcome is PublishOutcome.NewlyCreated created ? _account.Find(created.Blob.Id) : null)
             ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");

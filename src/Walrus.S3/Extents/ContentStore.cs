@@ -49,7 +49,9 @@ internal sealed class ContentStore(
         using IDisposable lease = _uploads.TryEnter() ?? throw S3Exception.SlowDown("The server is receiving too many uploads.");
         await account.RequireFundsAsync(network.UnitsFor(length));
 
-        List<Piece> pieces = await CutAsync(request.Bucket, produce, request.Aborted);
+        // Blobs of equal size are encoded in the same memory.
+        long blobs = (length - 1) / network.ExtentBytes + 1;
+        List<Piece> pieces = await CutAsync(request.Bucket, pieceBytes: Math.Max((length + blobs - 1) / blobs, 1), produce, request.Aborted);
         Dictionary<ChecksumAlgorithm, byte[]> checksums = digests.GetAll();
         return async db =>
         {
@@ -66,7 +68,7 @@ internal sealed class ContentStore(
     }
 
     /// <summary>A full buffer is stored only when more bytes follow, so the last one, usually the only one, has been verified by then.</summary>
-    private async Task<List<Piece>> CutAsync(Bucket bucket, Func<ByteSink, Task> produce, CancellationToken cancellationToken)
+    private async Task<List<Piece>> CutAsync(Bucket bucket, long pieceBytes, Func<ByteSink, Task> produce, CancellationToken cancellationToken)
     {
         MasterKey? key = bucket.IsPublic ? null : options.Key;
         ExtentBuffer buffer = new(space, key, FirstBufferMemory);
@@ -90,14 +92,14 @@ internal sealed class ContentStore(
         {
             for (int count; !bytes.IsEmpty; bytes = bytes[count..])
             {
-                if (buffer.Length == network.ExtentBytes)
+                if (buffer.Length == pieceBytes)
                 {
                     await (stores.LastOrDefault() ?? Task.CompletedTask);
                     stores.Add(StoreFullAsync(bucket, buffer, cancellationToken));
                     buffer = new ExtentBuffer(space, key);
                 }
 
-                count = (int)Math.Min(bytes.Length, network.ExtentBytes - buffer.Length);
+                count = (int)Math.Min(bytes.Length, pieceBytes - buffer.Length);
                 await buffer.WriteAsync(bytes[..count]);
             }
 
@@ -113,7 +115,7 @@ internal sealed class ContentStore(
     {
         await using (buffer)
         {
-            Piece piece = new(await buffer.CloseAsync(), buffer.Length, (await network.StoreAsync([buffer.Bytes], cancellationToken))[0]);
+            Piece piece = new(await buffer.CloseAsync(), buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, cancellationToken));
             await ProtectAsync(bucket, piece);
             return piece;
         }

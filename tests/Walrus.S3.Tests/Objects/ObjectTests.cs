@@ -23,7 +23,8 @@ public sealed class ObjectTests(Networks networks)
             byte[] bytes = TestBucket.Bytes(size);
             Assert.Equal($"\"{Convert.ToHexStringLower(MD5.HashData(bytes))}\"", (await bucket.PutAsync($"{size}", bytes)).Headers["ETag"]);
             await bucket.AssertHoldsAsync($"{size}", bytes);
-            int[] edges = [.. new[] { 0, 65_535, 65_536, blob - 1, blob, size - 1 }.Where(edge => edge >= 0 && edge < size).Distinct()];
+            int blobs = (size - 1) / blob + 1, piece = (size + blobs - 1) / blobs;
+            int[] edges = [.. new[] { 0, 65_535, 65_536, piece - 1, piece, size - 1 }.Where(edge => edge >= 0 && edge < size).Distinct()];
             foreach ((int first, int last) in edges.SelectMany(first => edges.Where(last => last >= first), static (first, last) => (first, last)))
             {
                 Reply part = (await bucket.SendAsync($"GET {size}", headers: $"Range: bytes={first}-{last}")).Is("206");
