@@ -37,6 +37,7 @@ public sealed class BlobUploader(
     private readonly BlobUploaderOptions _options = options ?? new BlobUploaderOptions();
     private readonly BackgroundUploads _background = new(memory.TotalBytes / 4);
     private readonly Histogram<double>? _quorumTime = meters?.CreateDuration("walrus.quorum.duration", "Time from the start of an upload until a quorum has confirmed the blob.");
+    private int _encodings;
 
     /// <summary>Longest time from the start until a quorum has confirmed.</summary>
     public TimeSpan Deadline => _options.Deadline;
@@ -59,6 +60,7 @@ public sealed class BlobUploader(
         ArgumentNullException.ThrowIfNull(source);
         BlobEncoder encoder = new(parameters) { MaxParity = _options.ParityBytes };
         SliverBatch? slivers = await TryMakeRoomAsync(parameters, source.Length, cancellation).ConfigureAwait(false);
+        Interlocked.Increment(ref _encodings);
         try
         {
             return new PreparedBlob(await work.RunAsync(Encode, cancellation).ConfigureAwait(false), source, slivers);
@@ -68,10 +70,16 @@ public sealed class BlobUploader(
             slivers?.Dispose();
             throw;
         }
+        finally
+        {
+            Interlocked.Decrement(ref _encodings);
+        }
 
         VerifiedBlobMetadata Encode()
         {
-            EncodingOptions encoding = new() { MaxDegreeOfParallelism = work.AvailableThreads, CancellationToken = cancellation };
+            // Other work, such as verifying the previous blob at its last nodes, ends long before an encoding does.
+            int threads = Math.Max(work.AvailableThreads, work.Slots / Volatile.Read(ref _encodings));
+            EncodingOptions encoding = new() { MaxDegreeOfParallelism = threads, CancellationToken = cancellation };
             if (slivers is null)
                 return encoder.ComputeMetadata(source, encoding);
             VerifiedBlobMetadata metadata = encoder.Encode(source, slivers, encoding);
