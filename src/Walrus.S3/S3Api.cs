@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.Reading;
@@ -71,9 +72,23 @@ internal sealed partial class S3Api(
         await operation.RunAsync(request);
     }
 
+    /// <summary>
+    /// Ends the connection after an answer that no <c>100 Continue</c> has preceded. Older releases of boto3 and aws-cli would reuse its status for their
+    /// next request, and hang. After a refusal, that request could also be taken for the body that was never sent.
+    /// </summary>
+    private static void CloseIfExpecting(HttpContext http)
+    {
+        if (http.Request.Headers.Expect.Count > 0)
+            http.Response.Headers.Connection = "close";
+    }
+
     private static void SetCommonHeaders(HttpContext http)
     {
         http.Response.Headers["x-amz-request-id"] = http.TraceIdentifier;
+
+        // Kestrel does not ask for an empty body.
+        if (http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false)
+            CloseIfExpecting(http);
 
         // A presigned link is its own credential, so any page that has one may use it.
         if (http.Request.Headers.Origin.Count > 0 && http.Request.Query.ContainsKey(Authenticator.SignatureParameter))
@@ -101,9 +116,7 @@ internal sealed partial class S3Api(
         if (error.Status == StatusCodes.Status503ServiceUnavailable)
             http.Response.Headers.RetryAfter = $"{(long)options.Gateway.Limits.RetryAfter.TotalSeconds}";
 
-        // The client may never send the body that it announced, and its next request would be taken for it.
-        if (http.Request.Headers.Expect.Count > 0)
-            http.Response.Headers.Connection = "close";
+        CloseIfExpecting(http);
         if (!HttpMethods.IsHead(http.Request.Method))
             await S3Xml.WriteErrorAsync(http, error);
         return error.Status;

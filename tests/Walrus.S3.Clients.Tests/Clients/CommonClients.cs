@@ -42,6 +42,9 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
     public Task Boto3_handles_keys_that_no_file_can_have() => Shell.RunAsync("boto unusual_keys");
 
     [Fact]
+    public Task Boto3_stores_right_after_an_empty_file_and_after_a_refusal() => Shell.RunAsync("boto after_early_answers");
+
+    [Fact]
     public Task One_of_fifty_conditional_stores_wins() => Shell.RunAsync("boto race");
 
     [Fact]

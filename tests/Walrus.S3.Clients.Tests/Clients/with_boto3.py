@@ -103,6 +103,13 @@ def unusual_keys():
     assert keys() == [], keys()
 
 
+def after_early_answers():
+    """Neither an empty store nor a refused one gets "100 Continue". The next request takes the same connection, if it is still open."""
+    for key, body, result in ("empty", b"", "Stored"), ("k" * 1025, b"unsent", "KeyTooLongError"):
+        assert put(key, body) == result
+        assert s3.put_object(Bucket=bucket, Key="next", Body=b"abc")["ETag"] == '"900150983cd24fb0d6963f7d28e17f72"'
+
+
 def upload_link(key):
     print(s3.generate_presigned_url("put_object", {"Bucket": bucket, "Key": key}))
 
