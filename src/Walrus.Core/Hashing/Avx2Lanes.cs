@@ -50,6 +50,10 @@ internal readonly unsafe struct Avx2Lanes : ILanes<Vector256<ulong>>
     public static Vector256<ulong> Rotate63(Vector256<ulong> x) => Avx2.Xor(Avx2.Add(x, x), Avx2.ShiftRightLogical(x, 63));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector256<ulong> Gather(byte* first, nint stride) =>
+        Vector256.Create(*(ulong*)first, *(ulong*)(first + stride), *(ulong*)(first + 2 * stride), *(ulong*)(first + 3 * stride));
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Load(byte** lanes, nint offset, Vector256<ulong>* words)
     {
         Vector256<ulong> x = Vector256.Load((ulong*)(lanes[0] + offset)), y = Vector256.Load((ulong*)(lanes[1] + offset));

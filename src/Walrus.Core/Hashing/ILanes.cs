@@ -45,6 +45,9 @@ internal unsafe interface ILanes<TWord> where TWord : unmanaged
     /// <summary>Rotation by 63 bits towards the less significant ones.</summary>
     static abstract TWord Rotate63(TWord x);
 
+    /// <summary>Reads one word of every lane. The lanes begin at <paramref name="first"/>, <paramref name="stride"/> bytes apart.</summary>
+    static abstract TWord Gather(byte* first, nint stride);
+
     /// <summary>Reads 32 bytes at <paramref name="offset"/> of every lane as four words.</summary>
     static abstract void Load(byte** lanes, nint offset, TWord* words);
 

@@ -31,7 +31,7 @@ internal static unsafe class InnerBlock<TWord, TLanes>
             TWord* message = work.Message + group * Compression<TWord, TLanes>.MessageWords;
             TLanes.Load(work.Lefts + group * TLanes.Count, 0, message);
             TLanes.Load(work.Rights + group * TLanes.Count, 0, message + 4);
-            Prepend(message);
+            message[8] = Prepend(Prepend(TLanes.Broadcast(Prefix), message), message + 4);
             Compression<TWord, TLanes>.Begin(work.State + group * Compression<TWord, TLanes>.StateWords);
         }
 
@@ -62,13 +62,15 @@ internal static unsafe class InnerBlock<TWord, TLanes>
         return true;
     }
 
-    /// <summary>Puts the prefix before 64 bytes: every byte moves one place on, across words.</summary>
+    /// <summary>Puts a byte before a child: every byte moves one place on, across words. Returns the byte that no longer fits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Prepend(TWord* message)
+    private static TWord Prepend(TWord first, TWord* child)
     {
-        message[8] = TLanes.ShiftRight(message[7], 56);
-        for (TWord* word = message + 7; word > message; word--)
-            *word = TLanes.Xor(TLanes.ShiftLeft(*word, 8), TLanes.ShiftRight(word[-1], 56));
-        message[0] = TLanes.Xor(TLanes.ShiftLeft(message[0], 8), TLanes.Broadcast(Prefix));
+        TWord a = child[0], b = child[1], c = child[2], d = child[3];
+        child[0] = TLanes.Xor(TLanes.ShiftLeft(a, 8), first);
+        child[1] = TLanes.Xor(TLanes.ShiftLeft(b, 8), TLanes.ShiftRight(a, 56));
+        child[2] = TLanes.Xor(TLanes.ShiftLeft(c, 8), TLanes.ShiftRight(b, 56));
+        child[3] = TLanes.Xor(TLanes.ShiftLeft(d, 8), TLanes.ShiftRight(c, 56));
+        return TLanes.ShiftRight(d, 56);
     }
 }

@@ -38,6 +38,30 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
         }
     }
 
+    /// <summary>
+    /// Hashes full groups of leaves that fit one word, as those of a megabyte at 1000 shards do. The first leaves of a batch do not qualify:
+    /// <see cref="Absorb"/> takes them, and clears the other words for all that follow.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static bool TryAbsorbWords(in Workspace<TWord> work, int groups, in SymbolBatch symbols, int first)
+    {
+        if (symbols.SymbolSize >= sizeof(ulong) || first == 0)
+            return false;
+        int last = first + groups * TLanes.Count - 1;
+        if (last >= symbols.Count || !symbols.AreReadable(symbols[first], symbols[last], 0, sizeof(ulong)))
+            return false;
+
+        TWord mask = TLanes.Broadcast((1ul << 8 * symbols.SymbolSize) - 1);
+        for (int group = 0; group < groups; group++)
+        {
+            TWord word = TLanes.Gather(symbols[first + group * TLanes.Count], symbols.Stride);
+            work.Message[group * Compression<TWord, TLanes>.MessageWords] = TLanes.ShiftLeft(TLanes.And(word, mask), 8);
+        }
+
+        Compression<TWord, TLanes>.Compress(groups, work.State, work.Message, (ulong)symbols.SymbolSize + 1, isLast: true);
+        return true;
+    }
+
     /// <summary>Whether every symbol of the groups equals <paramref name="previous"/>, as the padding of small blobs does.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool Repeat(in Workspace<TWord> work, int groups, in SymbolBatch symbols, byte* previous) =>

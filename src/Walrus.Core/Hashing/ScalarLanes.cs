@@ -43,6 +43,9 @@ internal readonly unsafe struct ScalarLanes : ILanes<ulong>
     public static ulong Rotate63(ulong x) => BitOperations.RotateRight(x, 63);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static ulong Gather(byte* first, nint stride) => *(ulong*)first;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Load(byte** lanes, nint offset, ulong* words)
     {
         ulong* source = (ulong*)(lanes[0] + offset);

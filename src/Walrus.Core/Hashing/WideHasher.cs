@@ -39,7 +39,8 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
 
             for (int group = 0; group < groups; group++)
                 LeafStateGroup<TWord, TLanes>.Begin(work, group);
-            LeafBlocks<TWord, TLanes>.Absorb(work, groups, symbols, work.State, 0, isFinal: true);
+            if (!LeafBlocks<TWord, TLanes>.TryAbsorbWords(work, groups, symbols, first))
+                LeafBlocks<TWord, TLanes>.Absorb(work, groups, symbols, work.State, 0, isFinal: true);
             StoreDigests(work, groups, work.State);
         }
     }

@@ -36,7 +36,8 @@ public unsafe class LaneHasherTests
     {
         for (int count = 0; count <= 40; count++)
         {
-            AssertLeaves(Hasher(width), size: 6, gap: 0, count, seed: 1);
+            for (int size = 1; size <= sizeof(ulong); size++)
+                AssertLeaves(Hasher(width), size, gap: size % 3, count, seed: 1);
             AssertLeaves(Hasher(width), size: 150, gap: 10, count, seed: 2);
         }
     }
@@ -74,10 +75,10 @@ public unsafe class LaneHasherTests
     [MemberData(nameof(Widths))]
     public void No_byte_outside_of_the_memory_is_touched(string width)
     {
-        using GuardedMemory memory = new(80_000);
+        using GuardedMemory memory = new(100_000);
         foreach (int size in (int[])[0, 1, 2, 6, 31, 32, 62, 63, 95, 126, 127, 128, 150, 255, 256, 3000])
         {
-            foreach (int count in (int[])[1, 3, 8, 16, 20])
+            foreach (int count in (int[])[1, 3, 8, 16, 20, 32])
             {
                 byte[] symbols = MerkleHasherTests.Bytes((uint)size, size * count);
                 Span<byte> first = memory.AtStart(symbols.Length);
