@@ -123,7 +123,7 @@ internal sealed record StoreResources(BlobUploader Uploader, BlobUploader Serial
     public static StoreResources Create(IServiceProvider services, GatewaySettings options)
     {
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
-        MemoryBudget memory = new(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (144L << 20) };
+        MemoryBudget memory = new(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (120L << 20) };
         BlobUploaderOptions usual = services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) };
         return new StoreResources(
             CreateUploader(usual), CreateUploader(usual with { BackgroundTimeout = TimeSpan.Zero }), Limiters.Create(options.Limits.Stores, waiting: int.MaxValue));

@@ -129,8 +129,12 @@ internal sealed class SharedEncoding(
                 Math.Min(job.Options.BatchBytes, memory.TotalBytes) / SliverBatch.BytesPerPair(Parameters, BlobSize), 1, Parameters.Shards);
             // In order, because the first pairs need only the rows of the blob extended, the others only its columns. It also gives every
             // node its share of each batch.
-            IEnumerable<(SliverConsumer Consumer, SliverPairIndex Pair)> wanted =
-                consumers.SelectMany(static consumer => consumer.Pairs, static (consumer, pair) => (consumer, pair)).OrderBy(static entry => entry.pair.Value);
+            (SliverConsumer Consumer, SliverPairIndex Pair)[] wanted =
+                [.. consumers.SelectMany(static consumer => consumer.Pairs, static (consumer, pair) => (consumer, pair)).OrderBy(static entry => entry.pair.Value)];
+
+            // Batches of equal size reuse one block of memory.
+            int batches = (wanted.Length - 1) / pairsPerBatch + 1;
+            pairsPerBatch = batches > 1 ? (wanted.Length - 1) / batches + 1 : pairsPerBatch;
             foreach ((SliverConsumer Consumer, SliverPairIndex Pair)[] chunk in wanted.Chunk(pairsPerBatch))
             {
                 SliverPairIndex[] pairs = [.. chunk.Where(entry => !entry.Consumer.HasLeft).Select(entry => entry.Pair)];

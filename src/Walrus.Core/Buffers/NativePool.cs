@@ -22,7 +22,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
     private const int AdviseUnneeded = 4, AdviseHugePages = 14;
 
     private static readonly NativePool Shared = new(
-        Math.Clamp(Environment.ProcessorCount * (224L << 20), 448L << 20, 2L << 30), TimeProvider.System);
+        Math.Clamp(Environment.ProcessorCount * (184L << 20), 368L << 20, 2L << 30), TimeProvider.System);
 
     private readonly Lock _gate = new();
 
@@ -42,24 +42,23 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
         long capacity = CapacityFor(length);
-        byte* address = null;
         lock (_gate)
         {
-            if (_idle.TryGetValue(capacity, out List<IdleBlock>? blocks) && blocks.Count > 0)
-                address = (byte*)RemoveIdle(blocks, blocks.Count - 1).Address;
+            IdleBlock? idle = TakeIdle(capacity);
+
             // A small block is not worth a large one that is about to be used again.
-            else if (capacity >= HugePage)
+            if (idle is null && capacity >= HugePage)
                 TrimTo(maxBytes - _rentedBytes - capacity);
-            if (address == null)
-                address = Allocate(capacity);
+            byte* address = idle is { } block ? (byte*)block.Address : Allocate(capacity);
+            capacity = idle?.Capacity ?? capacity;
             _rentedBytes += capacity;
+            return new NativeMemoryBlock(this, address, length, capacity);
         }
-        return new NativeMemoryBlock(this, address, length);
     }
 
-    internal void Return(byte* address, long length)
+    internal void Return(byte* address, long capacity)
     {
-        var block = new IdleBlock((nint)address, CapacityFor(length), time.GetTimestamp());
+        var block = new IdleBlock((nint)address, capacity, time.GetTimestamp());
         lock (_gate)
         {
             _rentedBytes -= block.Capacity;
@@ -73,6 +72,18 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
             }
         }
         Free(block);
+    }
+
+    /// <summary>A large request also takes a block of up to one and a half times its size: otherwise blobs of similar sizes would evict each other's.</summary>
+    private IdleBlock? TakeIdle(long capacity)
+    {
+        for (long largest = capacity < HugePage ? capacity : capacity + capacity / 2; capacity <= largest; capacity = CapacityFor(capacity + 1))
+        {
+            if (_idle.TryGetValue(capacity, out List<IdleBlock>? blocks) && blocks.Count > 0)
+                return RemoveIdle(blocks, blocks.Count - 1);
+        }
+
+        return null;
     }
 
     // Eight classes per power of two, so that at most an eighth is wasted and similar sizes share blocks.
@@ -148,7 +159,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
 }
 
 /// <summary>A rented block of native memory. Disposing returns it to its pool; no slice of it may be used afterwards.</summary>
-internal sealed unsafe class NativeMemoryBlock(NativePool pool, byte* address, long length) : IDisposable
+internal sealed unsafe class NativeMemoryBlock(NativePool pool, byte* address, long length, long capacity) : IDisposable
 {
     private nint _address = (nint)address;
 
@@ -168,7 +179,7 @@ internal sealed unsafe class NativeMemoryBlock(NativePool pool, byte* address, l
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _address, 0) is not 0 and nint first)
-            pool.Return((byte*)first, length);
+            pool.Return((byte*)first, capacity);
     }
 
     private byte* AddressOf(long offset, int count)

@@ -48,6 +48,17 @@ public sealed unsafe class NativePoolTests
         Assert.Equal(returned[1], (nint)next.Address);
     }
 
+    [Theory]
+    [InlineData(Size * 3 / 2, true)]
+    [InlineData(Size * 2, false)]
+    public void A_somewhat_larger_block_is_lent_and_returns_at_its_own_size(long larger, bool isLent)
+    {
+        _pool.Take(larger).Dispose();
+        using (NativeMemoryBlock block = _pool.Take(Size))
+            Assert.Equal((Size, isLent ? 0 : larger), (block.Length, _pool.IdleBytes));
+        Assert.Equal(isLent ? larger : larger + Size, _pool.IdleBytes);
+    }
+
     [Fact]
     public void Idle_blocks_stay_within_the_limit_and_make_room_for_another_size()
     {
