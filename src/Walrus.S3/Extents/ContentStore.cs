@@ -77,8 +77,8 @@ internal sealed class ContentStore(
         try
         {
             await produce(WriteAsync);
-            Piece? last = buffer.Length == 0 ? null : await StoreLastAsync(bucket, buffer, isOnly: stores.Count == 0, cancellationToken);
-            return last is null ? [] : [.. await Task.WhenAll(stores), last];
+            Piece[] earlier = await Task.WhenAll(stores);
+            return buffer.Length == 0 ? [] : [.. earlier, await StoreLastAsync(bucket, buffer, isOnly: earlier.Length == 0, cancellationToken)];
         }
         finally
         {
