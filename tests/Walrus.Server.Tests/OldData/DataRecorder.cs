@@ -40,6 +40,7 @@ internal sealed class DataRecorder(string server, string output)
         await RecordKilledAsync();
         await RecordPostgresAsync();
         await RecordAzureAsync();
+        await RecordBucketsAsync();
         return 0;
     }
 
@@ -107,6 +108,18 @@ internal sealed class DataRecorder(string server, string output)
         }
 
         await CloudCopy.SaveAsync(connection, network.Cloud);
+        await network.PackAsync(output);
+    }
+
+    private async Task RecordBucketsAsync()
+    {
+        using OldNetwork network = OldNetwork.Create(OldNetwork.Buckets);
+        await using (ServerProcessHandle process = await StartAsync(network, [.. SmallNetwork, .. OldBucketTests.ServerOptions()]))
+        {
+            await OldBucketTests.FillAsync(network, process);
+            Assert.Equal(0, await process.TerminateAsync());
+        }
+
         await network.PackAsync(output);
     }
 

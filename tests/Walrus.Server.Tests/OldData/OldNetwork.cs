@@ -21,6 +21,9 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>Journal and slivers were in Azure Storage, and are files of a folder for each container.</summary>
     public const string Azure = "azure";
 
+    /// <summary>S3 buckets, with their names in SQLite and in snapshots.</summary>
+    public const string Buckets = "buckets";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
@@ -57,7 +60,7 @@ internal sealed class OldNetwork : IDisposable
     public string UploadBody => Path.Combine(Root, "upload.body");
 
     /// <summary>Where the first storage node listens, the others behind it.</summary>
-    public int NodePort => FirstPort + NodesAtMost * Array.IndexOf([Stopped, Killed, Postgres, Azure], Name);
+    public int NodePort => FirstPort + NodesAtMost * Array.IndexOf([Stopped, Killed, Postgres, Azure, Buckets], Name);
 
     public KeyRing OpenKeys() => new(Keys, seed: null);
 
