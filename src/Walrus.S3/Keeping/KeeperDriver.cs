@@ -63,12 +63,21 @@ internal sealed partial class KeeperDriver(
 
     private async Task MeasureAsync()
     {
-        (long units, long waiting, TimeSpan unsaved) = await services.GetRequiredService<NameDatabase>().ReadAsync(static async db => (
+        (long units, long waiting, TimeSpan unsaved) = await services.GetRequiredService<NameDatabase>().ReadAsync(async db => (
             await db.CountUnitsAsync(),
             await db.NumberAsync("SELECT count(*) FROM extent WHERE blob IS NULL"),
-            await SnapshotState.ReadAsync(db) is { HasChanges: true, Taken: { } taken } ? db.Now - taken : TimeSpan.Zero));
+            await MeasureUnsavedAsync(db)));
         services.GetRequiredService<S3Metrics>().RecordAccount(account.EpochsCovered(units) ?? double.PositiveInfinity, account.EpochDuration, unsaved, waiting);
     }
+
+    private async Task<TimeSpan> MeasureUnsavedAsync(SqlSession db) => await SnapshotState.ReadAsync(db) switch
+    {
+        { HasChanges: false } => TimeSpan.Zero,
+        { Taken: { } taken } => db.Now - taken,
+
+        // No snapshot has succeeded yet. Buckets carry the machine's time, not the network's.
+        _ => (await db.QueryAsync("SELECT created FROM bucket", row => clock.Underlying.GetUtcNow() - row.GetTime(0))).DefaultIfEmpty().Max(),
+    };
 
     [LoggerMessage(1, LogLevel.Warning, "The S3 keepers cannot work: {Cause}")]
     private partial void LogFailure(string cause);

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -139,6 +140,29 @@ public sealed class KeeperTests(Networks networks)
         await bucket.DeleteAsync("key");
         await bucket.WaitAsync(minutes: 60);
         Assert.Single(bucket.OwnedBlobs());
+    }
+
+    [Fact]
+    public async Task Names_count_as_unsaved_when_the_first_snapshot_fails()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        await network.Holder.SubmitAsync(new BurnWal(network.Holder.Balance));
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        (IMeterFactory meters, double seconds) = (bucket.Service<IMeterFactory>(), 0);
+        using MeterListener listener = new();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "walrus.s3.unsaved.time" && instrument.Meter.Scope == meters)
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>((_, value, _, _) => seconds = value);
+        listener.Start();
+
+        await bucket.Service<NameDatabase>().WriteAsync(static db => db.ExecuteAsync("UPDATE bucket SET created = $1", DateTimeOffset.UtcNow.AddHours(-2)));
+        await bucket.WaitAsync(minutes: 1);
+
+        Assert.Empty(bucket.OwnedBlobs(snapshots: true));
+        Assert.Equal(2, seconds / 3600, tolerance: 0.1);
     }
 
     [Fact]
