@@ -17,7 +17,8 @@ internal sealed class TlsProxy(string folder) : IAsyncDisposable
         await File.WriteAllTextAsync(Path.Combine(folder, "nginx.conf"), $$"""
             pid pid;
             error_log log;
-            events {}
+            # s5cmd sends over 256 requests at once, and each takes two connections.
+            events { worker_connections 2048; }
             http {
               access_log off;
               {{string.Join(' ', new[] { "client_body", "proxy", "fastcgi", "uwsgi", "scgi" }.Select(static kind => $"{kind}_temp_path {kind};"))}}
