@@ -19,7 +19,7 @@ internal static class ReleasedServer
             $"The history has no commit {commit}: this test needs a whole clone (git fetch --unshallow).",
             "git", "-C", ManualPage.Repository, "archive", "--output", archive, commit);
         await RunAsync($"The source of {commit} cannot be unpacked.", "tar", "-xf", archive, "-C", folder);
-        await RunAsync($"{commit} does not build.", "dotnet", "build", Path.Combine(folder, "src", "Walrus.Server"), "-c", "Release", "--nologo", "-v", "q");
+        await RunAsync($"{commit} does not build.", "dotnet", "build", Path.Combine(folder, "src", "Walrus.Server"), "-c", "Release", "--nologo", "-v", "q", "-p:RunAnalyzers=false");
         return program;
     }
 
