@@ -69,11 +69,14 @@ internal sealed partial class S3Api(
             request.Body = new RequestBody(request, signatures, options.Gateway.Limits.UploadSilence, clock.Underlying);
         }
 
+        // Kestrel sends no 100 Continue for an empty body.
+        if (request.Http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false)
+            CloseIfExpecting(request.Http);
         await operation.RunAsync(request);
     }
 
     /// <summary>
-    /// Ends the connection after an answer that no <c>100 Continue</c> has preceded. Older releases of boto3 and aws-cli would reuse its status for their
+    /// Ends the connection after an answer that skips <c>100 Continue</c>. Older releases of boto3 and aws-cli would reuse its status for their
     /// next request, and hang. After a refusal, that request could also be taken for the body that was never sent.
     /// </summary>
     private static void CloseIfExpecting(HttpContext http)
@@ -85,10 +88,6 @@ internal sealed partial class S3Api(
     private static void SetCommonHeaders(HttpContext http)
     {
         http.Response.Headers["x-amz-request-id"] = http.TraceIdentifier;
-
-        // Kestrel does not ask for an empty body.
-        if (http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false)
-            CloseIfExpecting(http);
 
         // A presigned link is its own credential, so any page that has one may use it.
         if (http.Request.Headers.Origin.Count > 0 && http.Request.Query.ContainsKey(Authenticator.SignatureParameter))

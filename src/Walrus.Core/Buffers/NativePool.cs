@@ -74,7 +74,7 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
         Free(block);
     }
 
-    /// <summary>A large request also takes a block of up to one and a half times its size: otherwise blobs of similar sizes would evict each other's.</summary>
+    /// <summary>A large request accepts a block that is up to 50 % larger, so that blobs of similar sizes share blocks.</summary>
     private IdleBlock? TakeIdle(long capacity)
     {
         for (long largest = capacity < HugePage ? capacity : capacity + capacity / 2; capacity <= largest; capacity = CapacityFor(capacity + 1))

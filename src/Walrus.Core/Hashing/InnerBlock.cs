@@ -62,7 +62,7 @@ internal static unsafe class InnerBlock<TWord, TLanes>
         return true;
     }
 
-    /// <summary>Puts a byte before a child: every byte moves one place on, across words. Returns the byte that no longer fits.</summary>
+    /// <summary>Shifts a byte in at the front of a child, and returns the byte shifted out at its end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static TWord Prepend(TWord first, TWord* child)
     {

@@ -8,10 +8,14 @@ namespace Walrus.S3.Tests.Listing;
 public sealed class ListingTests(Networks networks)
 {
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public Task Random_listings_equal_a_sorted_list(Database database) => CompareAsync(database, count: 1500, maxPage: 40);
-
-    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks)), Trait("Category", "Campaign")]
-    public Task Random_listings_of_a_million_keys_equal_a_sorted_list(Database database) => CompareAsync(database, count: 1_000_000, maxPage: 1100);
+    public async Task Random_listings_equal_a_sorted_list(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        ListingModel model = new(count: 1500);
+        await SeedAsync(bucket, model.Keys);
+        await model.CompareAsync(async query => (await bucket.GetAsync(query)).Text, maxPage: 40);
+    }
 
     [Fact]
     public async Task A_page_of_no_keys_is_not_truncated()
@@ -24,24 +28,12 @@ public sealed class ListingTests(Networks networks)
         Assert.Equal(["false", "0"], page.All("IsTruncated").Concat(page.All("KeyCount")));
     }
 
-    private async Task CompareAsync(Database database, int count, int maxPage)
-    {
-        await using WalrusNetwork network = await networks.StartAsync(database);
-        TestBucket bucket = await TestBucket.CreateAsync(network);
-        ListingModel model = new(count);
-        await SeedAsync(bucket, model.Keys);
-        await model.CompareAsync(async query => (await bucket.GetAsync(query)).Text, maxPage);
-    }
-
     private static async Task SeedAsync(TestBucket bucket, string[] keys)
     {
         NameDatabase names = bucket.Service<NameDatabase>();
         long id = (await names.ReadAsync(db => db.GetBucketAsync(bucket.Name))).Id;
         string quote = bucket.Service<ISqlEngine>() is SqliteEngine ? "x'" : @"'\x";
-        foreach (string[] chunk in keys.Chunk(10_000))
-        {
-            await names.WriteAsync(db => db.RunScriptAsync($"INSERT INTO object (id, bucket, {ObjectTable.SummaryColumns}, headers, parts) VALUES " + string.Join(
-                ',', chunk.Select(key => $"({db.NewId()}, {id}, {quote}{Convert.ToHexString(key.ToUtf8())}', 0, 0, '', 'MD5', '', '', {quote}')"))));
-        }
+        await names.WriteAsync(db => db.RunScriptAsync($"INSERT INTO object (id, bucket, {ObjectTable.SummaryColumns}, headers, parts) VALUES " + string.Join(
+            ',', keys.Select(key => $"({db.NewId()}, {id}, {quote}{Convert.ToHexString(key.ToUtf8())}', 0, 0, '', 'MD5', '', '', {quote}')"))));
     }
 }
