@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
@@ -77,7 +78,7 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
                 _acknowledged[blob] = (await new WalrusTestClient(cluster.Gateway(gateway)).StoreAsync(bytes, epochs: 5)).BlobId;
                 return;
             }
-            catch (Exception refused) when (attempt < Attempts && refused is HttpRequestException or WalrusRequestException or TaskCanceledException)
+            catch (Exception refused) when (attempt < Attempts && (ConnectionFailure.IsBroken(refused) || refused is WalrusRequestException or TaskCanceledException))
             {
                 Interlocked.Increment(ref _refused);
                 Say($"blob {blob} of {bytes.Length} bytes, attempt {attempt}, gateway {gateway}: {refused.Message}");

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -47,7 +48,7 @@ internal sealed class Inspector(HttpClient gateway, HttpClient nodes, Uri? dashb
         {
             return (await nodes.GetFromJsonAsync<JsonNode>(new Uri(node.Url, path)))?["success"]?["data"];
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or IOException or SocketException or OperationCanceledException)
         {
             return null;
         }

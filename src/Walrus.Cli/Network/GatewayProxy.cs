@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace Walrus.Cli.Network;
 
@@ -53,6 +54,10 @@ internal sealed class ProxyBlame(HttpMessageHandler inner, IWebProxy proxies) : 
         catch (HttpRequestException failure)
         {
             throw new HttpRequestException(failure.HttpRequestError, $"{failure.Message.TrimEnd('.')}, {way}", failure, failure.StatusCode);
+        }
+        catch (SocketException reset)
+        {
+            throw new HttpRequestException(HttpRequestError.ConnectionError, $"{reset.Message.TrimEnd('.')}, {way}", reset);
         }
     }
 }

@@ -1,10 +1,12 @@
 using System.CommandLine;
 using System.Net;
-using System.Net.Http.Headers;
+using System.Text;
 using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Http;
+using Walrus.Client.Payments;
 
 namespace Walrus.Cli.Nodes;
 
@@ -22,42 +24,45 @@ internal static class RehearseCommand
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
-            gateway.Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", (await File.ReadAllTextAsync(parsed.GetValue(token)!, cancellationToken)).Trim());
-            using JsonDocument answer = await RehearseAsync(gateway.Http, parsed.GetValue(index), cancellationToken);
-            console.Write(Describe(answer.RootElement), parsed.Has(SharedOptions.Json));
+            string secret = (await File.ReadAllTextAsync(parsed.GetValue(token)!, cancellationToken)).Trim();
+            if (secret.Any(char.IsControl))
+                throw new CommandFailedException($"The file '{parsed.GetValue(token)}' must hold one line of text.", OtherToken);
+            // A large node reads for minutes, so the request has no time limit.
+            console.Write(await RehearseAsync(gateway.Uploads, parsed.GetValue(index), secret, cancellationToken), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }
 
-    private static async Task<JsonDocument> RehearseAsync(HttpClient http, int index, CancellationToken cancellationToken)
+    private static async Task<FieldReport> RehearseAsync(HttpClient http, int index, string token, CancellationToken cancellationToken)
     {
-        // A large node reads for minutes.
-        http.Timeout = Timeout.InfiniteTimeSpan;
-        using HttpResponseMessage response = await http.PostAsync(new Uri($"admin/v1/nodes/{index}/rehearse", UriKind.Relative), content: null, cancellationToken);
-        if (response.StatusCode == HttpStatusCode.Unauthorized)
-            throw new CommandFailedException("The gateway refused the admin token.", OtherToken);
-        string body = await response.Content.ReadAsStringAsync(cancellationToken);
-        if (!response.IsSuccessStatusCode)
-            throw new CommandFailedException($"The gateway answered {(int)response.StatusCode}: {MessageOf(body)}", "Check the node's index, and that the gateway was started with --admin-token-file.");
-        return JsonDocument.Parse(body);
-    }
-
-    private static string MessageOf(string body)
-    {
+        using HttpRequestMessage request = new(HttpMethod.Post, $"admin/v1/nodes/{index}/rehearse") { Headers = { Authorization = new("Bearer", token) } };
         try
         {
-            using JsonDocument json = JsonDocument.Parse(body);
-            return json.RootElement.GetProperty("error").GetProperty("message").GetString() ?? body;
+            using HttpResponseMessage response = await http.SendAsync(request, cancellationToken);
+            byte[] body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+            return response.IsSuccessStatusCode ? Describe(JsonElement.Parse(body)) : throw Refusal(response.StatusCode, body);
         }
-        catch (Exception other) when (other is JsonException or KeyNotFoundException or InvalidOperationException)
+        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
-            return body.Length == 0 ? "nothing" : body;
+            throw new GatewayUnreachableException(http.BaseAddress, broken);
         }
+        catch (Exception foreign) when (foreign is JsonException or FormatException or InvalidOperationException)
+        {
+            throw new CommandFailedException($"The answer is not the report of a rehearsal: {foreign.Message}", "Check that --url names a gateway.");
+        }
+    }
+
+    private static CommandFailedException Refusal(HttpStatusCode code, byte[] body)
+    {
+        if (code == HttpStatusCode.Unauthorized)
+            return new("The gateway refused the admin token.", OtherToken);
+        string reason = ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope) ? envelope.Message : body.Length == 0 ? "nothing" : Encoding.UTF8.GetString(body);
+        return new($"The gateway answered {(int)code}: {reason}", "Check the node's index, and that the gateway was started with --admin-token-file.");
     }
 
     private static FieldReport Describe(JsonElement report) => new FieldReport()
-        .Add("blobs", report.GetProperty("blobs").GetInt64())
-        .Add("shards", report.GetProperty("shards").GetInt64())
-        .Add("failing", [.. report.GetProperty("failing").EnumerateArray().Select(static shard => shard.ToString())])
-        .Add("lacking", [.. report.GetProperty("lacking").EnumerateArray().Select(static blob => blob.GetString()!)]);
+        .Add("blobs", report.Member("blobs").GetInt64())
+        .Add("shards", report.Member("shards").GetInt64())
+        .Add("failing", [.. report.Member("failing").EnumerateArray().Select(static shard => shard.ToString())])
+        .Add("lacking", [.. report.Member("lacking").EnumerateArray().Select(static blob => blob.GetString()!)]);
 }

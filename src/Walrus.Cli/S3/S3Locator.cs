@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Net.Sockets;
 using System.Text;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Http;
 using Walrus.Client.S3;
 
 namespace Walrus.Cli.S3;
@@ -70,7 +70,7 @@ internal sealed class S3Locator
         {
             throw new CommandFailedException($"The gateway at {gateway} did not answer within {S3Client.RequestTimeout.TotalSeconds} s.", Choices);
         }
-        catch (Exception broken) when (broken is HttpRequestException or IOException or SocketException)
+        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
             throw new CommandFailedException($"The connection to the gateway at {gateway} failed: {broken.GetBaseException().Message.TrimEnd('.')}.", Choices);
         }

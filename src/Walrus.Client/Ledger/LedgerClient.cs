@@ -91,15 +91,15 @@ public sealed class LedgerClient(HttpClient http)
             using (answer)
                 throw await RefusalAsync(answer, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException || failure is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
         {
             throw new LedgerApiException($"The ledger API at {http.BaseAddress} cannot be reached: {failure.Message}", failure);
         }
     }
 
-    private static async Task<LedgerApiException> RefusalAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    private async Task<LedgerApiException> RefusalAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
-        using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
+        using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, http.Timeout, cancellationToken).ConfigureAwait(false);
         return new LedgerApiException(
             answer.StatusCode, body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? envelope : null);
     }
@@ -134,7 +134,7 @@ public sealed class LedgerClient(HttpClient http)
         try
         {
             using HttpResponseMessage answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
-            using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, limit, cancellationToken).ConfigureAwait(false)
+            using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, limit, http.Timeout, cancellationToken).ConfigureAwait(false)
                 ?? throw new LedgerApiException($"The ledger API's answer exceeds {limit} bytes.");
             return read(body.Memory);
         }

@@ -69,10 +69,17 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     private static long LengthOf(HttpResponseMessage answer) =>
         answer.Content.Headers.ContentLength ?? throw new ReadPaymentException("The gateway does not say how long the blob is.");
 
-    private static async Task<ErrorEnvelope?> EnvelopeAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    private async Task<ErrorEnvelope?> EnvelopeAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
-        using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
-        return body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? envelope : null;
+        try
+        {
+            using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, http.Timeout, cancellationToken).ConfigureAwait(false);
+            return body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? envelope : null;
+        }
+        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        {
+            throw new GatewayUnreachableException(http.BaseAddress, broken);
+        }
     }
 
     private static BlobRefusedException Refusal(BlobId blob, HttpResponseMessage answer, ErrorEnvelope? envelope) =>
@@ -84,7 +91,7 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         {
             return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException || failure is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
         {
             throw new GatewayUnreachableException(http.BaseAddress, failure);
         }
@@ -92,26 +99,30 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
 
     private async Task CopyAsync(HttpContent content, long length, Stream destination, CancellationToken cancellationToken)
     {
-        try
+        Stream body = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        await using (body.ConfigureAwait(false))
         {
-            Stream body = await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-            await using (body.ConfigureAwait(false))
+            byte[] buffer = new byte[CopyBytes];
+            for (long left = length; left > 0;)
             {
-                byte[] buffer = new byte[CopyBytes];
-                for (long left = length; left > 0;)
-                {
-                    int read = await body.ReadAsync(buffer.AsMemory(0, (int)Math.Min(CopyBytes, left)), cancellationToken).ConfigureAwait(false);
-                    if (read == 0)
-                        throw new ReadPaymentException($"The gateway broke off {left} bytes before the end.");
-                    await destination.WriteAsync(buffer.AsMemory(0, read), cancellationToken).ConfigureAwait(false);
-                    left -= read;
-                    Copied?.Invoke(read);
-                }
+                int read = await ReceiveAsync(body, buffer, left, cancellationToken).ConfigureAwait(false);
+                await destination.WriteAsync(buffer.AsMemory(0, read), cancellationToken).ConfigureAwait(false);
+                left -= read;
+                Copied?.Invoke(read);
             }
         }
-        catch (HttpRequestException broken)
+    }
+
+    /// <summary>Guards the read alone, since a full disk also throws <see cref="IOException"/>.</summary>
+    private static async ValueTask<int> ReceiveAsync(Stream body, byte[] buffer, long left, CancellationToken cancellationToken)
+    {
+        try
         {
-            throw new ReadPaymentException($"The gateway broke off: {broken.Message}", broken);
+            return await body.ReadAtLeastAsync(buffer.AsMemory(0, (int)Math.Min(buffer.Length, left)), 1, throwOnEndOfStream: true, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        {
+            throw new ReadPaymentException($"The gateway broke off {left} bytes before the end.", broken);
         }
     }
 }

@@ -1,9 +1,9 @@
 using System.Globalization;
-using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using System.Xml;
 using System.Xml.Linq;
+using Walrus.Client.Http;
 
 namespace Walrus.Client.S3;
 
@@ -147,7 +147,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         {
             throw new S3ClientException(code: null, $"S3 at {Origin} did not answer within {timeout.TotalSeconds} s.", silence);
         }
-        catch (Exception broken) when (broken is HttpRequestException or IOException or SocketException)
+        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
             Exception cause = broken.InnerException is HttpRequestException ? broken : broken.GetBaseException();
             throw new S3ClientException(code: null, $"The connection to S3 at {Origin} failed: {cause.Message.TrimEnd('.')}.", broken);

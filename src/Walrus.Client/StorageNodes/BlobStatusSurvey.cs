@@ -1,3 +1,4 @@
+using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -47,7 +48,7 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
             return (member.Shards.Length, await nodes.For(member.Url).GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false));
         }
         // A question that is no longer needed may end as a broken connection, too.
-        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException || (failed is IOException && cancellationToken.IsCancellationRequested))
+        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException || (ConnectionFailure.IsBroken(failed) && cancellationToken.IsCancellationRequested))
         {
             return (member.Shards.Length, null);
         }

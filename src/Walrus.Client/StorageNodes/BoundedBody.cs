@@ -9,7 +9,27 @@ internal static class BoundedBody
 
     /// <summary>The whole body, or null when it is longer than <paramref name="limit"/> bytes.</summary>
     /// <exception cref="IOException">It ends before the length it declared.</exception>
-    public static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, CancellationToken cancellationToken)
+    public static Task<PooledBytes?> ReadAsync(HttpContent content, int limit, CancellationToken cancellationToken) =>
+        ReadAsync(content, limit, arrived: null, cancellationToken);
+
+    /// <summary>The same for a caller without a deadline: <see cref="HttpClient.Timeout"/> ends with the headers of a streamed answer.</summary>
+    /// <exception cref="IOException">The body ends early, or no byte of it arrives for <paramref name="maxSilence"/>.</exception>
+    public static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, TimeSpan maxSilence, CancellationToken cancellationToken)
+    {
+        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        silence.CancelAfter(maxSilence);
+        try
+        {
+            return await ReadAsync(content, limit, () => silence.CancelAfter(maxSilence), silence.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException stalled) when (silence.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new IOException($"No data arrived for {maxSilence.TotalSeconds:0.###} s.", stalled);
+        }
+    }
+
+    private static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, Action? arrived, CancellationToken cancellationToken)
     {
         long? declared = content.Headers.ContentLength;
         if (declared > limit)
@@ -18,7 +38,7 @@ internal static class BoundedBody
         await using (stream.ConfigureAwait(false))
         {
             int capacity = (int?)declared ?? Math.Min(FirstBuffer, limit);
-            PooledBytes? body = await ReadAsync(stream, capacity, limit, cancellationToken).ConfigureAwait(false);
+            PooledBytes? body = await ReadAsync(stream, capacity, limit, arrived, cancellationToken).ConfigureAwait(false);
             if (body?.Memory.Length < declared)
             {
                 body.Dispose();
@@ -29,7 +49,7 @@ internal static class BoundedBody
         }
     }
 
-    private static async Task<PooledBytes?> ReadAsync(Stream stream, int capacity, int limit, CancellationToken cancellationToken)
+    private static async Task<PooledBytes?> ReadAsync(Stream stream, int capacity, int limit, Action? arrived, CancellationToken cancellationToken)
     {
         // One byte more than expected: the end of the stream shows without growing the buffer.
         PooledBytes buffer = PooledBytes.Rent(capacity + 1);
@@ -38,6 +58,7 @@ internal static class BoundedBody
             int length = 0;
             while (await stream.ReadAsync(buffer.Memory[length..], cancellationToken).ConfigureAwait(false) is var read and > 0)
             {
+                arrived?.Invoke();
                 length += read;
                 if (length > limit)
                     return null;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text.Json;
 using Walrus.Client.Buffers;
 using Walrus.Client.Http;
@@ -118,8 +119,8 @@ internal static class TransportFailure
         StorageNodeException => null,
         _ when deadline.IsCancellationRequested => UnreachableKind.TimedOut,
         HttpRequestException e => OfRequest(e),
-        // A connection not made in its own, shorter time.
-        OperationCanceledException { InnerException: TimeoutException } => UnreachableKind.Refused,
+        // The connection was reset at once, or not made in its own, shorter time.
+        SocketException or OperationCanceledException { InnerException: TimeoutException } => UnreachableKind.Refused,
         // Handlers report a server that aborts as a cancellation, although none was requested.
         OperationCanceledException or IOException => UnreachableKind.Broken,
         _ => null,

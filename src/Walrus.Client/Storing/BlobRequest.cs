@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Text;
 using Walrus.Client.Buffers;
 using Walrus.Client.Http;
@@ -40,7 +39,7 @@ internal static class BlobRequest
         {
             throw new IOException(unreadable.Message, unreadable);
         }
-        catch (Exception broken) when (broken is HttpRequestException or IOException or SocketException)
+        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
             throw content.HasStarted ? new StoreInterruptedException(http.BaseAddress, broken) : new GatewayUnreachableException(http.BaseAddress, broken);
         }

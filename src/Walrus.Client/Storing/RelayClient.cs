@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Client.Payments;
 using Walrus.Core;
@@ -24,7 +25,7 @@ public sealed class RelayClient(HttpClient http)
             byte[] body = await answer.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false);
             return answer.IsSuccessStatusCode ? Read(answer.StatusCode, body, static json => json.ValueKind == JsonValueKind.String) : throw BlobRequest.Refusal(answer.StatusCode, body);
         }
-        catch (HttpRequestException unreachable)
+        catch (Exception unreachable) when (ConnectionFailure.IsBrokenOrTimedOut(unreachable, cancellation))
         {
             throw new GatewayUnreachableException(http.BaseAddress, unreachable);
         }

@@ -33,7 +33,7 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
                 return true;
             }
         }
-        catch (HttpRequestException) when (!http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
+        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, http.RequestAborted) && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
             // It has just gone, or its connection broke in the middle of the part: the client asks how much is there.
         }

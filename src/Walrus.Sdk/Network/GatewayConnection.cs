@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Walrus.Client.Buffers;
 using Walrus.Client.Http;
@@ -108,7 +109,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         Core.Quilts.InvalidQuiltException => WalrusError.NotFound,
         StaleProofException => WalrusError.StaleState,
         ProtocolException or JsonException => WalrusError.VerificationFailed,
-        LedgerApiException or ReadPaymentException or StoreInterruptedException or HttpRequestException => WalrusError.Unavailable,
+        LedgerApiException or ReadPaymentException or StoreInterruptedException or HttpRequestException or SocketException => WalrusError.Unavailable,
         BlobUnavailableException or InsufficientConfirmationsException or MemoryBudgetException => WalrusError.Unavailable,
         _ => null,
     };

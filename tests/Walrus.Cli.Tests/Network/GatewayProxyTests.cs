@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using Walrus.Cli.Network;
 
 namespace Walrus.Cli.Tests.Network;
@@ -26,6 +27,7 @@ public sealed class GatewayProxyTests
     {
         Assert.Equal("Connection refused, through the proxy proxy.test:3128, which NO_PROXY can leave out", await FailAsync("https://walrus.example/", () => throw new HttpRequestException("Connection refused")));
         Assert.Equal("Connection refused", await FailAsync("http://localhost/", () => throw new HttpRequestException("Connection refused")));
+        Assert.Contains("through the proxy", await FailAsync("https://walrus.example/", () => throw new SocketException((int)SocketError.NotConnected)), StringComparison.Ordinal);
         // The page of a proxy that cannot reach the gateway.
         Assert.StartsWith("502 Bad Gateway, through the proxy ", await FailAsync("http://walrus.example/", static () =>
             new HttpResponseMessage(HttpStatusCode.BadGateway) { Content = new StringContent("<h1>", MediaTypeHeaderValue.Parse("text/html")) }), StringComparison.Ordinal);

@@ -21,4 +21,27 @@ public sealed class RehearseCommandTests
         gateway.Answer("/admin/v1/nodes/30/rehearse", new ErrorEnvelope(ErrorStatus.NotFound, "NODE_NOT_FOUND", ErrorDomains.Ledger, "there is no node 30 in this network"));
         CliRun.Of(gateway, "node", "rehearse", "30", "--admin-token-file", folder.Of("token")).AssertFails(1, "there is no node 30", "Check the node's index");
     }
+
+    [Fact]
+    public void The_report_lists_what_would_fail()
+    {
+        CliRun run = Rehearse("token", """{"blobs":2,"shards":3,"failing":[7],"lacking":["abc"]}""");
+        Assert.Equal((2, "abc"), (run.Json().GetProperty("blobs").GetInt32(), run.Json().GetProperty("lacking")[0].GetString()));
+    }
+
+    [Theory]
+    [InlineData("token", null, "cannot be reached")]
+    [InlineData("token", "<html>", "not the report of a rehearsal")]
+    [InlineData("token", "{}", "'blobs' is missing")]
+    [InlineData("two\nlines", "{}", "one line of text")]
+    public void A_wrong_address_or_token_file_is_explained(string token, string? answer, string cause) => Rehearse(token, answer).AssertFails(1, cause);
+
+    private static CliRun Rehearse(string token, string? answer)
+    {
+        using TemporaryFolder folder = new();
+        File.WriteAllText(folder.Of("token"), token);
+        using TestGateway gateway = new();
+        gateway.Answer("/admin/v1/nodes/0/rehearse", answer ?? "");
+        return CliRun.Of(answer is null ? TestGateway.Unreachable : gateway, "node", "rehearse", "0", "--admin-token-file", folder.Of("token"), "--json");
+    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
@@ -13,7 +14,7 @@ namespace Walrus.Cluster.Tests.Upgrades;
 internal sealed record FailedAttempt(string What, int Gateway, TimeSpan At, Exception Failure)
 {
     /// <summary>Whether no process took the request, or it ended before it answered.</summary>
-    public bool WasNotAnswered => Failure is HttpRequestException;
+    public bool WasNotAnswered => ConnectionFailure.IsBroken(Failure);
 
     public override string ToString() => $"{At.TotalSeconds:F1} s: {What} at gateway {Gateway}: {Failure.Message}";
 }
@@ -101,7 +102,7 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
             {
                 return await request(new WalrusTestClient(cluster.Gateway(gateway)));
             }
-            catch (Exception failure) when (failure is HttpRequestException or WalrusRequestException or TaskCanceledException)
+            catch (Exception failure) when (ConnectionFailure.IsBroken(failure) || failure is WalrusRequestException or TaskCanceledException)
             {
                 _failed.Enqueue(new FailedAttempt(what, gateway, begun, failure));
                 if (attempt == cluster.Gateways)

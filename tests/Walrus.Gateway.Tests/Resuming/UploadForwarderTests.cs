@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
@@ -81,6 +82,22 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
         Assert.Equal((HttpStatusCode.ServiceUnavailable, true), (unknown.StatusCode, unknown.Headers.RetryAfter is not null));
         _first = await StartAsync("first");
         Assert.Equal("0", await OffsetAsync(_second, upload));
+    }
+
+    [Fact]
+    public async Task An_upload_is_unavailable_while_the_machine_of_its_gateway_is_silent()
+    {
+        Uri upload = await BeginAsync();
+        // A listener whose backlog is full ignores further connections.
+        using TcpListener silent = new(IPAddress.Loopback, 0);
+        silent.Start(backlog: 0);
+        using TcpClient waiting = new();
+        await waiting.ConnectAsync((IPEndPoint)silent.LocalEndpoint, Test);
+        _gateways[GatewayName.Of(Path.Combine(_folder, "first"))] = new Uri($"http://{silent.LocalEndpoint}");
+
+        using HttpResponseMessage answer = await _second.Http.GetAsync(upload, Test);
+
+        Assert.Contains("UPLOAD_UNAVAILABLE", await answer.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
     }
 
     public async ValueTask DisposeAsync()

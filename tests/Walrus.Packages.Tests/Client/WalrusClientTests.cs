@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Walrus.Architecture.Tests;
@@ -83,6 +84,18 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
 
         Assert.Equal(1, Registrations(blob.BlobId));
         Assert.Equal([blob], await walrus.Account.ListBlobsAsync().ToArrayAsync());
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_request_is_repeated_when_its_new_connection_is_reset(bool verifies)
+    {
+        byte[] bytes = NewBytes();
+        WalrusBlob blob = await Network.Walrus.StoreAsync(new MemoryStream(bytes));
+        HashSet<string> paths = [];
+        using WalrusClient walrus = Intercept(Options(verifies), (request, forward) =>
+            paths.Add(request.RequestUri!.AbsolutePath) ? throw new SocketException((int)SocketError.NotConnected) : forward());
+
+        Assert.Equal(bytes, await ReadAllAsync(walrus.OpenReadAsync(blob.BlobId)));
     }
 
     [Fact]

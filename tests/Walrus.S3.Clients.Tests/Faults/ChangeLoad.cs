@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.S3.Transfer;
+using Walrus.Client.Http;
 
 namespace Walrus.S3.Clients.Tests;
 
@@ -116,7 +116,7 @@ internal sealed class ChangeLoad : IDisposable
         ((int?)((failure as AmazonServiceException)?.StatusCode ?? (failure as HttpRequestException)?.StatusCode) ?? 0) switch
         {
             (502 or 503) and var status => $"{status}",
-            0 when failure.GetBaseException() is HttpRequestException or IOException or SocketException => "connection",
+            0 when ConnectionFailure.IsBroken(failure.GetBaseException()) => "connection",
             _ => null,
         };
 

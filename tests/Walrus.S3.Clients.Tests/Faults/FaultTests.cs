@@ -1,3 +1,5 @@
+using Walrus.Client.Http;
+
 namespace Walrus.S3.Clients.Tests;
 
 /// <summary>Gateway, database and nodes are one process here, and die together.</summary>
@@ -49,7 +51,7 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
             Report($"{load}; keepers {(keeping.IsCompleted ? "done" : "at work")}");
             await CrashAsync(victims);
             await changing;
-            Assert.True(await keeping is null or HttpRequestException, $"{await keeping}");
+            Assert.True(await keeping is not { } failure || ConnectionFailure.IsBroken(failure), $"{await keeping}");
         }
 
         Report($"{load}");

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
@@ -63,7 +64,7 @@ public sealed class CrashTests
             {
                 acknowledged[i] = (await client.StoreAsync(contents[i], epochs: 5)).BlobId;
             }
-            catch (Exception broken) when (broken is HttpRequestException or WalrusRequestException or TaskCanceledException)
+            catch (Exception broken) when (ConnectionFailure.IsBroken(broken) || broken is WalrusRequestException or TaskCanceledException)
             {
                 // The server was killed under this upload: it is not acknowledged.
                 Assert.False(acknowledged.ContainsKey(i));

@@ -1,3 +1,4 @@
+using Walrus.Client.Http;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
@@ -51,7 +52,7 @@ public sealed class KillPointTests
             await new WalrusTestClient(gateway).StoreAsync(Bytes(blob), epochs: 5);
             return true;
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (ConnectionFailure.IsBroken(failure))
         {
             // Killed under this upload: not acknowledged.
             return false;
