@@ -1,14 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Auditing;
 
 /// <summary>The JSON form of transcripts: ids as everywhere, other bytes in hex.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
-    AllowOutOfOrderMetadataProperties = true,
-    Converters = [typeof(Bytes32Converter), typeof(ObjectIdJsonConverter), typeof(BlobIdJsonConverter), typeof(BytesConverter), typeof(ShardConverter)])]
+    AllowOutOfOrderMetadataProperties = true, Converters = [typeof(BytesConverter)])]
 [JsonSerializable(typeof(ChallengeTranscript))]
 internal sealed partial class TranscriptJson : JsonSerializerContext;
 
@@ -30,19 +28,5 @@ internal abstract class TextConverter<T>(Func<string, T> parse, Func<T, string> 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(format(value));
 }
 
-internal sealed class Bytes32Converter() : TextConverter<Bytes32>(static text => new Bytes32(Convert.FromHexString(text)), static bytes => bytes.ToString());
-
-internal sealed class ObjectIdJsonConverter() : TextConverter<ObjectId>(ObjectId.Parse, static id => id.ToString());
-
-internal sealed class BlobIdJsonConverter() : TextConverter<BlobId>(BlobId.Parse, static id => id.ToString());
-
 internal sealed class BytesConverter()
     : TextConverter<ReadOnlyMemory<byte>>(static text => Convert.FromHexString(text), static bytes => Convert.ToHexStringLower(bytes.Span));
-
-internal sealed class ShardConverter : JsonConverter<ShardIndex>
-{
-    public override ShardIndex Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.TokenType == JsonTokenType.Number && reader.TryGetUInt16(out ushort shard) ? new ShardIndex(shard) : throw new JsonException("Expected the number of a shard.");
-
-    public override void Write(Utf8JsonWriter writer, ShardIndex value, JsonSerializerOptions options) => writer.WriteNumberValue(value.Value);
-}

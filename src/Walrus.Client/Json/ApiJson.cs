@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Walrus.Client.Auditing;
-using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
 
@@ -129,11 +128,9 @@ internal sealed record Amount(ulong Value)
 
 internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, static amount => amount.ToString());
 
-internal sealed class AddressConverter() : TextConverter<Address>(Address.Parse, static address => address.ToString());
-
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
-    Converters = [typeof(AmountConverter), typeof(AddressConverter), typeof(ObjectIdJsonConverter), typeof(BlobIdJsonConverter)])]
+    Converters = [typeof(AmountConverter)])]
 [JsonSerializable(typeof(LedgerInfoBody))]
 [JsonSerializable(typeof(AccountBody))]
 [JsonSerializable(typeof(StorageReservationBody))]

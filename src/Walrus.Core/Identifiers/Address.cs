@@ -1,10 +1,13 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Identifiers;
 
 /// <summary>Account on the ledger: hash of a signature scheme flag and a public key (ledger format 1).</summary>
-public readonly record struct Address(Bytes32 Bytes) : IComparable<Address>, IBcs<Address>
+[JsonConverter(typeof(IdJsonConverter<Address>)), TypeConverter(typeof(IdTypeConverter<Address>))]
+public readonly record struct Address(Bytes32 Bytes) : IComparable<Address>, IBcs<Address>, IParsable<Address>
 {
     /// <summary>Identifier from exactly 32 bytes.</summary>
     public Address(ReadOnlySpan<byte> bytes) : this(new Bytes32(bytes)) { }
@@ -21,6 +24,10 @@ public readonly record struct Address(Bytes32 Bytes) : IComparable<Address>, IBc
     /// <exception cref="FormatException">The text is not 0x and hexadecimal digits.</exception>
     public static Address Parse(string text) =>
         TryParse(text, out Address id) ? id : throw new FormatException($"'{text}' is not 0x and up to 64 hexadecimal digits.");
+
+    static Address IParsable<Address>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<Address>.TryParse(string? s, IFormatProvider? provider, out Address result) => TryParse(s, out result);
 
     /// <inheritdoc/>
     public int CompareTo(Address other) => Bytes.CompareTo(other.Bytes);

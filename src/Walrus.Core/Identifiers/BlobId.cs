@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Numerics;
+using System.Text.Json.Serialization;
 using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Identifiers;
@@ -11,7 +13,8 @@ namespace Walrus.Core.Identifiers;
 /// Identifier of a blob: the hash of its encoding type, unencoded length and Merkle root (data plane 6.2).
 /// Text form: 43 characters of URL-safe base64 without padding (data plane 6.3).
 /// </summary>
-public readonly record struct BlobId(Bytes32 Bytes) : IComparable<BlobId>, IBcs<BlobId>
+[JsonConverter(typeof(IdJsonConverter<BlobId>)), TypeConverter(typeof(IdTypeConverter<BlobId>))]
+public readonly record struct BlobId(Bytes32 Bytes) : IComparable<BlobId>, IBcs<BlobId>, IParsable<BlobId>
 {
     /// <summary>Length of the text form in characters.</summary>
     public const int TextLength = 43;
@@ -60,6 +63,10 @@ public readonly record struct BlobId(Bytes32 Bytes) : IComparable<BlobId>, IBcs<
         id = new BlobId(bytes);
         return true;
     }
+
+    static BlobId IParsable<BlobId>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<BlobId>.TryParse(string? s, IFormatProvider? provider, out BlobId result) => TryParse(s, out result);
 
     /// <inheritdoc/>
     public int CompareTo(BlobId other) => Bytes.CompareTo(other.Bytes);

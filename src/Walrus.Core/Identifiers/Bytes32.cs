@@ -1,4 +1,8 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
@@ -6,7 +10,8 @@ namespace Walrus.Core.Identifiers;
 /// Thirty-two bytes by value: the shape of every digest and identifier of the protocol.
 /// Ordered bytewise, which is the order of node databases and of shard synchronisation (data plane 6.3).
 /// </summary>
-public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>
+[JsonConverter(typeof(IdJsonConverter<Bytes32>)), TypeConverter(typeof(IdTypeConverter<Bytes32>))]
+public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IParsable<Bytes32>
 {
     /// <summary>Length in bytes.</summary>
     public const int Length = 32;
@@ -25,6 +30,25 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>
         _w2 = BinaryPrimitives.ReadUInt64BigEndian(bytes[16..]);
         _w3 = BinaryPrimitives.ReadUInt64BigEndian(bytes[24..]);
     }
+
+    /// <summary>Parses exactly 64 hexadecimal digits.</summary>
+    public static bool TryParse([NotNullWhen(true)] string? text, out Bytes32 bytes)
+    {
+        Span<byte> buffer = stackalloc byte[Length];
+        bool ok = text is { Length: 2 * Length } && Convert.FromHexString(text, buffer, out _, out _) == OperationStatus.Done;
+        bytes = ok ? new Bytes32(buffer) : default;
+        return ok;
+    }
+
+    /// <summary>Parses the text form.</summary>
+    /// <exception cref="FormatException">The text is not 64 hexadecimal digits.</exception>
+    public static Bytes32 Parse(string text) => TryParse(text, out Bytes32 parsed)
+        ? parsed
+        : throw new FormatException($"'{text}' is not 64 hexadecimal digits.");
+
+    static Bytes32 IParsable<Bytes32>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<Bytes32>.TryParse(string? s, IFormatProvider? provider, out Bytes32 result) => TryParse(s, out result);
 
     /// <summary>Writes the 32 bytes to the start of <paramref name="destination"/>.</summary>
     public void CopyTo(Span<byte> destination)

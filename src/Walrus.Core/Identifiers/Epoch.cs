@@ -1,13 +1,35 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
 /// <summary>An epoch of the network; ends are exclusive everywhere (control plane 0.1).</summary>
-public readonly record struct Epoch(uint Value) : IComparable<Epoch>
+[JsonConverter(typeof(NumberJsonConverter<Epoch>)), TypeConverter(typeof(NumberTypeConverter<Epoch>))]
+public readonly record struct Epoch(uint Value) : IComparable<Epoch>, IParsable<Epoch>
 {
     /// <summary>The epoch <paramref name="count"/> later.</summary>
     /// <exception cref="OverflowException">The sum does not fit 32 bits.</exception>
     public Epoch Plus(uint count) => new(checked(Value + count));
+
+    /// <summary>Parses decimal digits.</summary>
+    public static bool TryParse([NotNullWhen(true)] string? text, out Epoch epoch)
+    {
+        bool ok = uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint value);
+        epoch = new Epoch(value);
+        return ok;
+    }
+
+    /// <summary>Parses the text form.</summary>
+    /// <exception cref="FormatException">The text is not an epoch.</exception>
+    public static Epoch Parse(string text) => TryParse(text, out Epoch parsed)
+        ? parsed
+        : throw new FormatException($"'{text}' is not an epoch: a number from 0 to 4294967295.");
+
+    static Epoch IParsable<Epoch>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<Epoch>.TryParse(string? s, IFormatProvider? provider, out Epoch result) => TryParse(s, out result);
 
     /// <inheritdoc/>
     public int CompareTo(Epoch other) => Value.CompareTo(other.Value);

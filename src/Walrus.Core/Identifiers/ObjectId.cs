@@ -1,10 +1,13 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Identifiers;
 
 /// <summary>Identifier of an object on the ledger: a blob object, a storage resource, a storage node (ledger format 1).</summary>
-public readonly record struct ObjectId(Bytes32 Bytes) : IComparable<ObjectId>, IBcs<ObjectId>
+[JsonConverter(typeof(IdJsonConverter<ObjectId>)), TypeConverter(typeof(IdTypeConverter<ObjectId>))]
+public readonly record struct ObjectId(Bytes32 Bytes) : IComparable<ObjectId>, IBcs<ObjectId>, IParsable<ObjectId>
 {
     /// <summary>Identifier from exactly 32 bytes.</summary>
     public ObjectId(ReadOnlySpan<byte> bytes) : this(new Bytes32(bytes)) { }
@@ -21,6 +24,10 @@ public readonly record struct ObjectId(Bytes32 Bytes) : IComparable<ObjectId>, I
     /// <exception cref="FormatException">The text is not 0x and hexadecimal digits.</exception>
     public static ObjectId Parse(string text) =>
         TryParse(text, out ObjectId id) ? id : throw new FormatException($"'{text}' is not 0x and up to 64 hexadecimal digits.");
+
+    static ObjectId IParsable<ObjectId>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<ObjectId>.TryParse(string? s, IFormatProvider? provider, out ObjectId result) => TryParse(s, out result);
 
     /// <inheritdoc/>
     public int CompareTo(ObjectId other) => Bytes.CompareTo(other.Bytes);

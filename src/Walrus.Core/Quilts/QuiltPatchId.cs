@@ -1,7 +1,9 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Quilts;
@@ -12,7 +14,8 @@ namespace Walrus.Core.Quilts;
 /// </summary>
 /// <param name="Quilt">The blob id of the quilt.</param>
 /// <param name="Columns">The columns of the patch.</param>
-public readonly record struct QuiltPatchId(BlobId Quilt, QuiltColumns Columns)
+[JsonConverter(typeof(IdJsonConverter<QuiltPatchId>)), TypeConverter(typeof(IdTypeConverter<QuiltPatchId>))]
+public readonly record struct QuiltPatchId(BlobId Quilt, QuiltColumns Columns) : IParsable<QuiltPatchId>
 {
     /// <summary>Length of the binary form in bytes.</summary>
     public const int Length = Bytes32.Length + 1 + 2 * sizeof(ushort);
@@ -43,6 +46,10 @@ public readonly record struct QuiltPatchId(BlobId Quilt, QuiltColumns Columns)
     public static QuiltPatchId Parse(string text) => TryParse(text, out QuiltPatchId id)
         ? id
         : throw new FormatException($"'{text}' is not a quilt patch id: {TextLength} characters of URL-safe base64.");
+
+    static QuiltPatchId IParsable<QuiltPatchId>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<QuiltPatchId>.TryParse(string? s, IFormatProvider? provider, out QuiltPatchId result) => TryParse(s, out result);
 
     /// <summary>The binary form: blob id, version, first column and column behind the last.</summary>
     public byte[] ToBytes()

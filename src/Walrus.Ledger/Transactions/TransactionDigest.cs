@@ -1,4 +1,6 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Hashing;
@@ -6,7 +8,9 @@ using Walrus.Ledger.Hashing;
 namespace Walrus.Ledger.Transactions;
 
 /// <summary>Hash that names a transaction and is what its sender signs; text form base58 (ledger format 1).</summary>
-public readonly record struct TransactionDigest(Bytes32 Bytes) : IComparable<TransactionDigest>, IBcs<TransactionDigest>
+[JsonConverter(typeof(IdJsonConverter<TransactionDigest>)), TypeConverter(typeof(IdTypeConverter<TransactionDigest>))]
+public readonly record struct TransactionDigest(Bytes32 Bytes)
+    : IComparable<TransactionDigest>, IBcs<TransactionDigest>, IParsable<TransactionDigest>
 {
     private const string Tag = "walrus-cloud/tx/1";
 
@@ -20,6 +24,17 @@ public readonly record struct TransactionDigest(Bytes32 Bytes) : IComparable<Tra
         digest = new TransactionDigest(bytes);
         return ok;
     }
+
+    /// <summary>Parses the text form.</summary>
+    /// <exception cref="FormatException">The text is not a transaction digest.</exception>
+    public static TransactionDigest Parse(string text) => TryParse(text, out TransactionDigest parsed)
+        ? parsed
+        : throw new FormatException($"'{text}' is not a transaction digest: 32 bytes in base58.");
+
+    static TransactionDigest IParsable<TransactionDigest>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<TransactionDigest>.TryParse(string? s, IFormatProvider? provider, out TransactionDigest result) =>
+        TryParse(s, out result);
 
     /// <inheritdoc/>
     public int CompareTo(TransactionDigest other) => Bytes.CompareTo(other.Bytes);

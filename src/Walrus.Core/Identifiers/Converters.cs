@@ -1,0 +1,93 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Walrus.Core.Identifiers;
+
+// These types are public because the JSON source generator creates converters in the application's own assembly.
+
+/// <summary>Writes an id as a JSON string, also as the key of a dictionary.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public class IdJsonConverter<T> : JsonConverter<T> where T : struct, IParsable<T>
+{
+    /// <inheritdoc/>
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType == JsonTokenType.String
+            ? Parse(reader.GetString()!)
+            : throw new JsonException($"Expected a string for {typeof(T).Name}, but found {reader.TokenType}.");
+
+    /// <inheritdoc/>
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
+
+    /// <inheritdoc/>
+    public override T ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        Parse(reader.GetString()!);
+
+    /// <inheritdoc/>
+    public override void WriteAsPropertyName(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+        writer.WritePropertyName(value.ToString()!);
+
+    private protected static T Parse(string text)
+    {
+        try
+        {
+            return T.Parse(text, CultureInfo.InvariantCulture);
+        }
+        catch (FormatException invalid)
+        {
+            throw new JsonException(invalid.Message, invalid);
+        }
+    }
+}
+
+/// <summary>Writes an epoch or an index as a JSON number. Also reads <c>{"value":5}</c>, which earlier releases wrote.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class NumberJsonConverter<T> : IdJsonConverter<T> where T : struct, IParsable<T>
+{
+    /// <inheritdoc/>
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        var json = JsonElement.ParseValue(ref reader);
+        if (json.ValueKind == JsonValueKind.Object && json.EnumerateObject().ToArray() is [{ Name: "value" or "Value" } member])
+            json = member.Value;
+        return json.ValueKind switch
+        {
+            JsonValueKind.Number => Parse(json.GetRawText()),
+            JsonValueKind.String when options.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) => Parse(json.GetString()!),
+            _ => throw new JsonException($"Expected a number for {typeof(T).Name}, but found {json.ValueKind}."),
+        };
+    }
+
+    /// <inheritdoc/>
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
+    {
+        if (options.NumberHandling.HasFlag(JsonNumberHandling.WriteAsString))
+            base.Write(writer, value, options);
+        else
+            writer.WriteNumberValue(long.Parse(value.ToString()!, CultureInfo.InvariantCulture));
+    }
+}
+
+/// <summary>Converts an id from and to text, for configuration, MVC and Json.NET.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public class IdTypeConverter<T> : TypeConverter where T : struct, IParsable<T>
+{
+    /// <inheritdoc/>
+    public override bool CanConvertFrom(ITypeDescriptorContext? context, Type sourceType) => sourceType == typeof(string);
+
+    /// <inheritdoc/>
+    public override object? ConvertFrom(ITypeDescriptorContext? context, CultureInfo? culture, object value) =>
+        value is string text ? T.Parse(text, CultureInfo.InvariantCulture) : base.ConvertFrom(context, culture, value);
+}
+
+/// <summary>Converts an epoch or an index from text, for configuration, MVC and the keys of Json.NET's dictionaries.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class NumberTypeConverter<T> : IdTypeConverter<T> where T : struct, IParsable<T>
+{
+    /// <summary>
+    /// Always false, although <see cref="TypeConverter.ConvertToString(object)"/> works. Json.NET would otherwise switch to strings, and
+    /// could no longer read the <c>{"Value":5}</c> that it has stored, for example in Orleans' grain state.
+    /// </summary>
+    public override bool CanConvertTo(ITypeDescriptorContext? context, Type? destinationType) => false;
+}
