@@ -91,14 +91,20 @@ public static class ServiceDefaultsExtensions
         return app;
     }
 
-    /// <summary>One word, and for the server's owner the reasons below it, one a line: they name databases, folders and processes.</summary>
-    private static Task WriteHealthAsync(HttpContext context, HealthReport report)
+    /// <summary>
+    /// Writes the status in one word, and one line for each problem. Only the server's owner gets the reasons, because they name
+    /// databases, folders and processes. Others get <see cref="DefaultEndpoints.PublicDescription"/>.
+    /// </summary>
+    public static Task WriteHealthAsync(this HttpContext context, HealthReport report)
     {
-        IEnumerable<string> reasons = from check in report.Entries.Values
-                                      where check is { Status: not HealthStatus.Healthy, Description: not null } && ServerOwner.Sent(context.Request)
-                                      select check.Description;
+        ArgumentNullException.ThrowIfNull(context);
+        ArgumentNullException.ThrowIfNull(report);
+        IEnumerable<string?> lines =
+            from check in report.Entries.Values
+            where check.Status != HealthStatus.Healthy
+            select ServerOwner.Sent(context.Request) ? check.Description : check.Data.GetValueOrDefault(DefaultEndpoints.PublicDescription) as string;
         context.Response.ContentType = "text/plain";
-        return context.Response.WriteAsync(string.Join('\n', [report.Status.ToString(), .. reasons]));
+        return context.Response.WriteAsync(string.Join('\n', [report.Status.ToString(), .. lines.OfType<string>()]));
     }
 
     private static void AddWalrusHealthChecks(this IServiceCollection services) =>

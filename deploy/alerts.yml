@@ -17,6 +17,21 @@ groups:
         annotations:
           summary: No gateway answers Prometheus.
 
+      # These two cover every problem that /health reports. docs/reference/health.md lists them.
+      - alert: WalrusUnhealthy
+        expr: walrus_health_problem{status="unhealthy", problem!="drained"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A role of {{ $labels.instance }} is out of service ({{ $labels.problem }}). Its log says why.
+
+      - alert: WalrusDegraded
+        expr: walrus_health_problem{status="degraded"} == 1 or walrus_health_problem{problem="drained"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The process {{ $labels.instance }} is degraded ({{ $labels.problem }}). Its log says why.
+
       - alert: WalrusNodeDown
         expr: walrus_node_up == 0
         for: 2m

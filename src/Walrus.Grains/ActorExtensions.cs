@@ -11,6 +11,7 @@ using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Epochs;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
@@ -86,6 +87,8 @@ public static class ActorExtensions
         services.AddSingleton(parts.Clock);
         services.AddKeyedSingleton<TimeProvider>(NetworkClock.ServiceKey, parts.Clock);
         services.AddSteadyTime(parts.Clock.Underlying);
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthBoard>(provider, parts.Clock.Underlying));
+        services.AddHostedService(static provider => provider.GetRequiredService<HealthBoard>());
         services.AddSingleton(new ProcessAccount(parts.Account));
         services.AddSingleton(new LocalNodes(parts.Nodes));
         services.AddSingleton(new LedgerSequencerOptions());

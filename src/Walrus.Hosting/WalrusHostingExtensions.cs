@@ -10,10 +10,10 @@ using Walrus.Gateway.Development;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Nodes;
@@ -53,7 +53,9 @@ public static class WalrusHostingExtensions
             Nodes = [.. parts.Nodes.Select(static hosted => hosted.Node)],
             SpoolFolder = parts.Gateway?.SpoolFolder ?? Path.GetTempPath(),
         });
-        builder.Services.AddSingleton(services => new ProcessHealth(parts.Faults, services.GetRequiredService<ClockWatch>()));
+        builder.Services.AddHostedService(services => new ProcessProblems(services.GetRequiredService<HealthBoard>(), parts.Faults, services));
+        // The health board logs each problem once. The health checks would log it for every request.
+        builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
         builder.Services.AddSingleton(new DevelopmentMode(parts.TakesDevelopmentControls));
         if (parts.TakesDevelopmentControls)
@@ -142,8 +144,6 @@ public static class WalrusHostingExtensions
         };
         builder.Services.AddSingleton(options);
         builder.Services.AddSingleton(new SpoolSpace(options.SpoolFolder, options.SpoolMemory, options.Limits.SpoolBytes));
-        // The answer of /health says it; a line for each time that it is asked would fill the log.
-        builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         builder.Services.AddReadPayments(parts.Vouchers, parts.Settlement);
         builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(services, parts.ChallengeFolder ?? Path.Combine(parts.SpoolFolder, "challenges")));
         builder.Services.AddHostedService(static services => services.GetRequiredService<TranscriptKeeper>());

@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Dashboard;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
@@ -71,6 +72,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.AddListenerDefaults(services);
+        ProcessHealth.AddTo(builder, services, ListenerRoles.Dashboard);
         builder.Services.AddWalrusDashboard(services, parts.Options with
         {
             GatewayPort = parts.GatewayPort,

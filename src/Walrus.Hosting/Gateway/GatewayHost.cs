@@ -5,19 +5,17 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Walrus.Gateway;
-using Walrus.Gateway.Administration;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Resuming;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.ServiceDefaults;
-using Walrus.Storage.Spooling;
 
 namespace Walrus.Hosting.Gateway;
 
@@ -70,12 +68,9 @@ public sealed class GatewayHost(IServiceProvider services, IGatewayListener list
         await replica.WaitForPositionAsync(1, cancellationToken);
         GatewayLimits limits = services.GetRequiredService<GatewayOptions>().Limits;
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Services.AddHealthChecks().AddCheck("ledger", new LedgerHealth(replica));
-        builder.Services.AddHealthChecks().AddCheck("process", services.GetRequiredService<ProcessHealth>());
+        ProcessHealth.AddTo(builder, services, ListenerRoles.Gateway);
         builder.AddListenerDefaults(services);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
-        builder.Services.AddHealthChecks().AddCheck("spool", new SpoolHealth(services.GetRequiredService<SpoolSpace>()));
-        builder.Services.AddHealthChecks().AddCheck("drain", services.GetRequiredService<GatewayDrain>());
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.MaxConcurrentConnections = limits.Connections);
         listener.Configure(builder.WebHost);
         _application = builder.Build();
@@ -107,20 +102,4 @@ public sealed class GatewayHost(IServiceProvider services, IGatewayListener list
         if (_application is { } application)
             await application.DisposeAsync();
     }
-}
-
-/// <summary>A process whose ledger waits, for a full disk or for a database that is away, still reads: degraded.</summary>
-internal sealed class LedgerHealth(LedgerReplica replica) : IHealthCheck
-{
-    /// <inheritdoc/>
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(replica.Trouble is { } trouble ? HealthCheckResult.Degraded(trouble) : HealthCheckResult.Healthy());
-}
-
-/// <summary>A gateway whose disk is full still serves reads: degraded.</summary>
-internal sealed class SpoolHealth(SpoolSpace space) : IHealthCheck
-{
-    /// <inheritdoc/>
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(space.IsDiskFull ? HealthCheckResult.Degraded("the disk of the spool folder is full") : HealthCheckResult.Healthy());
 }

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Nodes;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
@@ -99,7 +100,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.AddListenerDefaults(services);
-        builder.Services.AddHealthChecks().AddCheck("process", services.GetRequiredService<ProcessHealth>());
+        ProcessHealth.AddTo(builder, services, ListenerRoles.Node);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
         _transport.Configure(builder.WebHost, hosted);
         WebApplication application = builder.Build();

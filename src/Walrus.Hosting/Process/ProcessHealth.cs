@@ -1,15 +1,41 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Walrus.Grains.Time;
+using Walrus.Grains.Health;
+using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>A process that runs without one of its parts, or whose clock is wrong, serves all the same: degraded.</summary>
-internal sealed class ProcessHealth(IReadOnlyList<string> faults, ClockWatch clock) : IHealthCheck
+/// <summary>The answer of one listener's <c>/health</c>: all problems of the process, and Unhealthy if one of them stops its role.</summary>
+internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHealthCheck
 {
-    /// <inheritdoc/>
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    /// <summary>Makes the <c>/health</c> of a listener report the problems of its process.</summary>
+    public static void AddTo(WebApplicationBuilder listener, IServiceProvider process, ListenerRoles role) =>
+        listener.Services.AddHealthChecks().AddCheck("process", new ProcessHealth(process.GetRequiredService<HealthBoard>(), role));
+
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Check());
+
+    /// <summary>Answers for a listener that has no routing, and so no health check middleware.</summary>
+    public Task AnswerAsync(HttpContext http)
     {
-        string[] troubles = clock.Trouble is { } trouble ? [.. faults, trouble] : [.. faults];
-        return Task.FromResult(troubles.Length == 0 ? HealthCheckResult.Healthy() : HealthCheckResult.Degraded(string.Join('\n', troubles)));
+        HealthCheckResult result = Check();
+        HealthReportEntry entry = new(result.Status, result.Description, TimeSpan.Zero, exception: null, result.Data);
+        http.Response.StatusCode = result.Status == HealthStatus.Unhealthy ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK;
+        http.Response.Headers.CacheControl = "no-store";
+        return http.WriteHealthAsync(new HealthReport(new Dictionary<string, HealthReportEntry> { ["process"] = entry }, TimeSpan.Zero));
+    }
+
+    private HealthCheckResult Check()
+    {
+        IReadOnlyList<ActiveProblem> problems = board.Check();
+        if (problems.Count == 0)
+            return HealthCheckResult.Healthy();
+
+        HealthStatus status = problems.Any(active => active.Problem.Stops.HasFlag(role)) ? HealthStatus.Unhealthy : HealthStatus.Degraded;
+        string reasons = string.Join('\n', problems.Select(static active => $"{active.Problem.Name}: {active.Reason.ReplaceLineEndings(" ")}"));
+        string names = string.Join('\n', problems.Select(static active => active.Problem.Name).Distinct());
+        return new HealthCheckResult(status, reasons, data: new Dictionary<string, object> { [DefaultEndpoints.PublicDescription] = names });
     }
 }

@@ -22,6 +22,27 @@ tests:
     promql_expr_test:
       - {expr: 'count_over_time(ALERTS{alertstate="firing"}[10h])', eval_time: 10h, exp_samples: []}
 
+  - name: Processes report problems
+    interval: 1m
+    input_series:
+      - {series: 'walrus_health_problem{instance="a:1", problem="spool_full", status="degraded"}', values: 0x2 1x10}
+      - {series: 'walrus_health_problem{instance="a:1", problem="drained", status="unhealthy"}', values: 1x12}
+      - {series: 'walrus_health_problem{instance="a:1", problem="clock_wrong", status="degraded"}', values: 1x2 0x10}
+      - {series: 'walrus_health_problem{instance="b:1", problem="s3_database", status="unhealthy"}', values: 1x12}
+    alert_rule_test:
+      - alertname: WalrusUnhealthy
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: 'b:1', problem: s3_database, status: unhealthy}
+            exp_annotations: {summary: 'A role of b:1 is out of service (s3_database). Its log says why.'}
+      - alertname: WalrusDegraded
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: 'a:1', problem: spool_full, status: degraded}
+            exp_annotations: {summary: 'The process a:1 is degraded (spool_full). Its log says why.'}
+          - exp_labels: {severity: warning, instance: 'a:1', problem: drained, status: unhealthy}
+            exp_annotations: {summary: 'The process a:1 is degraded (drained). Its log says why.'}
+
   - name: All processes are down
     interval: 1m
     input_series:

@@ -1,0 +1,181 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Watching;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>The roles of a process that have a listener.</summary>
+[Flags]
+internal enum ListenerRoles
+{
+    None = 0,
+    Node = 1,
+    Gateway = 2,
+    S3 = 4,
+    Dashboard = 8,
+}
+
+/// <summary>Something that can be wrong with a process.</summary>
+/// <param name="Name">A stable name in snake case, such as <c>ledger_stale</c>. Anybody may see it. It needs a row in docs/reference/health.md.</param>
+/// <param name="Stops">
+/// The roles that can serve nothing while it lasts. Their listeners answer Unhealthy (503), so load balancers stop sending requests;
+/// all others answer Degraded (200).
+/// </param>
+internal sealed record Problem(string Name, ListenerRoles Stops = ListenerRoles.None)
+{
+    /// <summary>The storage node that has it; null for the whole process.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>How long it must last before it counts.</summary>
+    public TimeSpan Grace { get; init; }
+
+    /// <summary>False if the part that has the problem writes the log lines itself.</summary>
+    public bool IsLogged { get; init; } = true;
+}
+
+/// <summary>A problem that the process has now.</summary>
+/// <param name="Problem">Which one.</param>
+/// <param name="Reason">The cause and the remedy. It may name hosts and folders, so only the log and the server's owner get it.</param>
+internal sealed record ActiveProblem(Problem Problem, string Reason);
+
+/// <summary>
+/// The problems of this process. Each one shows in <c>/health</c> on every listener and in the metric <c>walrus_health_problem</c>,
+/// which raises an alert. The log gets one line when it begins and one when it ends.
+/// </summary>
+internal sealed partial class HealthBoard : BackgroundService
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Lock _lock = new();
+    private readonly Lock _polling = new();
+    private readonly OrderedDictionary<Problem, State> _states = [];
+    private volatile (Problem Problem, Func<string?> Check)[] _watches = [];
+
+    public HealthBoard(TimeProvider time, IMeterFactory meters, ILogger<HealthBoard> logger)
+    {
+        (_time, _logger) = (time, logger);
+        meters.Create(WalrusTelemetry.Name).CreateObservableGauge(
+            "walrus.health.problem", Measure, unit: null, "1 while the process has this problem, otherwise 0.");
+    }
+
+    /// <summary>Says that a problem exists, or with a null reason that it does not. Repeating it only updates the reason.</summary>
+    public void Report(Problem problem, string? reason)
+    {
+        lock (_lock)
+        {
+            if (!_states.TryGetValue(problem, out State? state))
+                _states.Add(problem, state = new State());
+            if (reason is null)
+            {
+                End(problem, state);
+                return;
+            }
+
+            state.Since ??= _time.GetTimestamp();
+            state.Reason = reason;
+            BeginIfDue(problem, state);
+        }
+    }
+
+    /// <summary>Calls <paramref name="check"/> every second and for every request to <c>/health</c>, and reports its result. It must not block.</summary>
+    public void Watch(Problem problem, Func<string?> check)
+    {
+        lock (_lock)
+        {
+            _states.TryAdd(problem, new State());
+            _watches = [.. _watches, (problem, check)];
+        }
+    }
+
+    /// <summary>Runs the checks, and returns the problems that exist now.</summary>
+    public IReadOnlyList<ActiveProblem> Check()
+    {
+        // Checks take locks of their own, under which their owners may report.
+        lock (_polling)
+        {
+            foreach ((Problem problem, Func<string?> check) in _watches)
+                Report(problem, Run(check));
+        }
+
+        lock (_lock)
+        {
+            foreach ((Problem problem, State state) in _states)
+                BeginIfDue(problem, state);
+            return [.. from entry in _states where entry.Value.IsActive select new ActiveProblem(entry.Key, entry.Value.Reason!)];
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using PeriodicTimer tick = new(Period, _time);
+        while (await tick.WaitForNextTickAsync(stoppingToken))
+            Check();
+    }
+
+    private static string? Run(Func<string?> check)
+    {
+        try
+        {
+            return check();
+        }
+        catch (Exception failure)
+        {
+            return $"The health check failed: {failure.Message}";
+        }
+    }
+
+    private void BeginIfDue(Problem problem, State state)
+    {
+        if (state is not { IsActive: false, Since: { } since } || _time.GetElapsedTime(since) < problem.Grace)
+            return;
+        state.IsActive = true;
+        if (problem.IsLogged)
+            Log.Begins(_logger, problem.Stops == ListenerRoles.None ? "Degraded" : "Unhealthy", problem.Name, state.Reason!);
+    }
+
+    private void End(Problem problem, State state)
+    {
+        if (state is { IsActive: true, Since: { } since } && problem.IsLogged)
+        {
+            string name = problem.Node is { } node ? $"{problem.Name}, node {node}" : problem.Name;
+            Log.Ends(_logger, name, (long)_time.GetElapsedTime(since).TotalSeconds);
+        }
+
+        (state.IsActive, state.Since, state.Reason) = (false, null, null);
+    }
+
+    private Measurement<int>[] Measure()
+    {
+        lock (_lock)
+            return [.. _states.Select(static entry => new Measurement<int>(entry.Value.IsActive ? 1 : 0, Labels(entry.Key)))];
+    }
+
+    private static IEnumerable<KeyValuePair<string, object?>> Labels(Problem problem)
+    {
+        yield return new("problem", problem.Name);
+        yield return new("status", problem.Stops == ListenerRoles.None ? "degraded" : "unhealthy");
+        if (problem.Node is { } node)
+            yield return new("node", node);
+    }
+
+    private sealed class State
+    {
+        public long? Since { get; set; }
+
+        public string? Reason { get; set; }
+
+        public bool IsActive { get; set; }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Warning, "{Status} ({Problem}): {Reason}")]
+        public static partial void Begins(ILogger logger, string status, string problem, string reason);
+
+        [LoggerMessage(2, LogLevel.Warning, "Resolved ({Problem}) after {Seconds} s.")]
+        public static partial void Ends(ILogger logger, string problem, long seconds);
+    }
+}

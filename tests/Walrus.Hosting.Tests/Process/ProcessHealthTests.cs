@@ -1,0 +1,119 @@
+using System.Diagnostics.Metrics;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Grains.Health;
+using Walrus.Hosting.Process;
+
+namespace Walrus.Hosting.Tests.Process;
+
+/// <summary>A reported problem shows in <c>/health</c>, in the metric and in the log.</summary>
+public sealed class ProcessHealthTests : IDisposable
+{
+    private static readonly Problem Full = new("disk_full") { Node = "node-1" };
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly Lines _log = [];
+    private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+    private readonly HealthBoard _board;
+
+    public ProcessHealthTests() => _board = new HealthBoard(_time, _services.GetRequiredService<IMeterFactory>(), _log);
+
+    public void Dispose()
+    {
+        _board.Dispose();
+        _services.Dispose();
+    }
+
+    [Fact]
+    public async Task A_problem_shows_everywhere_until_it_ends_and_is_logged_once()
+    {
+        _board.Report(Full, "9 bytes are left.");
+        _board.Report(Full, "No bytes\nare left.");
+        Assert.Equal((200, "Degraded\ndisk_full: No bytes are left."), await AskAsync(ListenerRoles.Node));
+        Assert.Equal(["problem=disk_full status=degraded node=node-1 1"], Measure());
+
+        _time.Advance(TimeSpan.FromSeconds(7));
+        _board.Report(Full, null);
+        _board.Report(Full, null);
+        Assert.Equal((200, "Healthy"), await AskAsync(ListenerRoles.Node));
+        Assert.Equal(["problem=disk_full status=degraded node=node-1 0"], Measure());
+        Assert.Equal(["Degraded (disk_full): 9 bytes are left.", "Resolved (disk_full, node node-1) after 7 s."], _log);
+    }
+
+    [Fact]
+    public async Task Only_the_listeners_of_a_stopped_role_are_unhealthy()
+    {
+        _board.Report(new Problem("database", Stops: ListenerRoles.S3), "It is away.");
+        Assert.Equal((503, "Unhealthy\ndatabase: It is away."), await AskAsync(ListenerRoles.S3));
+        Assert.Equal((200, "Degraded\ndatabase: It is away."), await AskAsync(ListenerRoles.Node));
+        Assert.Equal(["problem=database status=unhealthy 1"], Measure());
+    }
+
+    [Fact]
+    public async Task Others_than_the_owner_see_the_name_without_the_reason()
+    {
+        _board.Report(Full, "/mnt/private is full.");
+        Assert.Equal((200, "Degraded\ndisk_full"), await AskAsync(ListenerRoles.Gateway, host: "walrus.example"));
+    }
+
+    [Fact]
+    public void A_problem_that_ends_within_its_grace_never_shows()
+    {
+        string? reason = "Slow.";
+        _board.Watch(new Problem("slow") { Grace = TimeSpan.FromSeconds(10) }, () => reason);
+        foreach (string? next in (string?[])["Slow.", null, "Slow."])
+        {
+            reason = next;
+            Assert.Empty(_board.Check());
+            _time.Advance(TimeSpan.FromSeconds(9));
+        }
+
+        Assert.Empty(_log);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal("Slow.", Assert.Single(_board.Check()).Reason);
+    }
+
+    [Fact]
+    public void A_check_that_throws_is_a_problem()
+    {
+        _board.Watch(Full, static () => throw new IOException("The disk is gone."));
+        Assert.Equal("The health check failed: The disk is gone.", Assert.Single(_board.Check()).Reason);
+    }
+
+    private async Task<(int Status, string Text)> AskAsync(ListenerRoles role, string host = "localhost")
+    {
+        using MemoryStream body = new();
+        DefaultHttpContext http = new() { Request = { Host = new HostString(host) }, Response = { Body = body } };
+        await new ProcessHealth(_board, role).AnswerAsync(http);
+        return (http.Response.StatusCode, Encoding.UTF8.GetString(body.ToArray()));
+    }
+
+    private List<string> Measure()
+    {
+        List<string> series = [];
+        using MeterListener listener = new();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter.Scope == _services.GetRequiredService<IMeterFactory>() && instrument.Name == "walrus.health.problem")
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<int>((_, value, labels, _) =>
+            series.Add($"{string.Join(' ', labels.ToArray().Select(static label => $"{label.Key}={label.Value}"))} {value}"));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return series;
+    }
+
+    private sealed class Lines : List<string>, ILogger<HealthBoard>
+    {
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+        public void Log<TState>(LogLevel level, EventId id, TState state, Exception? failure, Func<TState, Exception?, string> formatter) =>
+            Add(formatter(state, failure));
+    }
+}
