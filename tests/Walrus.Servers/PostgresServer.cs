@@ -84,7 +84,7 @@ public sealed class PostgresServer : IAsyncDisposable
     private string Options => $"-p {_port.ToString(CultureInfo.InvariantCulture)} -c listen_addresses=127.0.0.1 -c max_connections=300 -c unix_socket_directories={_folder}";
 
     /// <summary>Where Debian keeps it, the newest version first; elsewhere it is on the path.</summary>
-    private static string FindProgram(string name)
+    internal static string FindProgram(string name)
     {
         IEnumerable<string> versions = Directory.Exists("/usr/lib/postgresql") ? Directory.EnumerateDirectories("/usr/lib/postgresql") : [];
         return ServerProcess.Find(name, "PostgreSQL", versions.OrderDescending(StringComparer.Ordinal).Select(folder => Path.Combine(folder, "bin")));
