@@ -9,7 +9,8 @@ namespace Walrus.Cluster.Tests.Upgrades;
 public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     private const string FirstRelease = "bfb3fe5";
-    private const string LastRelease = "ced25bd";
+    private const string SecondRelease = "ced25bd";
+    private const string LastRelease = "3e60afb";
 
     private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
 
@@ -17,6 +18,11 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     [InlineData(Membership.Postgres)]
     [InlineData(Membership.Redis)]
     public Task From_the_first_release(Membership membership) => UpgradeAsync(FirstRelease, membership, gatewaysFirst: false);
+
+    [Theory]
+    [InlineData(Membership.Postgres, false)]
+    [InlineData(Membership.Redis, true)]
+    public Task From_the_second_release(Membership membership, bool gatewaysFirst) => UpgradeAsync(SecondRelease, membership, gatewaysFirst);
 
     [Fact]
     public Task From_the_last_release_nodes_first() => UpgradeAsync(LastRelease, Membership.Postgres, gatewaysFirst: false);

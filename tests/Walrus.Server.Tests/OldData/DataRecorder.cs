@@ -41,6 +41,7 @@ internal sealed class DataRecorder(string server, string output)
         await RecordPostgresAsync();
         await RecordAzureAsync();
         await RecordBucketsAsync();
+        await RecordBucketsInPostgresAsync();
         return 0;
     }
 
@@ -120,6 +121,22 @@ internal sealed class DataRecorder(string server, string output)
             Assert.Equal(0, await process.TerminateAsync());
         }
 
+        await network.PackAsync(output);
+    }
+
+    private async Task RecordBucketsInPostgresAsync()
+    {
+        using OldNetwork network = OldNetwork.Create(OldNetwork.BucketsInPostgres);
+        await using PostgresServer postgres = new();
+        Dictionary<string, string> environment = new() { ["ConnectionStrings__walrusdb"] = await postgres.GetConnectionStringAsync() };
+        string[] options = [.. SmallNetwork, .. OldBucketTests.ServerOptions(), "--journal", "postgres"];
+        await using (ServerProcessHandle process = await StartAsync(network, options, environment))
+        {
+            await OldBucketTests.FillAsync(network, process);
+            Assert.Equal(0, await process.TerminateAsync());
+        }
+
+        await File.WriteAllTextAsync(network.Dump, await postgres.DumpAsync("walrus_ledger") + await postgres.DumpAsync("walrus_s3"));
         await network.PackAsync(output);
     }
 

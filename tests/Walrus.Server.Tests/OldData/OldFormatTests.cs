@@ -25,6 +25,8 @@ public sealed class OldFormatTests
     [InlineData("v1", OldNetwork.Killed)]
     [InlineData("v2", OldNetwork.Stopped)]
     [InlineData("v2", OldNetwork.Killed)]
+    [InlineData("v3", OldNetwork.Stopped)]
+    [InlineData("v3", OldNetwork.Killed)]
     public async Task Slivers_are_found_by_the_old_index_and_fit_their_blobs(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -46,6 +48,7 @@ public sealed class OldFormatTests
     [Theory]
     [InlineData("v1")]
     [InlineData("v2")]
+    [InlineData("v3")]
     public async Task Keys_are_those_of_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -61,6 +64,7 @@ public sealed class OldFormatTests
     [Theory]
     [InlineData("v1")]
     [InlineData("v2")]
+    [InlineData("v3")]
     public async Task A_voucher_that_was_not_settled_is_read(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
@@ -76,6 +80,8 @@ public sealed class OldFormatTests
     [InlineData("v1", OldNetwork.Killed)]
     [InlineData("v2", OldNetwork.Stopped)]
     [InlineData("v2", OldNetwork.Killed)]
+    [InlineData("v3", OldNetwork.Stopped)]
+    [InlineData("v3", OldNetwork.Killed)]
     public async Task Grain_state_is_of_types_that_are_still_there(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -101,6 +107,7 @@ public sealed class OldFormatTests
     [Theory]
     [InlineData("v1")]
     [InlineData("v2")]
+    [InlineData("v3")]
     public async Task A_proof_and_a_folder_of_slivers_that_people_kept_are_good(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
@@ -113,10 +120,12 @@ public sealed class OldFormatTests
         Assert.Equal(await File.ReadAllBytesAsync(blob), await File.ReadAllBytesAsync(decoded));
     }
 
-    [Fact]
-    public async Task A_transcript_of_a_challenge_that_people_kept_is_good()
+    [Theory]
+    [InlineData("v2")]
+    [InlineData("v3")]
+    public async Task A_transcript_of_a_challenge_that_people_kept_is_good(string version)
     {
-        using OldNetwork files = await OldNetwork.UnpackAsync("v2", OldNetwork.Files);
+        using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
         CommandRun challenge = await CommandRun.OfAsync("verify", "challenge", Path.Combine(files.Root, "challenge.json"));
         Assert.True(challenge.ExitCode == 0, challenge.Error);
     }

@@ -24,6 +24,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [Theory]
     [InlineData("v1")]
     [InlineData("v2")]
+    [InlineData("v3")]
     public async Task A_journal_of_several_segments_is_read_as_the_one_it_was_copied_from(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files), network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
@@ -37,6 +38,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [Theory]
     [InlineData("v1")]
     [InlineData("v2")]
+    [InlineData("v3")]
     public async Task A_dump_of_a_journal_is_read_and_appended_to(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -54,6 +56,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [Theory]
     [InlineData("v1")]
     [InlineData("v2")]
+    [InlineData("v3")]
     public async Task A_snapshot_and_a_log_of_events_are_what_executing_the_journal_gives(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
@@ -82,6 +85,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [Theory]
     [InlineData("v1")]
     [InlineData("v2")]
+    [InlineData("v3")]
     public async Task Signed_hand_overs_and_the_newest_checkpoint_hold_from_the_genesis_on(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);

@@ -24,6 +24,9 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>S3 buckets, with their names in SQLite and in snapshots.</summary>
     public const string Buckets = "buckets";
 
+    /// <summary>The same buckets, with the journal and the names in a dump of PostgreSQL.</summary>
+    public const string BucketsInPostgres = "buckets-postgres";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
@@ -60,7 +63,7 @@ internal sealed class OldNetwork : IDisposable
     public string UploadBody => Path.Combine(Root, "upload.body");
 
     /// <summary>Where the first storage node listens, the others behind it.</summary>
-    public int NodePort => FirstPort + NodesAtMost * Array.IndexOf([Stopped, Killed, Postgres, Azure, Buckets], Name);
+    public int NodePort => FirstPort + NodesAtMost * Array.IndexOf([Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres], Name);
 
     public KeyRing OpenKeys() => new(Keys, seed: null);
 

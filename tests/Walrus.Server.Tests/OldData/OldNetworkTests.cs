@@ -27,6 +27,10 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     [InlineData("v2", OldNetwork.Killed)]
     [InlineData("v2", OldNetwork.Postgres)]
     [InlineData("v2", OldNetwork.Azure)]
+    [InlineData("v3", OldNetwork.Stopped)]
+    [InlineData("v3", OldNetwork.Killed)]
+    [InlineData("v3", OldNetwork.Postgres)]
+    [InlineData("v3", OldNetwork.Azure)]
     public async Task Every_blob_of_an_earlier_version_reads_back_and_the_network_goes_on(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -52,10 +56,12 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
         Task<HostedServer> StartAsync() => HostedServer.StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), environment);
     }
 
-    [Fact]
-    public async Task An_upload_that_an_earlier_version_began_is_finished()
+    [Theory]
+    [InlineData("v2")]
+    [InlineData("v3")]
+    public async Task An_upload_that_an_earlier_version_began_is_finished(string version)
     {
-        using OldNetwork network = await OldNetwork.UnpackAsync("v2", OldNetwork.Stopped);
+        using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
         // Uploads wait a day for their client.
         string record = Assert.Single(Directory.GetFiles(Path.Combine(network.Data, "spool", "uploads"), "*.json"));
         JsonObject fields = JsonNode.Parse(await File.ReadAllTextAsync(record))!.AsObject();
