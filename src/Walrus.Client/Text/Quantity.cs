@@ -9,7 +9,10 @@ public static class Quantity
         [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000), ("d", 86_400_000)];
 
     private static readonly (string Unit, long Bytes)[] Sizes =
-        [("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("KB", 1000), ("MB", 1_000_000), ("GB", 1_000_000_000), ("B", 1), ("", 1)];
+    [
+        ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("TiB", 1L << 40),
+        ("KB", 1000), ("MB", 1_000_000), ("GB", 1_000_000_000), ("TB", 1_000_000_000_000), ("B", 1), ("", 1),
+    ];
 
     /// <summary>Reads a duration: <c>500ms</c>, <c>60s</c>, <c>5m</c>, <c>1h</c>, <c>14d</c>.</summary>
     public static bool TryParseDuration(string text, out TimeSpan duration)

@@ -12,9 +12,9 @@ internal static class OptionsPage
         Every option is also a setting: `--gateway-port` is `Walrus:GatewayPort` in `appsettings.json` and `Walrus__GatewayPort` in the environment.
         `Walrus.Server options` prints this page.
 
-        | option | default | meaning |
-        |---|---|---|
-        {string.Join('\n', ServerOption.All.Select(static option => $"| `--{option.Name}` | {Escape(option.Default)} | {Escape(option.Meaning)} |"))}
+        | option | default | meaning | values |
+        |---|---|---|---|
+        {string.Join('\n', ServerOption.All.Select(Row))}
 
         """;
 
@@ -24,6 +24,9 @@ internal static class OptionsPage
         command.SetAction(static parsed => parsed.InvocationConfiguration.Output.Write(Text));
         return command;
     }
+
+    private static string Row(ServerOption option) =>
+        $"| `--{option.Name}` | {Escape(option.Default)} | {Escape(option.Meaning)} | {option.Values} |";
 
     private static string Escape(string text) => text.Replace("<", @"\<", StringComparison.Ordinal);
 }

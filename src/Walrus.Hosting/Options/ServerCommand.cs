@@ -15,8 +15,13 @@ internal sealed class ServerCommand
         _root.Subcommands.Add(OptionsPage.CreateCommand());
         foreach (ServerOption option in ServerOption.All)
         {
-            // A flag may stand alone.
-            Option<string?> argument = new($"--{option.Name}") { Arity = option.Default is "true" or "false" ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne, Description = $"{option.Meaning} [default: {option.Default}]", HelpName = "value" };
+            Option<string?> argument = new($"--{option.Name}")
+            {
+                // A flag may stand alone.
+                Arity = option.Values == ValueFormats.Flag.Expected ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
+                Description = $"{option.Meaning} [{option.Values}; default: {option.Default}]",
+                HelpName = "value",
+            };
             _root.Options.Add(argument);
             _options.Add(argument, option);
         }

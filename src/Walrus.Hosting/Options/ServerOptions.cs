@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
+using Walrus.Client.Founding;
 using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
@@ -128,6 +129,9 @@ public sealed record ServerOptions
     /// <summary>URL of that node as others reach it; null: bind address and port.</summary>
     public required Uri? PublicUrl { get; init; }
 
+    /// <summary>The secret from which all keys of the cluster derive; null when keys are files.</summary>
+    internal ClusterSecret? ClusterSecret { get; init; }
+
     /// <summary>Folder of key files; null when keys are not kept.</summary>
     public required string? KeysFolder { get; init; }
 
@@ -224,7 +228,7 @@ public sealed record ServerOptions
     public static ServerOptions From(IConfiguration configuration)
     {
         UnknownOptions.Refuse(configuration);
-        ServerOptions options = OptionParser.Parse(configuration);
+        ServerOptions options = new OptionParser(configuration).Parse();
         options.Check();
         return options;
     }

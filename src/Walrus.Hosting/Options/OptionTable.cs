@@ -1,0 +1,203 @@
+using System.Net;
+using Walrus.Client.Founding;
+using Walrus.Core.Parameters;
+using Walrus.Gateway;
+using Walrus.Gateway.Authentication;
+using Walrus.Gateway.Payments;
+using Walrus.Hosting.Nodes;
+using Walrus.Node;
+using Walrus.S3;
+using static Walrus.Hosting.Options.ValueFormats;
+
+namespace Walrus.Hosting.Options;
+
+/// <summary>
+/// Every option of the server with its name, values, default and help. The command line, the configuration, <c>--help</c> and the
+/// reference page all come from here. A default that a role's settings already have is taken from them.
+/// </summary>
+internal static class OptionTable
+{
+    private const int MaxNodes = 150;
+
+    // Static fields are initialized from top to bottom, which is also the order of --help.
+    private static readonly List<ServerOption> Declared = [];
+    private static readonly GatewaySettings GatewayDefaults = new();
+    private static readonly S3Settings S3Defaults = new();
+
+    // S3's region and key id become fields of the Authorization header.
+    private static readonly ValueFormat<string?> HeaderWord = Text.Where(
+        "ASCII without spaces, commas and slashes", static text => !text.Any(static letter => letter is <= ' ' or > '~' or '/' or ','));
+
+    public static IReadOnlyList<ServerOption> All => Declared;
+
+    // The process
+
+    public static readonly TypedOption<ServerRoles> Roles = Add(
+        "roles", new ValueFormat<ServerRoles?>("a comma list of node, gateway, dashboard, s3, or all", ParseRoles, ShowRoles),
+        ServerRoles.All, "what this process does");
+    public static readonly TypedOption<string> Data = Add(
+        "data", FilePath, "./data", "folder for everything that must survive a restart; 'memory' keeps nothing");
+    public static readonly TypedOption<IPAddress> Bind = Add("bind", Address, IPAddress.Loopback, "address of all listeners");
+    public static readonly TypedOption<string?> Keys = Optional("keys", FilePath, "<data>/keys", "folder of the key files, mode 0600");
+    public static readonly TypedOption<string?> AdminTokenFile = Optional(
+        "admin-token-file", FilePath, "none: no admin API", "file with the token for /admin/v1: state, drain and scrub of storage nodes");
+    public static readonly TypedOption<ulong?> Seed = Optional(
+        "seed", WholeNumber, "random", "seeds the keys of a development network, so that a run can be repeated");
+    public static readonly TypedOption<bool?> Dev = Optional(
+        "dev", Flag, "on for loopback and all roles", "funded development account, faucet, fault and clock controls").AsGuard();
+
+    // The network and its ledger
+
+    public static readonly TypedOption<int?> Nodes = Optional(
+        "nodes", Number(1, MaxNodes), $"{ServerOptions.DefaultNodes}", "storage nodes in this process");
+    public static readonly TypedOption<int?> Shards = Optional(
+        "shards", Number(RedStuffParameters.MinShards, RedStuffParameters.MaxShards), $"{ServerOptions.DefaultShards}",
+        "shards of the network, fixed at genesis; they bound the blob size: 100 = 149 MB, 301 = 1.33 GB, 1000 = 13.6 GiB");
+    public static readonly TypedOption<TimeSpan?> Epoch = Optional(
+        "epoch", Duration(TimeSpan.FromMilliseconds(500)), ShowDuration(ServerOptions.DefaultEpoch), "epoch duration, fixed at genesis");
+    public static readonly TypedOption<string?> Genesis = Optional(
+        "genesis", FilePath, "made from these options", "genesis file, the same for every process of a network");
+    public static readonly TypedOption<Uri?> Ledger = Optional(
+        "ledger", Url, "none", "URL of a gateway of the cluster that orders the ledger, if that is another one");
+    public static readonly TypedOption<StorageKind?> Journal = Optional(
+        "journal", OneOf(StorageKind.Local, StorageKind.Postgres, StorageKind.Azure, StorageKind.Memory), "local",
+        "where the ledger's journal is kept; postgres uses ConnectionStrings:walrusdb, azure ConnectionStrings:blobs");
+    public static readonly TypedOption<string?> LedgerFolder = Optional(
+        "ledger-folder", FilePath, "<data>/ledger", "folder of a local journal; the processes of a cluster on one machine share it");
+    public static readonly TypedOption<bool> LedgerWasRestored = Add(
+        "ledger-was-restored", Flag, false, "for one start with a backup of the ledger: continue without the blocks that came after it");
+
+    // Storage nodes
+
+    public static readonly TypedOption<int> NodeBasePort = Add("node-base-port", Port, 9185, "storage node i listens on this port + i");
+    public static readonly TypedOption<int?> NodePort = Optional(
+        "node-port", Port, "base port + index", "port of the one storage node of this process");
+    public static readonly TypedOption<string?> NodeName = Optional(
+        "node-name", Text, "node-<index>", "name of the one storage node of this process");
+    public static readonly TypedOption<int?> NodeIndex = Optional(
+        "node-index", Number(0, MaxNodes - 1), "all nodes",
+        "its position in the genesis; without name and index the process hosts all nodes of the genesis");
+    public static readonly TypedOption<Uri?> PublicUrl = Optional("public-url", Url, "from bind and port", "URL at which others reach it");
+    public static readonly TypedOption<StorageKind?> Slivers = Optional(
+        "slivers", OneOf(StorageKind.Local, StorageKind.Azure, StorageKind.Memory), "local",
+        "where slivers are kept; azure uses ConnectionStrings:blobs");
+    public static readonly TypedOption<long?> ScrubRate = Optional(
+        "scrub-rate", Size(min: 0), $"{ShowSize(ScrubPlan.DefaultBytesPerSecond)}, 0 unless slivers are local",
+        "bytes a second that each node reads to find damage; 0: never");
+    public static readonly TypedOption<TimeSpan> PendingRetention = Add(
+        "pending-retention", Duration(), new NodeSettings().Pending.Retention,
+        "how long storage nodes keep uploads whose blob is not registered yet, for clients that send pending=true; 0s: not at all");
+
+    // The gateway
+
+    public static readonly TypedOption<int> GatewayPort = Add("gateway-port", Port, 31415, "port of publisher, aggregator and ledger API");
+    public static readonly TypedOption<string> Account = Add(
+        "account", Text, NetworkFounder.GatewayAccount, "the account that a gateway pays with: the key file <keys>/<name>.account.key");
+    public static readonly TypedOption<long?> MaxBodySize = Optional(
+        "max-body-size", Size(), "the blob limit", "largest body that PUT /v1/blobs accepts");
+    public static readonly TypedOption<long> EncodeMemory = Add(
+        "encode-memory", Size(), GatewayDefaults.EncodeMemory,
+        "bytes of expanded slivers that uploads may hold at once; an eighth more for their bodies");
+    public static readonly TypedOption<int> MaxUploads = Add(
+        "max-uploads", Number(1, 100_000), GatewayDefaults.Limits.Uploads, "uploads in progress or waiting; more are answered 429");
+    public static readonly TypedOption<int> MaxStores = Add(
+        "max-stores", Number(1, 10_000), GatewayDefaults.Limits.Stores,
+        "received uploads that are encoded and sent to the nodes at a time; the others wait in order");
+    public static readonly TypedOption<long> SpoolSize = Add(
+        "spool-size", Size(min: 64 << 20), GatewayDefaults.Limits.SpoolBytes, "bytes of uploads that may wait on disk to be stored");
+    public static readonly TypedOption<TimeSpan> UploadSilence = Add(
+        "upload-silence", Duration(TimeSpan.FromSeconds(1)), GatewayDefaults.Limits.UploadSilence,
+        "how long an upload may pause before it is dropped");
+    public static readonly TypedOption<int> MaxConnections = Add(
+        "max-connections", Number(1, 1_000_000), GatewayDefaults.Limits.Connections,
+        "connections to the gateway, idle ones included; more are closed at once");
+    public static readonly TypedOption<TimeSpan> BatchWait = Add(
+        "batch-wait", Duration(), GatewayDefaults.Limits.BatchWait,
+        "how long a small file waits for others to share a quilt with, when it is stored with batch=true");
+    public static readonly TypedOption<TimeSpan> RetryAfter = Add(
+        "retry-after", Duration(TimeSpan.FromSeconds(1)), GatewayDefaults.Limits.RetryAfter,
+        "how long the answers 429 and 503 ask clients to wait");
+    public static readonly TypedOption<long> ReadBatch = Add(
+        "read-batch", Size(), (long)new SettlementOptions().BatchBytes,
+        "bytes that readers may owe this gateway before it settles: the most that it can lose");
+    public static readonly TypedOption<long?> MaxBlobSize = Optional("max-blob-size", Size(), "none", "largest blob that the gateway serves");
+    public static readonly TypedOption<bool> BurnAfterStore = Add(
+        "burn-after-store", Flag, GatewayDefaults.BurnsAfterStore, "destroy the gateway's own blob object once the blob is certified");
+    public static readonly TypedOption<int> MaxReads = Add(
+        "max-reads", Number(1, 1_000_000), GatewayDefaults.Reading.Reads, "reads in progress or waiting; more are answered 429");
+    public static readonly TypedOption<string?> Blocklist = Optional(
+        "blocklist", FilePath, "none", "file with one blob id a line: these blobs are neither read nor stored; changes apply at once").AsGuard();
+    public static readonly TypedOption<IReadOnlyList<string>> AllowedHeaders = Add(
+        "allowed-headers", CommaList, GatewayDefaults.Reading.AllowedHeaders, "attributes and tags of blobs that become response headers");
+    public static readonly TypedOption<bool> AllowQuiltTags = Add(
+        "allow-quilt-patch-tags-in-response", Flag, GatewayDefaults.Reading.SendsAllQuiltTags,
+        "all tags of files in quilts become response headers");
+    public static readonly TypedOption<string?> JwtDecodeSecret = Optional(
+        "jwt-decode-secret", Text, "none",
+        "stores need a token that is signed with this: text, 0x and hex, or the hex of a DER public key").AsGuard();
+    public static readonly TypedOption<TokenAlgorithm> JwtAlgorithm = Add(
+        "jwt-algorithm", OneOf(Enum.GetValues<TokenAlgorithm>()), TokenAlgorithm.HS256, "how these tokens are signed");
+    public static readonly TypedOption<int> JwtExpiringSec = Add(
+        "jwt-expiring-sec", Number(0, int.MaxValue), 0,
+        "stores need a token that expires so many seconds after it was issued; 0: any time").AsGuard();
+    public static readonly TypedOption<bool> JwtVerifyUpload = Add(
+        "jwt-verify-upload", Flag, false, "stores need a token whose epochs, size and receiver are those of the upload").AsGuard();
+
+    // The dashboard
+
+    public static readonly TypedOption<int?> DashboardPort = Optional(
+        "dashboard-port", Port, $"{ServerOptions.DefaultDashboardPort}, a free one if taken", "port of the dashboard");
+    public static readonly TypedOption<Uri?> DashboardUrl = Optional(
+        "dashboard-url", Url, "from bind and port", "URL at which browsers reach the dashboard behind a proxy; it may have a path");
+    public static readonly TypedOption<Uri?> GatewayUrl = Optional(
+        "gateway-url", Url, "the dashboard's host and the gateway's port", "URL at which browsers reach the gateway behind a proxy");
+
+    // S3
+
+    public static readonly TypedOption<int?> S3Port = Optional(
+        "s3-port", Port, $"{ServerOptions.DefaultS3Port}, a free one if taken", "port of the S3 interface");
+    public static readonly TypedOption<Uri?> S3Url = Optional(
+        "s3-url", Url, "from bind and port", "URL at which clients reach S3, when it is behind a proxy or in another process");
+    public static readonly TypedOption<IReadOnlyList<string>> S3Domain = Add(
+        "s3-domain", CommaList.Where("host names such as s3.example.com", static names => names.All(IsHostName)), S3Defaults.Domains,
+        "comma list of domains below which a host names a bucket, as in photos.localhost");
+    public static readonly TypedOption<string> S3Region = Add(
+        "s3-region", HeaderWord, S3Defaults.Region, "region that buckets report; signatures may name any");
+    public static readonly TypedOption<long> S3Inline = Add(
+        "s3-inline", Size(min: 0, S3Settings.MaxInlineBytes), S3Defaults.InlineBytes,
+        "files up to this size stay in the database until they are packed into quilts; 0: none");
+    public static readonly TypedOption<string?> S3AccessKey = Optional(
+        "s3-access-key", HeaderWord, "derived from buckets.key", "id of the root key of S3");
+    public static readonly TypedOption<string?> S3SecretKey = Optional(
+        "s3-secret-key", Text.Where("one line of at least 8 characters", IsPassword) with { IsSecret = true }, "derived from buckets.key",
+        "its secret; set Walrus__S3SecretKey, because other users can see a command line");
+
+    /// <summary>Declares an option with a default.</summary>
+    private static TypedOption<T> Add<T>(string name, ValueFormat<T?> format, T fallback, string help) where T : struct =>
+        new(Register(name, format, format.Format(fallback), help), text => format.Parse(name, text)!.Value, fallback);
+
+    private static TypedOption<T> Add<T>(string name, ValueFormat<T?> format, T fallback, string help) where T : class =>
+        new(Register(name, format, format.Format(fallback), help), text => format.Parse(name, text)!, fallback);
+
+    /// <summary>Declares an option that is null unless given. <paramref name="otherwise"/> tells users what happens then.</summary>
+    private static TypedOption<T> Optional<T>(string name, ValueFormat<T> format, string otherwise, string help) =>
+        new(Register(name, format, otherwise, help), text => format.Parse(name, text), default!);
+
+    private static ServerOption Register<T>(string name, ValueFormat<T> format, string shownDefault, string help)
+    {
+        Declared.Add(new ServerOption(name, shownDefault, help) { Values = format.Expected });
+        return Declared[^1];
+    }
+
+    private static ServerRoles? ParseRoles(string text)
+    {
+        ServerRoles?[] named = [.. CommaList.TryParse(text)!.Select(OneOf(Enum.GetValues<ServerRoles>()).TryParse)];
+        return named.Length == 0 || named.Contains(null) ? null : named.Aggregate(static (all, role) => all | role);
+    }
+
+    private static string ShowRoles(ServerRoles? roles) => $"{roles}".ToLowerInvariant();
+
+    private static bool IsHostName(string name) => Uri.CheckHostName(name) == UriHostNameType.Dns;
+
+    private static bool IsPassword(string text) => text.Length >= 8 && !text.Any(char.IsControl);
+}

@@ -1,0 +1,80 @@
+using Walrus.Client.Founding;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Options;
+using Walrus.Ledger.Networks;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>Finds the genesis of a process: the one in the journal, else the one in the file, else a new one from the options.</summary>
+internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
+{
+    /// <param name="journal">The journal that this process's cluster writes.</param>
+    /// <param name="given">The content of the genesis file, if there is one.</param>
+    /// <param name="cancellationToken">Ends the start.</param>
+    /// <exception cref="OptionException">The options contradict the journal, or cannot found a network.</exception>
+    public async Task<Genesis> ResolveAsync(ILedgerJournal journal, Genesis? given, CancellationToken cancellationToken)
+    {
+        if (journal is PostgresLedgerJournal database)
+            await database.CheckConnectionAsync(cancellationToken);
+        // In a cluster, only the process that orders the ledger writes the journal.
+        if (!options.IsCluster)
+            await journal.AcquireWriterAsync(cancellationToken);
+        if (await LedgerFounding.FindAsync(journal, cancellationToken) is not { } found)
+            return given ?? Found();
+
+        TimeSpan epoch = TimeSpan.FromMilliseconds(found.EpochDurationMs);
+        Require(given is null || NetworkId.Of(given) == NetworkId.Of(found), "--genesis", "another network's genesis");
+        Require(options.Shards is null || options.Shards == found.Shards, "--shards", $"{found.Shards} shards");
+        Require(options.Nodes is null || options.Nodes == found.Nodes.Length, "--nodes", $"{found.Nodes.Length} nodes");
+        Require(options.Epoch is null || options.Epoch == epoch, "--epoch", $"epochs of {found.EpochDurationMs} ms");
+        return found;
+    }
+
+    private Genesis Found()
+    {
+        if (options.IsCluster)
+        {
+            throw new OptionException(
+                "--genesis: the journal is empty, and the processes of a cluster start from one genesis file, which `walrus genesis` writes.");
+        }
+
+        if (options.DataFolder is { } folder)
+            FoundingNote.Write(folder);
+        RequireNodeRole();
+        NetworkPlan plan = new()
+        {
+            Shards = options.Shards ?? ServerOptions.DefaultShards,
+            Epoch = options.Epoch ?? ServerOptions.DefaultEpoch,
+            NodeUrls = [.. Enumerable.Range(0, options.Nodes ?? ServerOptions.DefaultNodes).Select(new Listeners(options).NodeUrl)],
+            Capacity = ProcessNodes.FindCapacity(options),
+            OneProcess = true,
+            Development = options.Dev,
+        };
+        return NetworkFounder.Found(plan, keys);
+    }
+
+    private void RequireNodeRole()
+    {
+        if (options.Roles.HasFlag(ServerRoles.Node))
+            return;
+        (string role, string subject) = options.Roles.HasFlag(ServerRoles.Gateway) ? ("gateway", "a gateway")
+            : options.Roles.HasFlag(ServerRoles.Dashboard) ? ("dashboard", "a dashboard")
+            : ("s3", "S3");
+        throw new OptionException($"--roles {role}: there is no network yet, and {subject} alone cannot found one. "
+            + "Name its genesis file with --genesis; `walrus genesis` writes one.");
+    }
+
+    private void Require(bool holds, string option, string has)
+    {
+        if (!holds)
+            throw new OptionException($"{option}: the network in {JournalPlace} has {has}, which is fixed at its genesis.");
+    }
+
+    private string JournalPlace => options.Journal switch
+    {
+        StorageKind.Postgres => "the database",
+        StorageKind.Azure => "the blob storage",
+        _ => options.LedgerFolder ?? options.DataFolder ?? "memory",
+    };
+}

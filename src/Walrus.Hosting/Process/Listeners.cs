@@ -1,0 +1,33 @@
+using System.Net;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>Where the roles of a process listen.</summary>
+internal sealed class Listeners(ServerOptions options)
+{
+    public IPEndPoint Dashboard => new(options.Bind, options.DashboardPort ?? ServerOptions.DefaultDashboardPort);
+
+    public IPEndPoint Node(int index) => new(options.Bind, options.NodePort ?? options.NodeBasePort + index);
+
+    /// <summary>The URL of a node whose operator gave none.</summary>
+    public Uri DefaultNodeUrl(int index) => new($"http://{Node(index)}");
+
+    /// <summary>The URL of a node in a network that this process founds.</summary>
+    public Uri NodeUrl(int index) => options.PublicUrl is { } own && index == options.NodeIndex ? own : DefaultNodeUrl(index);
+
+    /// <summary>Checks the ports that must be free, so that the error can name the option.</summary>
+    /// <exception cref="OptionException">A port is taken.</exception>
+    public void RequireFree(IEnumerable<int> nodes)
+    {
+        if (options.Roles.HasFlag(ServerRoles.Gateway))
+            LocalPorts.RequireFree(new IPEndPoint(options.Bind, options.GatewayPort), $"--gateway-port {options.GatewayPort}");
+        if (options.Roles.HasFlag(ServerRoles.Dashboard) && options.DashboardPort is { } dashboard)
+            LocalPorts.RequireFree(Dashboard, $"--dashboard-port {dashboard}");
+        if (options.Roles.HasFlag(ServerRoles.S3) && options.S3Port is { } s3)
+            LocalPorts.RequireFree(new IPEndPoint(options.Bind, s3), $"--s3-port {s3}");
+        string nodeOption = options.NodePort is { } port ? $"--node-port {port}" : $"--node-base-port {options.NodeBasePort}";
+        foreach (int index in nodes)
+            LocalPorts.RequireFree(Node(index), nodeOption);
+    }
+}

@@ -1,0 +1,42 @@
+using Walrus.Client.Founding;
+using Walrus.Gateway.Payments;
+using Walrus.Hosting.Options;
+using Walrus.Ledger.Accounts;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>Opens the folders and keys of a process's gateway. S3 shares the spool folder.</summary>
+internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
+{
+    public string SpoolFolder => options.DataFolder is { } folder
+        ? Path.Combine(folder, "spool")
+        : Path.Combine(Path.GetTempPath(), $"walrus-spool-{Environment.ProcessId}");
+
+    private string? VoucherFolder => options.DataFolder is { } folder ? Path.Combine(folder, "vouchers") : null;
+
+    /// <summary>The account that pays. Only a gateway that never ran here gets a new key; every genesis has that of the first.</summary>
+    public Ed25519Account OpenAccount()
+    {
+        bool isFounder = options.Ledger is null && options.Account == NetworkFounder.GatewayAccount;
+        return keys.Account(options.Account, joins: !isFounder && !Directory.Exists(VoucherFolder));
+    }
+
+    public GatewayParts Open() => new(options.GatewaySettings)
+    {
+        Development = options.Dev ? keys.Development() : null,
+        SpoolFolder = SpoolFolder,
+        ChallengeFolder = Path.Combine(options.DataFolder ?? SpoolFolder, "challenges"),
+        Vouchers = VoucherFolder is { } folder ? new LocalVoucherStore(folder) : new MemoryVoucherStore(),
+        Settlement = new SettlementOptions { BatchBytes = (ulong)options.ReadBatch },
+        AdminToken = options.AdminTokenFile is { } file ? OptionFiles.ReadAdminToken(file) : null,
+    };
+
+    /// <summary>Deletes the bodies that a killed process was receiving.</summary>
+    public void SweepSpool()
+    {
+        if (!Directory.Exists(SpoolFolder))
+            return;
+        foreach (string file in Directory.EnumerateFiles(SpoolFolder))
+            File.Delete(file);
+    }
+}

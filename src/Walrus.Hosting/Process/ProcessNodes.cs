@@ -1,0 +1,146 @@
+using System.Collections.Concurrent;
+using Walrus.Client.Founding;
+using Walrus.Core.Signatures;
+using Walrus.Grains.Nodes;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Transport;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Networks;
+using Walrus.Storage.Bookmarks;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>A storage node that a process is to host.</summary>
+/// <param name="Index">Its position in the genesis; beyond the end for a node that joined later.</param>
+/// <param name="Name">Its name on the ledger.</param>
+/// <param name="Url">Where others reach it.</param>
+internal sealed record PlannedNode(int Index, string Name, Uri Url);
+
+/// <summary>Decides which storage nodes a process hosts, and opens and closes their stores.</summary>
+internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, MemberKeys keys, bool ledgerWasRestored) : IAsyncDisposable
+{
+    private const long EndlessCapacity = 1L << 50;
+
+    private readonly Listeners _listeners = new(options);
+    private readonly StorageFactory _storage = new(options);
+    private readonly ConcurrentBag<ISliverStore> _stores = [];
+    private readonly List<string> _faults = [];
+
+    /// <summary>One sentence for each node that could not be opened.</summary>
+    public IReadOnlyList<string> Faults => _faults;
+
+    /// <summary>A network that was founded from options has its nodes wherever the current options say.</summary>
+    private bool IsLocalNetwork => genesis.Name == NetworkPlan.LocalName;
+
+    /// <summary>
+    /// Nine tenths of the free disk space, or half of the memory. Azure has no limit. Development has none either: many small blobs, each
+    /// charged for all its shards, would use up the capacity long before the disk.
+    /// </summary>
+    public static long FindCapacity(ServerOptions options)
+    {
+        if (options.Dev || options.Slivers == StorageKind.Azure)
+            return EndlessCapacity;
+        if (options.Slivers == StorageKind.Memory)
+            return GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+        Directory.CreateDirectory(options.DataFolder!);
+        return new DriveInfo(options.DataFolder!).AvailableFreeSpace / 10 * 9;
+    }
+
+    /// <summary>All nodes of the genesis, or the one that the options name, which may have joined later.</summary>
+    /// <exception cref="OptionException">The genesis has no such node.</exception>
+    public IReadOnlyList<PlannedNode> Plan()
+    {
+        if (!options.Roles.HasFlag(ServerRoles.Node))
+            return [];
+        return options.HostsOneNode ? [PlanOne()] : [.. genesis.Nodes.Select(PlanFounder)];
+
+        PlannedNode PlanFounder(GenesisNode node, int index) =>
+            new(index, node.Name, IsLocalNetwork ? _listeners.NodeUrl(index) : new Uri(node.Url));
+    }
+
+    /// <summary>Opens all nodes at once, since each waits for its disk. One whose disk fails is left out, unless none would remain.</summary>
+    public async Task<List<HostedNode>> OpenAsync(IReadOnlyList<PlannedNode> planned, CancellationToken cancellationToken)
+    {
+        Task<HostedNode>[] openings = [.. planned.Select(node => OpenAsync(node, cancellationToken))];
+        // A failure must not leave a store that opens later and is never closed.
+        await Task.WhenAll((Task[])openings).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        List<HostedNode> nodes = [];
+        foreach ((PlannedNode node, Task<HostedNode> opening) in planned.Zip(openings))
+        {
+            try
+            {
+                nodes.Add(await opening);
+            }
+            catch (Exception failure) when (options.Slivers == StorageKind.Local && failure is IOException or UnauthorizedAccessException)
+            {
+                string fault = $"Storage node {node.Name} is not running: {Explain(StorageFactory.SliverFolder(options, node.Name), failure)}";
+                if (opening == openings[^1] && nodes.Count == 0)
+                    throw new IOException(fault, failure);
+                _faults.Add($"{fault} The other nodes of this process are. Restart it when the disk is back.");
+            }
+        }
+
+        return nodes;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (ISliverStore store in _stores)
+            await store.DisposeAsync();
+    }
+
+    private PlannedNode PlanOne()
+    {
+        int founders = genesis.Nodes.Length;
+        int index = options.NodeIndex ?? genesis.Nodes.TakeWhile(node => node.Name != options.NodeName).Count();
+        if (index >= founders && options.NodeName is { } joined)
+            return new PlannedNode(index, joined, options.PublicUrl ?? _listeners.DefaultNodeUrl(index));
+        if (index >= founders)
+            throw new OptionException($"--node-index {index}: the genesis has {founders} nodes; one that joined later has a --node-name.");
+        GenesisNode founder = genesis.Nodes[index];
+        if (options.NodeName is { } given && given != founder.Name)
+            throw new OptionException($"--node-name {given}: node {index} of the genesis is called {founder.Name}.");
+        return new PlannedNode(index, founder.Name, options.PublicUrl ?? new Uri(founder.Url));
+    }
+
+    private async Task<HostedNode> OpenAsync(PlannedNode node, CancellationToken cancellationToken)
+    {
+        // Check before the store makes its folder.
+        bool ranBefore = options.Slivers == StorageKind.Local && Directory.Exists(StorageFactory.SliverFolder(options, node.Name));
+        bool joins = node.Index >= genesis.Nodes.Length && !ranBefore;
+        (BlsSecretKey protocolKey, Ed25519Account account) = (keys.Protocol(node.Name, joins), keys.Account(node.Name, joins));
+        ISliverStore store = await _storage.OpenSliversAsync(node.Name, cancellationToken);
+        _stores.Add(store);
+        LocalNode local = new()
+        {
+            Name = node.Name,
+            Index = node.Index,
+            Url = node.Url,
+            ProtocolKey = protocolKey,
+            Account = account,
+            Store = store,
+            Bookmark = await OpenBookmarkAsync(node.Name, cancellationToken),
+            LedgerWasRestored = ledgerWasRestored,
+        };
+        return new HostedNode(local, _listeners.Node(node.Index))
+        {
+            IsUrlGiven = options.HostsOneNode ? options.PublicUrl is not null : IsLocalNetwork,
+        };
+    }
+
+    private async Task<ILedgerBookmark> OpenBookmarkAsync(string node, CancellationToken cancellationToken)
+    {
+        ILedgerBookmark bookmark = _storage.CreateBookmark(node);
+        if (options.Journal != StorageKind.Memory)
+            return bookmark;
+        // The slivers outlive a ledger in memory: the next start must not look for it.
+        await bookmark.WriteAsync(default, cancellationToken);
+        return new MemoryLedgerBookmark();
+    }
+
+    private static string Explain(string folder, Exception failure) =>
+        !Directory.Exists(folder) && new DirectoryInfo(folder).LinkTarget is { } target
+            ? $"its folder {folder} is a link to {target}, which does not exist. Is the disk mounted?"
+            : $"its folder {folder} cannot be used. {failure.Message}";
+}

@@ -1,0 +1,48 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Walrus.Client.Founding;
+
+/// <summary>
+/// The one secret that all hosts of a cluster share. Every key of the cluster derives from it with HKDF-SHA256, so changing the salt or a
+/// purpose would lock existing clusters out of their data.
+/// </summary>
+internal sealed class ClusterSecret
+{
+    /// <summary>The environment variable that holds it.</summary>
+    public const string Variable = "Walrus__ClusterSecret";
+
+    /// <summary>What a valid secret looks like, for error messages.</summary>
+    public const string Expected = "256 random bits as text, such as `openssl rand -base64 32` prints";
+
+    private const int MinBase64Length = 43;
+    private const int MinHexLength = 64;
+    private const int MinDistinctCharacters = 10;
+
+    private readonly byte[] _key;
+
+    private ClusterSecret(string text) =>
+        _key = HKDF.Extract(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(text), "walrus-cloud/cluster-secret/1"u8.ToArray());
+
+    /// <summary>Returns null for text that is too short or too regular to hold 256 random bits. Surrounding white space is ignored.</summary>
+    public static ClusterSecret? TryParse(string text)
+    {
+        text = text.Trim();
+        bool isLong = text.Length >= (text.All(char.IsAsciiHexDigit) ? MinHexLength : MinBase64Length);
+        bool isOneWord = text.All(static letter => letter is > ' ' and <= '~');
+        return isLong && isOneWord && text.Distinct().Count() >= MinDistinctCharacters && !Repeats(text) ? new ClusterSecret(text) : null;
+    }
+
+    /// <summary>Derives a key. The same purpose gives the same bytes on every host, and reveals nothing about other purposes.</summary>
+    /// <param name="purpose">A path such as <c>key/protocol/node-3</c>.</param>
+    /// <param name="length">Bytes wanted.</param>
+    public byte[] Derive(string purpose, int length = 32) =>
+        HKDF.Expand(HashAlgorithmName.SHA256, _key, length, Encoding.UTF8.GetBytes(purpose));
+
+    /// <summary>Hides the secret from logs.</summary>
+    public override string ToString() => "cluster secret";
+
+    /// <summary>Whether the text is a shorter one, typed again and again.</summary>
+    private static bool Repeats(string text) =>
+        Enumerable.Range(1, Math.Min(text.Length / 2, MinBase64Length - 1)).Any(period => text.StartsWith(text[period..], StringComparison.Ordinal));
+}

@@ -1,0 +1,30 @@
+using Microsoft.Extensions.Configuration;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Tests;
+
+public sealed class OptionTableTests
+{
+    [Fact]
+    public void Every_declared_option_is_read_and_an_invalid_value_gets_its_range()
+    {
+        foreach (ServerOption option in ServerOption.All.Where(static option => option.Values is not ("text" or "a path" or "a comma list")))
+        {
+            IConfiguration configuration = new ConfigurationBuilder().AddInMemoryCollection([new(option.Key, "? ?")]).Build();
+            string error = Assert.Throws<OptionException>(() => ServerOptions.From(configuration)).Message;
+            Assert.StartsWith($"--{option.Name}", error, StringComparison.Ordinal);
+            Assert.EndsWith($": expected {option.Values}.", error, StringComparison.Ordinal);
+        }
+    }
+
+    [Theory]
+    [InlineData("spool-size", "64GiB")]
+    [InlineData("upload-silence", "10m")]
+    [InlineData("batch-wait", "20ms")]
+    [InlineData("pending-retention", "0s")]
+    [InlineData("roles", "all")]
+    [InlineData("jwt-algorithm", "HS256")]
+    [InlineData("burn-after-store", "false")]
+    public void Help_shows_a_default_as_a_user_would_type_it(string name, string shown) =>
+        Assert.Equal(shown, ServerOption.All.Single(option => option.Name == name).Default);
+}
