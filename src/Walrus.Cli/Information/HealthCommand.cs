@@ -42,11 +42,9 @@ internal static class HealthCommand
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
-            IReadOnlyList<(string? Id, string? Name, Uri Url)> wanted = parsed.Has(active) ? ListActive(network) : Choose(network.Info, parsed.GetValue(ids) ?? [], parsed.GetValue(urls) ?? []);
+            IReadOnlyList<Target> wanted = parsed.Has(active) ? ListActive(network) : Choose(network.Info, parsed.GetValue(ids) ?? [], parsed.GetValue(urls) ?? []);
             using NodeConnections nodes = new(console, network.Info, NodeTimeout);
             NodeHealthReport[] reports = await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellationToken);
-            if (parsed.Has(SharedOptions.Json))
-                reports = await Task.WhenAll(reports.Select(report => AddKeyAsync(report, gateway.Ledger, cancellationToken)));
             reports = [.. reports.OrderBy(Orders[parsed.GetValue(order) ?? "name"], StringComparer.OrdinalIgnoreCase)];
             if (parsed.Has(descending))
                 Array.Reverse(reports);
@@ -54,37 +52,29 @@ internal static class HealthCommand
         });
     }
 
-    private static IReadOnlyList<(string? Id, string? Name, Uri Url)> ListActive(NetworkDetails network) =>
-        [.. network.Members.Concat(network.NextMembers ?? []).Select(static node => node.Member).DistinctBy(static member => member.Node).Select(static member => Describe(member, member.Url))];
+    private static IReadOnlyList<Target> ListActive(NetworkDetails network) =>
+        [.. network.Members.Concat(network.NextMembers ?? []).Select(static node => node.Member).DistinctBy(static member => member.Node).Select(static member => new Target(member, member.Url))];
 
-    private static IReadOnlyList<(string? Id, string? Name, Uri Url)> Choose(LedgerInfo network, string[] ids, string[] urls)
+    private static IReadOnlyList<Target> Choose(LedgerInfo network, string[] ids, string[] urls)
     {
         if (urls.Length > 0)
-            return [.. urls.Select(url => Describe(network.Members.FirstOrDefault(member => member.Url == new Uri(url)), new Uri(url)))];
+            return [.. urls.Select(url => new Target(network.Members.FirstOrDefault(member => member.Url == new Uri(url)), new Uri(url)))];
         if (ids.Length == 0)
-            return [.. network.Members.Select(static member => Describe(member, member.Url))];
+            return [.. network.Members.Select(static member => new Target(member, member.Url))];
         return [.. ids.Select(id => network.Members.FirstOrDefault(member => member.Node == ObjectId.Parse(id)) is { } member
-            ? Describe(member, member.Url)
+            ? new Target(member, member.Url)
             : throw new CommandFailedException($"Node {id} is not in the committee of epoch {network.Epoch}.", "`walrus info committee` lists the nodes that are."))];
     }
 
-    private static (string? Id, string? Name, Uri Url) Describe(LedgerMember? member, Uri url) => (member?.Node.ToString(), member?.Name, url);
-
     private static async Task<NodeHealthReport[]> AskAsync(
-        IReadOnlyList<(string? Id, string? Name, Uri Url)> wanted, StorageNodeClients nodes, bool detailed, int atOnce, CancellationToken cancellationToken)
+        IReadOnlyList<Target> wanted, StorageNodeClients nodes, bool detailed, int atOnce, CancellationToken cancellationToken)
     {
         NodeHealthReport[] reports = new NodeHealthReport[wanted.Count];
         ParallelOptions options = new() { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, wanted.Count, options, async (index, stop) =>
-        {
-            (string? id, string? name, Uri url) = wanted[index];
-            reports[index] = await NodeHealthReport.AskAsync(id, name, url, nodes, detailed, stop);
-        });
+            reports[index] = await NodeHealthReport.AskAsync(wanted[index].Member, wanted[index].Url, nodes, detailed, stop));
         return reports;
     }
-
-    private static async Task<NodeHealthReport> AddKeyAsync(NodeHealthReport report, LedgerClient ledger, CancellationToken cancellationToken) =>
-        report.Id is { } id ? report with { NetworkKey = (await ledger.GetNodeAsync(ObjectId.Parse(id), cancellationToken))?.Profile.NetworkKey } : report;
 
     private static Report ToReport(NodeHealthReport[] reports, LedgerInfo network, bool detailed) => new(
         output =>
@@ -97,6 +87,8 @@ internal static class HealthCommand
             }
 
             table.WriteTo(output);
+            foreach (string refusal in reports.Select(static node => node.Refusal).OfType<string>())
+                output.WriteLine(refusal);
             if (detailed)
                 WriteShards(output, reports);
         },
@@ -123,4 +115,7 @@ internal static class HealthCommand
 
         table.WriteTo(output);
     }
+
+    /// <summary>A node to ask. The member is null if the committee has none at that URL.</summary>
+    private sealed record Target(LedgerMember? Member, Uri Url);
 }

@@ -1,4 +1,6 @@
+using System.Security.Authentication;
 using System.Text.Json;
+using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 
 namespace Walrus.Cli.Information;
@@ -11,21 +13,26 @@ namespace Walrus.Cli.Information;
 /// <param name="Failure">Why it says nothing.</param>
 internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeHealth? Health, string? Failure)
 {
-    /// <summary>The public key of its transport, as the ledger has it: empty if the node has none, null if it was not looked up.</summary>
+    /// <summary>The public key of its transport, as the ledger has it: empty if the node has none, null if the node is unknown.</summary>
     public ReadOnlyMemory<byte>? NetworkKey { get; init; }
 
-    /// <summary>One word or two for people.</summary>
-    public string Status => Health?.NodeStatus ?? "does not answer";
+    /// <summary>Why the node's certificate was refused; null if it was not.</summary>
+    public string? Refusal { get; init; }
 
-    public static async Task<NodeHealthReport> AskAsync(string? id, string? name, Uri url, StorageNodeClients nodes, bool detailed, CancellationToken cancellationToken)
+    /// <summary>One word or two for people.</summary>
+    public string Status => Health?.NodeStatus ?? (Refusal is null ? "does not answer" : "refused");
+
+    public static async Task<NodeHealthReport> AskAsync(
+        LedgerMember? member, Uri url, StorageNodeClients nodes, bool detailed, CancellationToken cancellationToken)
     {
+        NodeHealthReport report = new(member?.Node.ToString(), member?.Name, url, null, null) { NetworkKey = member?.NetworkKey };
         try
         {
-            return new NodeHealthReport(id, name, url, await nodes.For(url).GetHealthAsync(detailed, cancellationToken), null);
+            return report with { Health = await nodes.For(url, report.NetworkKey ?? default).GetHealthAsync(detailed, cancellationToken) };
         }
         catch (StorageNodeException failed)
         {
-            return new NodeHealthReport(id, name, url, null, failed.Message);
+            return report with { Failure = failed.Message, Refusal = RefusalIn(failed) };
         }
     }
 
@@ -53,4 +60,7 @@ internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeH
         json.WriteEndObject();
         json.WriteEndObject();
     }
+
+    private static string? RefusalIn(Exception? failure) =>
+        failure is null or AuthenticationException ? failure?.Message : RefusalIn(failure.InnerException);
 }

@@ -37,6 +37,9 @@ public sealed class CommitteeMember
     /// <summary>BLS public key, 48 bytes compressed.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; }
 
+    /// <summary>The key that its TLS certificate must carry; empty if it has registered none.</summary>
+    public ReadOnlyMemory<byte> NetworkKey { get; init; }
+
     /// <summary>Shards it is assigned, in order.</summary>
     public ImmutableArray<ShardIndex> Shards { get; }
 

@@ -52,7 +52,9 @@ internal sealed record CommitteeBody([Unread] uint Epoch, MemberBody[] Members)
         new MemberDetails(member.ToMember(), member.BlsKey ?? throw ApiJson.Missing("blsKey"), member.Stake ?? throw ApiJson.Missing("stake")))];
 }
 
-internal sealed record MemberBody(ObjectId NodeId, string? Name, string? Url, [AlwaysSent] byte[]? BlsKey, ushort[] Shards, [AlwaysSent] Amount? Stake)
+internal sealed record MemberBody(
+    ObjectId NodeId, string? Name, string? Url, [AlwaysSent] byte[]? BlsKey, ushort[] Shards, [AlwaysSent] Amount? Stake,
+    [OmitNull, Description("The compressed P-256 key that the node's TLS certificate must carry, if it has one.")] byte[]? NetworkKey)
 {
     private const int MaxUrlLength = 1024;
 
@@ -60,7 +62,10 @@ internal sealed record MemberBody(ObjectId NodeId, string? Name, string? Url, [A
         NodeId,
         Name ?? throw ApiJson.Missing("name"),
         Url is { Length: <= MaxUrlLength } && Uri.TryCreate(Url, UriKind.Absolute, out Uri? url) ? url : throw new FormatException("'url' is not a URL."),
-        [.. Shards.Select(static shard => new ShardIndex(shard))]);
+        [.. Shards.Select(static shard => new ShardIndex(shard))])
+    {
+        NetworkKey = NetworkKey,
+    };
 }
 
 internal sealed record AccountBody(

@@ -27,7 +27,11 @@ public sealed record LedgerInfo(
 /// <param name="Name">Its name.</param>
 /// <param name="Url">Where it listens.</param>
 /// <param name="Shards">Its shards.</param>
-public sealed record LedgerMember(ObjectId Node, string Name, Uri Url, ImmutableArray<ShardIndex> Shards);
+public sealed record LedgerMember(ObjectId Node, string Name, Uri Url, ImmutableArray<ShardIndex> Shards)
+{
+    /// <summary>The key that its TLS certificate must carry; empty if it has registered none.</summary>
+    public ReadOnlyMemory<byte> NetworkKey { get; init; }
+}
 
 /// <summary>An account, with a page of what it owns.</summary>
 /// <param name="Address">The account.</param>

@@ -38,7 +38,7 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
         using NodeReputation.Watch watch = reputation.Begin(node, bytes: 0);
         try
         {
-            using PooledBytes body = await clients.For(node.Url).GetMetadataAsync(blob, cancellationToken).ConfigureAwait(false);
+            using PooledBytes body = await clients.For(node).GetMetadataAsync(blob, cancellationToken).ConfigureAwait(false);
             VerifiedBlobMetadata metadata = Verify(blob, node, body.Memory.Span, parameters);
             watch.Succeeded();
             return metadata;

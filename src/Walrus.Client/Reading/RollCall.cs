@@ -60,7 +60,7 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
     {
         try
         {
-            await clients.For(member.Url).GetMetadataStatusAsync(metadata.BlobId, cancellationToken).ConfigureAwait(false);
+            await clients.For(member).GetMetadataStatusAsync(metadata.BlobId, cancellationToken).ConfigureAwait(false);
             return member.Weight;
         }
         catch (StorageNodeException failure)

@@ -59,7 +59,7 @@ internal sealed class SliverFetcher(
     /// <summary>Sorts slivers into groups that one request to one node can fetch.</summary>
     public IEnumerable<SliverIndex[]> Group(IEnumerable<SliverIndex> indices, Axis axis) => indices
         .GroupBy(index => HolderOf(index, axis))
-        .SelectMany(share => share.Chunk(clients.For(share.Key.Url).Bundles.IsOffered ? SliversPerRequest(axis) : 1));
+        .SelectMany(share => share.Chunk(clients.For(share.Key).Bundles.IsOffered ? SliversPerRequest(axis) : 1));
 
     /// <summary>
     /// Starts to fetch a <see cref="Group"/> of slivers that others can replace: a node that could not be reached a moment ago is skipped.
@@ -114,7 +114,7 @@ internal sealed class SliverFetcher(
         using NodeReputation.Watch watch = reputation.Begin(node, metadata.SliverLength(axis));
         try
         {
-            PooledBytes body = await clients.For(node.Url)
+            PooledBytes body = await clients.For(node)
                 .GetSliverAsync(Blob, pair, axis, metadata.UnencodedLength, cancellationToken).ConfigureAwait(false);
             FetchedSliver sliver = await VerifyAsync(node, body, pair, axis).ConfigureAwait(false);
             watch.Succeeded();
@@ -162,7 +162,7 @@ internal sealed class SliverFetcher(
         try
         {
             IEnumerable<SliverPairIndex> pairs = group.Select(index => Parameters.PairOf(index, axis));
-            if (await clients.For(node.Url).Bundles.TryGetAsync(Blob, axis, pairs, limit, cancellationToken).ConfigureAwait(false) is not { } body)
+            if (await clients.For(node).Bundles.TryGetAsync(Blob, axis, pairs, limit, cancellationToken).ConfigureAwait(false) is not { } body)
                 return fetched;
             using SharedBuffer buffer = new(body);
             Sliver[] slivers = Unpack(node, body.Memory, group, axis);

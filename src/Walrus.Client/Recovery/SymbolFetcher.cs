@@ -23,7 +23,7 @@ internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients,
         {
             // Proofs along the other axis: if the sliver turns out to be inconsistent, they show it (data plane 11.2).
             SymbolFilter filter = new SymbolFilter.Cells([.. sources.Select(lost.CellWith)], lost.Axis.Orthogonal());
-            using PooledBytes body = await clients.For(node.Url)
+            using PooledBytes body = await clients.For(node)
                 .GetRecoverySymbolsAsync(lost.Metadata.BlobId, filter, lost.Metadata.SymbolSize, cancellationToken).ConfigureAwait(false);
             tally.Read(body.Memory.Length);
             GeneralRecoverySymbol[] symbols = await work.RunAsync(() => Verify(node, sources, body.Memory.Span), cancellationToken).ConfigureAwait(false);

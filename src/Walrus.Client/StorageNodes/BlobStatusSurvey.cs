@@ -45,7 +45,8 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
     {
         try
         {
-            return (member.Shards.Length, await nodes.For(member.Url).GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false));
+            StorageNodeClient node = nodes.For(member.Url, member.NetworkKey);
+            return (member.Shards.Length, await node.GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false));
         }
         // A question that is no longer needed may end as a broken connection, too.
         catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException || (ConnectionFailure.IsBroken(failed) && cancellationToken.IsCancellationRequested))

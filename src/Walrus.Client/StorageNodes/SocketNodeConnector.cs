@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
@@ -6,7 +7,12 @@ namespace Walrus.Client.StorageNodes;
 /// <summary>Reaches storage nodes over TCP, or within the process where they listen in it; one per process, so that connections are shared.</summary>
 public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
 {
+    private readonly int _connectionsPerNode;
+    private readonly TimeSpan _connectTimeout;
     private readonly SocketsHttpHandler _handler;
+
+    // One pool for each key: a connection must never serve a request that expects another key.
+    private readonly ConcurrentDictionary<string, SocketsHttpHandler> _pinned = new();
 
     /// <summary>A connector with its own connections.</summary>
     /// <param name="connectionsPerNode">Most connections open to one node at a time; further requests wait.</param>
@@ -14,18 +20,8 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
     /// <param name="inProcess">Connects to what listens at a place in this process; null when nothing does, and it is reached over TCP.</param>
     public SocketNodeConnector(int connectionsPerNode = 32, TimeSpan? connectTimeout = null, Func<DnsEndPoint, Stream?>? inProcess = null)
     {
-        _handler = new SocketsHttpHandler
-        {
-            MaxConnectionsPerServer = connectionsPerNode,
-            ConnectTimeout = connectTimeout ?? TimeSpan.FromSeconds(2),
-            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
-            // Nodes may move to another address; connections are renewed so that DNS is asked again.
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = false,
-            AutomaticDecompression = DecompressionMethods.None,
-        };
+        (_connectionsPerNode, _connectTimeout) = (connectionsPerNode, connectTimeout ?? TimeSpan.FromSeconds(2));
+        _handler = CreateHandler(_connectTimeout);
         if (inProcess is not null)
         {
             _handler.ConnectCallback = async (context, cancellationToken) =>
@@ -33,11 +29,63 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
         }
     }
 
+    /// <summary>Gets a line when a node fails to prove its network key. Repeated failures of one node give one line.</summary>
+    public Action<string>? Warn { get; init; }
+
     /// <inheritdoc/>
     public HttpMessageHandler HandlerFor(Uri nodeUrl) => _handler;
 
+    /// <inheritdoc/>
+    public HttpMessageHandler HandlerFor(Uri nodeUrl, ReadOnlyMemory<byte> networkKey) =>
+        networkKey.IsEmpty ? _handler : _pinned.GetOrAdd(Convert.ToBase64String(networkKey.Span), _ => CreatePinnedHandler(networkKey.ToArray()));
+
     /// <summary>Closes all connections.</summary>
-    public void Dispose() => _handler.Dispose();
+    public void Dispose()
+    {
+        _handler.Dispose();
+        foreach (SocketsHttpHandler handler in _pinned.Values)
+            handler.Dispose();
+    }
+
+    private SocketsHttpHandler CreateHandler(TimeSpan connectTimeout) => new()
+    {
+        MaxConnectionsPerServer = _connectionsPerNode,
+        ConnectTimeout = connectTimeout,
+        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
+        // Nodes may move to another address; connections are renewed so that DNS is asked again.
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        UseProxy = false,
+        AutomaticDecompression = DecompressionMethods.None,
+    };
+
+    /// <summary>Its connections use TLS whatever the scheme of a request says.</summary>
+    private SocketsHttpHandler CreatePinnedHandler(byte[] networkKey)
+    {
+        PinnedTls tls = new(networkKey, Warn);
+        SocketsHttpHandler handler = CreateHandler(_connectTimeout + PinnedTls.HandshakeTimeout);
+        handler.ConnectCallback = async (context, cancellationToken) =>
+        {
+            Stream connection = await ConnectInTimeAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
+            return await tls.SecureAsync(connection, context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
+        };
+        return handler;
+    }
+
+    private async Task<Stream> ConnectInTimeAsync(DnsEndPoint place, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(_connectTimeout);
+        try
+        {
+            return await ConnectAsync(place, limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+    }
 
     private static async Task<Stream> ConnectAsync(DnsEndPoint place, CancellationToken cancellationToken)
     {

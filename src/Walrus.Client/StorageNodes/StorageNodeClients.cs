@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Walrus.Client.Committees;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 
 namespace Walrus.Client.StorageNodes;
@@ -10,7 +12,7 @@ public sealed class StorageNodeClients
     private readonly RedStuffParameters _parameters;
     private readonly TimeProvider _time;
     private readonly StorageNodeClientOptions _options;
-    private readonly ConcurrentDictionary<Uri, StorageNodeClient> _clients = new();
+    private readonly ConcurrentDictionary<(Uri Url, string Key), StorageNodeClient> _clients = new();
 
     /// <summary>Clients over a connector, for a network with these parameters.</summary>
     public StorageNodeClients(
@@ -22,13 +24,32 @@ public sealed class StorageNodeClients
         _options = options ?? new StorageNodeClientOptions();
     }
 
-    /// <summary>The client of the node at this base URL.</summary>
-    public StorageNodeClient For(Uri nodeUrl) => _clients.GetOrAdd(nodeUrl, Create);
+    /// <summary>Finds a node's latest URL and network key, so that long reads and uploads follow a change. Null if it knows no better.</summary>
+    public Func<ObjectId, CommitteeMember?>? Locate { get; init; }
 
-    private StorageNodeClient Create(Uri nodeUrl)
+    /// <summary>The client of the node at this base URL, which has no network key.</summary>
+    public StorageNodeClient For(Uri nodeUrl) => For(nodeUrl, networkKey: default);
+
+    /// <summary>The client of a member of a committee. If the member has a network key, the client pins it.</summary>
+    public StorageNodeClient For(CommitteeMember member)
     {
+        ArgumentNullException.ThrowIfNull(member);
+        CommitteeMember latest = Locate?.Invoke(member.NodeId) ?? member;
+        return For(latest.Url, latest.NetworkKey);
+    }
+
+    /// <summary>The client of the node at this base URL. Unless the key is empty, it pins the key and uses TLS whatever the URL says.</summary>
+    public StorageNodeClient For(Uri nodeUrl, ReadOnlyMemory<byte> networkKey) => _clients.GetOrAdd(
+        (nodeUrl, Convert.ToBase64String(networkKey.Span)),
+        static (node, clients) => clients.Create(node.Url, Convert.FromBase64String(node.Key)),
+        this);
+
+    private StorageNodeClient Create(Uri nodeUrl, byte[] networkKey)
+    {
+        if (networkKey.Length > 0)
+            nodeUrl = new UriBuilder(nodeUrl) { Scheme = Uri.UriSchemeHttps }.Uri;
         string address = nodeUrl.AbsoluteUri;
-        HttpClient http = new(_connector.HandlerFor(nodeUrl), disposeHandler: false)
+        HttpClient http = new(_connector.HandlerFor(nodeUrl, networkKey), disposeHandler: false)
         {
             // Relative paths replace what follows the last slash.
             BaseAddress = address.EndsWith('/') ? nodeUrl : new Uri(address + "/"),

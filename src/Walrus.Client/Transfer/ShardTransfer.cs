@@ -42,7 +42,7 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
         BlobId? last = null;
         try
         {
-            int taken = await clients.For(source.Url).SyncShardAsync(
+            int taken = await clients.For(source).SyncShardAsync(
                 signed, receiver.Key.PublicKey,
                 async (sliver, token) =>
                 {

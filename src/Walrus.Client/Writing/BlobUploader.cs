@@ -203,7 +203,7 @@ internal sealed class RunningUpload : IAsyncDisposable
     public void Start(CommitteeSnapshot committee, StorageNodeClients clients)
     {
         NodeUpload[] nodes = [.. committee.Members.Select(
-            member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member.Url)))];
+            member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member)))];
         Finished = Task.WhenAll(nodes.Select((node, member) => ServeAsync(member, node, _stop.Token)));
     }
 

@@ -52,7 +52,7 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
     private async Task<ImmutableArray<int>?> AskAsync(
         CommitteeSnapshot committee, CommitteeMember member, BlobId blob, BlobPersistence? persistence, CancellationToken cancellationToken)
     {
-        StorageNodeClient client = clients.For(member.Url);
+        StorageNodeClient client = clients.For(member);
         try
         {
             return persistence is { } kind && await ConfirmsAsync(client, blob, kind, cancellationToken)

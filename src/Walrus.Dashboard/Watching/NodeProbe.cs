@@ -55,7 +55,7 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
         long start = clock.Underlying.GetTimestamp();
         try
         {
-            await clients.For(member.Url).GetHealthAsync(detailed: false, cancellationToken);
+            await clients.For(member).GetHealthAsync(detailed: false, cancellationToken);
             times = times.With(clock.Underlying.GetElapsedTime(start));
         }
         // Whatever the cause, a node without a valid answer counts as down.

@@ -86,9 +86,12 @@ internal static class LedgerJson
             statement.IsPermanent, statement.Height, statement.Epoch.Value, Time(statement.Time), proof.Checkpoint.Header.Network.ToString(), bcs);
     }
 
-    private static CommitteeBody Of(Committee committee, LedgerMachine machine) => new(committee.Epoch.Value, [.. committee.Members.Select(member => new MemberBody(
-        member.Node, machine.FindNode(member.Node)?.Name, machine.FindNode(member.Node)?.Url, member.Key.Bytes.ToArray(),
-        [.. member.Shards.Select(static shard => shard.Value)], machine.StakeOf(member.Node)))]);
+    private static CommitteeBody Of(Committee committee, LedgerMachine machine) =>
+        new(committee.Epoch.Value, [.. committee.Members.Select(member => Of(member, machine.FindNode(member.Node), machine))]);
+
+    private static MemberBody Of(CommitteeMember member, StorageNode? node, LedgerMachine machine) => new(
+        member.Node, node?.Name, node?.Url, member.Key.Bytes.ToArray(), [.. member.Shards.Select(static shard => shard.Value)],
+        machine.StakeOf(member.Node), node is { NetworkKey.IsEmpty: false } ? node.NetworkKey.ToArray() : null);
 
     private static BlobObjectBody Of(BlobObject blob) => new(
         TypeOf(blob.GetType()), blob.Id, blob.Owner, blob.BlobId, blob.Size, blob.EncodingType.ToString(), blob.RegisteredEpoch.Value, blob.CertifiedEpoch?.Value,

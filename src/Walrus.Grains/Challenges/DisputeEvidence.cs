@@ -49,7 +49,7 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
     {
         try
         {
-            return await clients.For(holder.Url).GetChallengeValuesAsync(committees.Current.Epoch, shard, other, question.ValuesLength, cancellationToken);
+            return await clients.For(holder).GetChallengeValuesAsync(committees.Current.Epoch, shard, other, question.ValuesLength, cancellationToken);
         }
         catch (StorageNodeException)
         {
@@ -63,7 +63,7 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
     {
         try
         {
-            StorageNodeClient client = clients.For(holder.Url);
+            StorageNodeClient client = clients.For(holder);
             SymbolFilter.Cells filter = new([cell.SymbolIn(question.Parameters)], cell.AxisOf(prover));
             using PooledBytes symbols = await client.GetRecoverySymbolsAsync(cell.Blob.Id, filter, cell.Blob.SymbolSize, cancellationToken);
             using PooledBytes metadata = await client.GetMetadataAsync(cell.Blob.Id, cancellationToken);

@@ -126,7 +126,7 @@ public sealed class TranscriptGatherer(
     {
         try
         {
-            ShardAnswers shown = await clients.For(holder.Url).GetChallengeAnswersAsync(epoch, shard, cancellationToken);
+            ShardAnswers shown = await clients.For(holder).GetChallengeAnswersAsync(epoch, shard, cancellationToken);
             return shown.ComputeCommitment() == commitment ? shown : null;
         }
         catch (StorageNodeException)

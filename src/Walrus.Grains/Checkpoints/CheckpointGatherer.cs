@@ -22,7 +22,7 @@ public sealed partial class CheckpointGatherer(LedgerReplica replica, StorageNod
     private static readonly TimeSpan FirstWave = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
-    private sealed record Signers(CommitteeRoster Roster, ImmutableArray<Uri?> Urls);
+    private sealed record Signers(CommitteeRoster Roster, ImmutableArray<StorageNodeClient?> Nodes);
 
     /// <summary>The checkpoint of the block at <paramref name="height"/>; null when too few signed in time.</summary>
     public async Task<Checkpoint?> GatherAsync(ulong height)
@@ -36,7 +36,8 @@ public sealed partial class CheckpointGatherer(LedgerReplica replica, StorageNod
 
     private async Task<ConfirmationCertificate?> GatherAsync(ConfirmationAggregator signatures, Signers signers, BlockHeader header)
     {
-        Queue<int> others = new(Enumerable.Range(0, signers.Urls.Length).Select(i => (int)(((ulong)i + header.Height) % (ulong)signers.Urls.Length)));
+        int count = signers.Nodes.Length;
+        Queue<int> others = new(Enumerable.Range(0, count).Select(i => (int)(((ulong)i + header.Height) % (ulong)count)));
         List<Task<Answer>> asked = AskEnough(others, signers, header.Height);
         Task expired = Task.Delay(Limit, clock.Underlying);
         Task firstWave = Task.Delay(FirstWave, clock.Underlying);
@@ -79,13 +80,13 @@ public sealed partial class CheckpointGatherer(LedgerReplica replica, StorageNod
         try
         {
             using CancellationTokenSource limit = new(Limit, clock.Underlying);
-            SignedMessage? signed = signers.Urls[member] is { } url ? await nodes.For(url).GetCheckpointSignatureAsync(height, limit.Token) : null;
+            SignedMessage? signed = signers.Nodes[member] is { } node ? await node.GetCheckpointSignatureAsync(height, limit.Token) : null;
             return new Answer((ushort)member, signed);
         }
         catch (Exception failure)
         {
             // A node that is away, or answers nonsense, counts as one that did not sign.
-            Log.NotSigned(logger, signers.Urls[member], height, failure);
+            Log.NotSigned(logger, signers.Nodes[member]?.Url, height, failure);
             return new Answer((ushort)member, null);
         }
     }
@@ -106,11 +107,13 @@ public sealed partial class CheckpointGatherer(LedgerReplica replica, StorageNod
     private Signers? FindSigners(BlockHeader header) => replica.Read(machine =>
     {
         CommitteeRoster? roster = RosterOf(machine, header) ?? replica.Headers.FindOpenTurn(header.Epoch)?.Outgoing;
-        return roster is null ? null : new Signers(roster, [.. roster.Members.Select(member => UrlOf(machine, member))]);
+        return roster is null ? null : new Signers(roster, [.. roster.Members.Select(member => ClientOf(machine, member))]);
     });
 
-    private static Uri? UrlOf(LedgerMachine machine, RosterMember member) =>
-        machine.FindNode(member.Node) is { } node && Uri.TryCreate(node.Url, UriKind.Absolute, out Uri? url) ? url : null;
+    private StorageNodeClient? ClientOf(LedgerMachine machine, RosterMember member) =>
+        machine.FindNode(member.Node) is { } node && Uri.TryCreate(node.Url, UriKind.Absolute, out Uri? url)
+            ? nodes.For(url, node.NetworkKey)
+            : null;
 
     internal static CommitteeRoster? RosterOf(LedgerMachine machine, BlockHeader header)
     {

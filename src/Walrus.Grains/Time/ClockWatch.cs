@@ -78,7 +78,7 @@ public sealed partial class ClockWatch(
     {
         try
         {
-            return clock.Machine.Raw - await clients.For(member.Url).GetTimeAsync(cancellationToken);
+            return clock.Machine.Raw - await clients.For(member).GetTimeAsync(cancellationToken);
         }
         // Whatever it is, a node of which nothing sensible comes back has no say.
         catch (Exception)

@@ -72,7 +72,7 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
     {
         try
         {
-            await clients.For(member.Url).GetHealthAsync(detailed: false, cancellationToken);
+            await clients.For(member).GetHealthAsync(detailed: false, cancellationToken);
             return true;
         }
         // Whatever it is, a node of which nothing sensible comes back does not serve this gateway.

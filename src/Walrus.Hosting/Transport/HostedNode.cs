@@ -1,4 +1,5 @@
 using System.Net;
+using Walrus.Core.Signatures;
 using Walrus.Grains.Nodes;
 
 namespace Walrus.Hosting.Transport;
@@ -10,4 +11,13 @@ public sealed record HostedNode(LocalNode Node, IPEndPoint Endpoint)
 {
     /// <summary>Whether this start says where the node is reached, so that the ledger has to name this URL.</summary>
     public bool IsUrlGiven { get; init; }
+
+    /// <summary>The key of its TLS certificate; null if it listens in cleartext.</summary>
+    internal NetworkKey? NetworkKey { get; init; }
+
+    /// <summary>Whether the operator has turned TLS off. A forgotten option must not do that.</summary>
+    internal bool RemovesNetworkKey { get; init; }
+
+    /// <summary>The URL with https or http, and the same port.</summary>
+    internal static Uri WithScheme(Uri url, bool tls) => new UriBuilder(url) { Scheme = tls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp }.Uri;
 }

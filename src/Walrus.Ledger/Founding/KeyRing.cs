@@ -20,6 +20,7 @@ public sealed class KeyRing
     private const byte AccountFlag = 0x00;
     private const string AccountPurpose = "account";
     private const string ProtocolPurpose = "protocol";
+    private const string NetworkPurpose = "network";
     private const string BucketsName = "buckets";
 
     private readonly string? _folder;
@@ -82,6 +83,30 @@ public sealed class KeyRing
         if (CanDraw(node, ProtocolPurpose) && isKnown(BlsSecretKey.FromSeed(Draw(node, ProtocolPurpose)).PublicKey))
             return Protocol(node);
         throw new KeyMissingException(FileOf(node, ProtocolPurpose), node);
+    }
+
+    /// <summary>
+    /// The key of a node's TLS certificate; it is made when there is none. A lost one can be replaced: the node's account registers the new one.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The file does not hold a network key.</exception>
+    public NetworkKey Network(string node)
+    {
+        string? file = FileOf(node, NetworkPurpose);
+        if (file is null || Read(file) is not { } pem)
+        {
+            NetworkKey key = NetworkKey.FromSeed(Draw(node, NetworkPurpose));
+            Keep(file, key.ToPem());
+            return key;
+        }
+
+        try
+        {
+            return NetworkKey.FromPem(pem);
+        }
+        catch (InvalidKeyException damaged)
+        {
+            throw new InvalidDataException($"'{file}' is not a network key file: {damaged.Message} Delete it to get a new key.", damaged);
+        }
     }
 
     /// <summary>The file of the secret behind S3's buckets, or null when keys are not kept.</summary>

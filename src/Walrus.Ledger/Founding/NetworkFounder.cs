@@ -44,7 +44,7 @@ public static class NetworkFounder
             plan.Name,
             (ushort)plan.Shards,
             (ulong)plan.Epoch.TotalMilliseconds,
-            [.. plan.NodeUrls.Select((url, index) => Identity(NodeName(index), url, plan.Capacity / plan.NodeUrls.Count, keys))],
+            [.. plan.NodeUrls.Select((url, index) => Identity(NodeName(index), url, plan, keys))],
             AddressOf(keys, TreasuryAccount),
             funded);
         using Ed25519Account opener = keys.Account(GatewayAccount);
@@ -67,8 +67,10 @@ public static class NetworkFounder
         }
     }
 
-    private static NodeIdentity Identity(string name, Uri url, long capacity, KeyRing keys)
+    private static NodeIdentity Identity(string name, Uri url, NetworkPlan plan, KeyRing keys)
     {
+        if (plan.Tls)
+            url = new UriBuilder(url) { Scheme = Uri.UriSchemeHttps }.Uri;
         BlsSecretKey protocol = keys.Protocol(name);
         Address account = AddressOf(keys, name);
         return new NodeIdentity(
@@ -76,9 +78,9 @@ public static class NetworkFounder
             account,
             protocol.PublicKey,
             ProofOfPossession.Prove(protocol, new Epoch(0), account).Bytes,
-            NetworkKey: ReadOnlyMemory<byte>.Empty,
+            plan.Tls ? keys.Network(name).PublicKey : default,
             url.ToString().TrimEnd('/'),
-            (ulong)capacity);
+            (ulong)(plan.Capacity / plan.NodeUrls.Count));
     }
 
     private static Address AddressOf(KeyRing keys, string name)

@@ -27,6 +27,9 @@ public sealed record NetworkPlan
     /// <summary>Whether one process runs all nodes: then they have one clock, and stop for a storage challenge only for a moment.</summary>
     public bool OneProcess { get; init; }
 
+    /// <summary>Whether the nodes get network keys, and with them https URLs.</summary>
+    public bool Tls { get; init; }
+
     /// <summary>Whether there is a funded development account.</summary>
     public required bool Development { get; init; }
 }

@@ -102,7 +102,7 @@ public sealed class AnswerComparison(
     {
         try
         {
-            ShardAnswers shown = await clients.For(holder.Url).GetChallengeAnswersAsync(epoch, shard, CancellationToken.None);
+            ShardAnswers shown = await clients.For(holder).GetChallengeAnswersAsync(epoch, shard, CancellationToken.None);
             return shown.ComputeCommitment() == commitment ? shown : null;
         }
         catch (StorageNodeException)

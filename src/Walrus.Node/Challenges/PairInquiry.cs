@@ -28,7 +28,7 @@ public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNo
         PairComparison comparison = new(own.Question, mine.Shard, theirs.Shard, IsExcused);
         try
         {
-            StorageNodeClient client = clients.For(holder.Url);
+            StorageNodeClient client = clients.For(holder);
             byte[] values = await client.GetChallengeValuesAsync(Epoch, theirs.Shard, mine.Shard, own.Question.ValuesLength, CancellationToken.None);
             if (!comparison.AreCommitted(theirs[mine.Shard], values))
                 return PairVerdict.Dispute;

@@ -79,7 +79,7 @@ public sealed partial class InconsistencyReporter(
     {
         try
         {
-            return await clients.For(member.Url).PostInconsistencyProofAsync(blob, proof, cancellationToken);
+            return await clients.For(member).PostInconsistencyProofAsync(blob, proof, cancellationToken);
         }
         catch (StorageNodeException failure)
         {

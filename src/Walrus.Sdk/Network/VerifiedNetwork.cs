@@ -140,6 +140,9 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
 
     HttpMessageHandler IStorageNodeConnector.HandlerFor(Uri nodeUrl) => _gateway.Options.NodeHandler ?? _sockets.HandlerFor(nodeUrl);
 
+    HttpMessageHandler IStorageNodeConnector.HandlerFor(Uri nodeUrl, ReadOnlyMemory<byte> networkKey) =>
+        _gateway.Options.NodeHandler ?? _sockets.HandlerFor(nodeUrl, networkKey);
+
     Meter IMeterFactory.Create(MeterOptions options) => _meter;
 
     private CommitteeSnapshot ReadCommittee(JsonElement info, CommitteeRoster proven)
@@ -166,7 +169,10 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
             member.GetProperty("name").GetString()!,
             new Uri(member.GetProperty("url").GetString()!),
             member.GetProperty("blsKey").GetBytesFromBase64(),
-            member.GetProperty("shards").EnumerateArray().Select(static shard => new ShardIndex(shard.GetUInt16())))),
+            member.GetProperty("shards").EnumerateArray().Select(static shard => new ShardIndex(shard.GetUInt16())))
+        {
+            NetworkKey = member.TryGetProperty("networkKey", out JsonElement key) ? key.GetBytesFromBase64() : null,
+        }),
     ];
 }
 

@@ -36,7 +36,7 @@ public sealed class ApiJsonTests
     {
         Assert.Equal(
             $$"""{"nodeId":"0x{{new string('0', 64)}}","name":"ä","url":null,"blsKey":"+/8=","shards":[],"stake":"18446744073709551615"}""",
-            Json(new MemberBody(default, "ä", null, [0xfb, 0xff], [], ulong.MaxValue)));
+            Json(new MemberBody(default, "ä", null, [0xfb, 0xff], [], ulong.MaxValue, null)));
         Assert.Equal(
             $$$"""{"alreadyCertified":{"blobId":"{{{new string('A', 43)}}}","event":{"txDigest":"x","eventSeq":"1"},"endEpoch":2}}""",
             Json(new BlobStoreResultBody(AlreadyCertified: new(default, null, new("x", 1UL), 2))));

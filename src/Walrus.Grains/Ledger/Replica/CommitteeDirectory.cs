@@ -33,6 +33,13 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
     /// <summary>The current committee's member of this name, or null.</summary>
     public Walrus.Client.Committees.CommitteeMember? Find(string node) => Current.Members.FirstOrDefault(member => member.Name == node);
 
+    /// <summary>The node with its latest address, if it is in the current or the previous committee.</summary>
+    internal Walrus.Client.Committees.CommitteeMember? Locate(ObjectId node)
+    {
+        CommitteeSnapshot current = Current;
+        return current.Find(node) ?? current.Previous?.Find(node);
+    }
+
     /// <summary>Shards that the current committee assigns to the node of this name.</summary>
     public ImmutableArray<ShardIndex> ShardsOf(string node) => Find(node)?.Shards ?? [];
 
@@ -54,6 +61,6 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
     private static Walrus.Client.Committees.CommitteeMember Describe(LedgerMachine machine, Walrus.Ledger.Committees.CommitteeMember member)
     {
         StorageNode node = machine.FindNode(member.Node) ?? throw new InvalidOperationException($"The ledger does not know node {member.Node} of its committee.");
-        return new(member.Node, node.Name, AddressOf(node), member.Key.Bytes, member.Shards);
+        return new(member.Node, node.Name, AddressOf(node), member.Key.Bytes, member.Shards) { NetworkKey = node.NetworkKey };
     }
 }
