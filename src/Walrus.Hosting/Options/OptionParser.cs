@@ -41,6 +41,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             IsCluster = OrleansDefaults.IsCluster(configuration),
             Ledger = Get(OptionTable.Ledger),
             PublicUrl = Get(OptionTable.PublicUrl),
+            NodeTls = Get(OptionTable.NodeTls),
             KeysFolder = Get(OptionTable.Keys) ?? (folder is null ? null : Path.Combine(folder, "keys")),
             GenesisFile = Get(OptionTable.Genesis),
             Journal = Get(OptionTable.Journal) ?? kept,

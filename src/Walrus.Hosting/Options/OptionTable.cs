@@ -78,6 +78,9 @@ internal static class OptionTable
         "node-index", Number(0, MaxNodes - 1), "all nodes",
         "its position in the genesis; without name and index the process hosts all nodes of the genesis");
     public static readonly TypedOption<Uri?> PublicUrl = Optional("public-url", Url, "from bind and port", "URL at which others reach it");
+    public static readonly TypedOption<bool?> NodeTls = Optional(
+        "node-tls", Flag, "on with a cluster secret",
+        "nodes speak only TLS, with a key that they register on the ledger; false removes that key").AsGuard();
     public static readonly TypedOption<StorageKind?> Slivers = Optional(
         "slivers", OneOf(StorageKind.Local, StorageKind.Azure, StorageKind.Memory), "local",
         "where slivers are kept; azure uses ConnectionStrings:blobs");

@@ -129,6 +129,9 @@ public sealed record ServerOptions
     /// <summary>URL of that node as others reach it; null: bind address and port.</summary>
     public required Uri? PublicUrl { get; init; }
 
+    /// <summary>Whether the nodes speak TLS; null if neither the operator nor a cluster secret says.</summary>
+    internal bool? NodeTls { get => field ?? (ClusterSecret is null ? null : true); init; }
+
     /// <summary>The secret from which all keys of the cluster derive; null when keys are files.</summary>
     internal ClusterSecret? ClusterSecret { get; init; }
 

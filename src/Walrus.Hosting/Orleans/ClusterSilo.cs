@@ -45,6 +45,8 @@ internal static class ClusterSilo
             if (endpoints["GatewayPort"] is null)
                 endpoint.GatewayPort = 0;
         });
+        if (options.ClusterSecret is { } secret)
+            new SiloTls(secret).AddTo(silo);
         silo.Services.AddSingleton<IFatalErrorHandler, GivenUpProcess>();
         silo.Services.AddHostedService<FallenSilos>();
         silo.Services.AddHostedService<MembersWatch>();

@@ -26,6 +26,8 @@ internal sealed class ConsoleLog
         "Microsoft.AspNetCore.Antiforgery",
         // FallenSilos, MembersWatch and GivenUpProcess say once who lives and who does not; Orleans writes a stack for each try.
         "Orleans.Runtime.MembershipService",
+        // Each probe of FallenSilos is a failed handshake. SiloTls reports a wrong certificate.
+        "Orleans.Connections.Security",
         // No actor has reminders.
         "Orleans.Runtime.ReminderService",
     ];

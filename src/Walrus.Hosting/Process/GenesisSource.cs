@@ -49,6 +49,7 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
             NodeUrls = [.. Enumerable.Range(0, options.Nodes ?? ServerOptions.DefaultNodes).Select(new Listeners(options).NodeUrl)],
             Capacity = ProcessNodes.FindCapacity(options),
             OneProcess = true,
+            Tls = options.NodeTls == true,
             Development = options.Dev,
         };
         return NetworkFounder.Found(plan, keys);

@@ -1,6 +1,7 @@
 using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
+using Walrus.Hosting.Options;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 
@@ -18,6 +19,20 @@ internal sealed class MemberKeys(KeyRing keys, Genesis genesis)
     /// <summary>The key with which a node signs.</summary>
     public BlsSecretKey Protocol(string node, bool joins) =>
         joins ? keys.Protocol(node) : keys.ExistingProtocol(node, key => genesis.Nodes.Any(founder => founder.BlsKey == key));
+
+    /// <summary>The key of a node's TLS certificate. Any node may get a new one, which it then registers.</summary>
+    /// <exception cref="OptionException">The key folder cannot be used.</exception>
+    public NetworkKey Network(string node)
+    {
+        try
+        {
+            return keys.Network(node);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new OptionException($"--node-tls: cannot read or create {node}.network.key in the key folder. {failure.Message}");
+        }
+    }
 
     /// <summary>The development account. A network that was founded without one gets one that has no money.</summary>
     public Ed25519Account Development() =>

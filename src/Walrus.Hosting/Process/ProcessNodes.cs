@@ -110,13 +110,14 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         bool ranBefore = options.Slivers == StorageKind.Local && Directory.Exists(StorageFactory.SliverFolder(options, node.Name));
         bool joins = node.Index >= genesis.Nodes.Length && !ranBefore;
         (BlsSecretKey protocolKey, Ed25519Account account) = (keys.Protocol(node.Name, joins), keys.Account(node.Name, joins));
+        NetworkKey? networkKey = options.NodeTls == true ? keys.Network(node.Name) : null;
         ISliverStore store = await _storage.OpenSliversAsync(node.Name, cancellationToken);
         _stores.Add(store);
         LocalNode local = new()
         {
             Name = node.Name,
             Index = node.Index,
-            Url = node.Url,
+            Url = UrlOf(node),
             ProtocolKey = protocolKey,
             Account = account,
             Store = store,
@@ -126,7 +127,17 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         return new HostedNode(local, _listeners.Node(node.Index))
         {
             IsUrlGiven = options.HostsOneNode ? options.PublicUrl is not null : IsLocalNetwork,
+            NetworkKey = networkKey,
+            RemovesNetworkKey = options.NodeTls == false,
         };
+    }
+
+    /// <summary>The planned URL with the scheme that the node speaks now. Without a network key, https means a proxy and stays.</summary>
+    private Uri UrlOf(PlannedNode node)
+    {
+        bool wasFoundedWithTls = genesis.Nodes.ElementAtOrDefault(node.Index) is { NetworkKey.IsEmpty: false };
+        bool usesTls = options.NodeTls == true;
+        return usesTls || (wasFoundedWithTls && options.PublicUrl is null) ? HostedNode.WithScheme(node.Url, usesTls) : node.Url;
     }
 
     private async Task<ILedgerBookmark> OpenBookmarkAsync(string node, CancellationToken cancellationToken)

@@ -1,0 +1,60 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orleans.Connections.Security;
+using Walrus.Client.Founding;
+using Walrus.Core.Signatures;
+
+namespace Walrus.Hosting;
+
+/// <summary>
+/// Mutual TLS between the silos of a cluster with a secret. All of them derive the same key, and each accepts only a peer that proves
+/// it: a process without the secret can neither call an actor nor answer for one.
+/// </summary>
+internal sealed partial class SiloTls(ClusterSecret secret)
+{
+    private const string HostName = "silo.walrus.internal";
+
+    private readonly NetworkKey _key = NetworkKey.FromSeed(secret.Derive("tls/silo"));
+    private ILogger _logger = NullLogger.Instance;
+    private int _hasWarned;
+
+    public void AddTo(ISiloBuilder silo)
+    {
+        SslStreamCertificateContext certificate = _key.CreateCertificate(HostName);
+        silo.Services.AddOptions<Orleans.Configuration.SiloConnectionOptions>().Configure<ILogger<SiloTls>>((_, logger) => _logger = logger);
+        silo.UseTls(certificate.TargetCertificate, tls =>
+        {
+            tls.ClientCertificateMode = RemoteCertificateMode.RequireCertificate;
+            tls.RemoteCertificateMode = RemoteCertificateMode.RequireCertificate;
+            tls.RemoteCertificateValidation = (peer, _, _) => Accepts(peer);
+            tls.OnAuthenticateAsServer = (_, server) =>
+            {
+                var options = (SslServerAuthenticationOptions)server.SslServerAuthenticationOptions;
+                (options.ServerCertificate, options.ServerCertificateSelectionCallback) = (null, null);
+                options.ServerCertificateContext = certificate;
+                (options.CertificateChainPolicy, options.AllowTlsResume) = (NetworkKey.CreateOfflinePolicy(), false);
+            };
+            tls.OnAuthenticateAsClient = (_, client) =>
+            {
+                var options = (SslClientAuthenticationOptions)client.SslClientAuthenticationOptions;
+                (options.TargetHost, options.ClientCertificateContext) = (HostName, certificate);
+                (options.CertificateChainPolicy, options.AllowTlsResume) = (NetworkKey.CreateOfflinePolicy(), false);
+            };
+        });
+    }
+
+    private bool Accepts(X509Certificate2 peer)
+    {
+        bool isMember = NetworkKey.PublicKeyOf(peer).Span.SequenceEqual(_key.PublicKey.Span);
+        // A refused process tries again and again.
+        if (Interlocked.Exchange(ref _hasWarned, isMember ? 0 : 1) == 0 && !isMember)
+            LogRefused(_logger, ClusterSecret.Variable);
+        return isMember;
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "Refused a process whose certificate is not this cluster's. All hosts need the same {Variable}.")]
+    private static partial void LogRefused(ILogger logger, string variable);
+}

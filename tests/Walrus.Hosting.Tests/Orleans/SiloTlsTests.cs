@@ -1,0 +1,70 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Microsoft.Extensions.Hosting;
+using Walrus.Client.Founding;
+using Walrus.Core.Signatures;
+using Walrus.Hosting.Process;
+
+namespace Walrus.Hosting.Tests;
+
+/// <summary>A silo greets every connection that it accepts, so the first byte tells whether a peer got in.</summary>
+public sealed class SiloTlsTests
+{
+    private static readonly ClusterSecret Secret = ClusterSecret.TryParse("kq3Zr8vT1xYb6Nw0Lp5Hd9Sg2Jm7Cf4Ae8Uo1Ri6Xt0=")!;
+    private static readonly ClusterSecret Other = ClusterSecret.TryParse("Vb7Qe2Ms9Kd4Wy1Tz6Gh3Ln8Pc5Ju0Fa7Xr2Oi9Dk4E=")!;
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_silo_talks_only_to_peers_with_its_secret()
+    {
+        int port = LocalPorts.FindFree();
+        using IHost first = await StartAsync(port, port);
+        // It reads the table of members from the first one.
+        using IHost second = await StartAsync(LocalPorts.FindFree(), port);
+
+        Assert.True(await IsGreetedAsync(port, Secret));
+        Assert.False(await IsGreetedAsync(port, Other));
+        Assert.False(await IsGreetedAsync(port, secret: null));
+
+        await second.StopAsync(Stop);
+        await first.StopAsync(Stop);
+    }
+
+    private static async Task<IHost> StartAsync(int port, int firstPort)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        IPEndPoint first = new(IPAddress.Loopback, firstPort);
+        builder.UseOrleans(silo => new SiloTls(Secret).AddTo(silo.UseLocalhostClustering(port, gatewayPort: 0, first)));
+        IHost host = builder.Build();
+        await host.StartAsync(Stop);
+        return host;
+    }
+
+    private static async Task<bool> IsGreetedAsync(int port, ClusterSecret? secret)
+    {
+        using TcpClient connection = new();
+        await connection.ConnectAsync(IPAddress.Loopback, port, Stop);
+        await using SslStream tls = new(connection.GetStream());
+        SslClientAuthenticationOptions options = new()
+        {
+            TargetHost = "silo",
+            ClientCertificateContext = secret is null ? null : KeyOf(secret).CreateCertificate("silo"),
+            RemoteCertificateValidationCallback = (_, shown, _, _) => NetworkKey.PublicKeyOf(shown).Span.SequenceEqual(KeyOf(Secret).PublicKey.Span),
+        };
+        try
+        {
+            await tls.AuthenticateAsClientAsync(options, Stop);
+            return await tls.ReadAsync(new byte[1], Stop) == 1;
+        }
+        catch (Exception refused) when (refused is IOException or AuthenticationException)
+        {
+            return false;
+        }
+    }
+
+    // Releases that share a cluster must agree on this purpose.
+    private static NetworkKey KeyOf(ClusterSecret secret) => NetworkKey.FromSeed(secret.Derive("tls/silo"));
+}

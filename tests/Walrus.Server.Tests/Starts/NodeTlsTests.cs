@@ -1,0 +1,96 @@
+using Walrus.Client.Ledger;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Signatures;
+
+namespace Walrus.Server.Tests;
+
+public sealed class NodeTlsTests : IDisposable
+{
+    private static readonly byte[] Content = [.. Enumerable.Range(0, 50_000).Select(static i => (byte)(i * 7))];
+
+    private readonly DataFolder _data = new();
+    private readonly ServerPorts _ports = ServerPorts.Find();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _data.Dispose();
+
+    [Fact]
+    public async Task Existing_nodes_turn_TLS_on_replace_a_key_and_turn_it_off_only_when_told()
+    {
+        BlobId blob;
+        await using (HostedServer server = await StartAsync())
+        {
+            using WalrusClient client = new(server.Gateway);
+            blob = (await client.StoreAsync(new MemoryStream(Content), cancellationToken: Stop)).BlobId;
+            await AssertServesAsync(server, blob, "http");
+        }
+
+        byte[] firstKey;
+        await using (HostedServer server = await StartAsync("--node-tls"))
+        {
+            await AssertServesAsync(server, blob, "https");
+            firstKey = KeyOf("node-0");
+            CommandRun health = await CommandRun.OfAsync("health", "--url", $"{server.Gateway.BaseAddress}");
+            Assert.Matches($@"node-0 +Active .* https://127\.0\.0\.1:{_ports.NodeBase}", health.Out);
+        }
+
+        File.Delete(KeyFile("node-0"));
+        await using (HostedServer server = await StartAsync("--node-tls"))
+        {
+            await AssertServesAsync(server, blob, "https");
+            Assert.NotEqual(firstKey, KeyOf("node-0"));
+        }
+
+        await using (HostedServer server = await StartAsync("--node-tls", "false"))
+            await AssertServesAsync(server, blob, "http");
+    }
+
+    [Fact]
+    public async Task A_forgotten_option_stops_the_start_instead_of_removing_the_key()
+    {
+        await (await StartAsync("--node-tls")).StopAsync();
+
+        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(_ports, _data.Path)]);
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("has a network key on the ledger, so clients reach it only over TLS. Start it with --node-tls true", output);
+    }
+
+    [Fact]
+    public async Task A_damaged_key_file_is_named()
+    {
+        await (await StartAsync()).StopAsync();
+        await File.WriteAllTextAsync(KeyFile("node-1"), "not a key", Stop);
+
+        InvalidDataException damaged = await Assert.ThrowsAsync<InvalidDataException>(() => StartAsync("--node-tls"));
+
+        Assert.StartsWith($"'{KeyFile("node-1")}' is not a network key file", damaged.Message);
+    }
+
+    /// <summary>A verifying client talks to the nodes itself, over sockets.</summary>
+    private async Task AssertServesAsync(HostedServer server, BlobId blob, string scheme)
+    {
+        LedgerClient ledger = new(server.Gateway);
+        foreach (LedgerMember member in (await ledger.GetInfoAsync(Stop)).Members)
+        {
+            Assert.Equal(scheme, member.Url.Scheme);
+            Assert.Equal(scheme == "https" ? KeyOf(member.Name) : [], member.NetworkKey.ToArray());
+        }
+
+        WalrusClientOptions options = new() { TrustedGenesis = BcsFormat.ToBytes(await ledger.GetGenesisAsync(Stop)) };
+        using WalrusClient verifying = new(server.Gateway, options);
+        await using Stream read = await verifying.OpenReadAsync(blob, Stop);
+        using MemoryStream bytes = new();
+        await read.CopyToAsync(bytes, Stop);
+        Assert.Equal(Content, bytes.ToArray());
+        Assert.Equal(Content, await server.Gateway.GetByteArrayAsync($"/v1/blobs/{blob}", Stop));
+    }
+
+    private Task<HostedServer> StartAsync(params string[] more) => HostedServer.StartAsync(_ports, _data.Path, ["--nodes", "4", "--shards", "10", .. more]);
+
+    private string KeyFile(string node) => Path.Combine(_data.Path, "keys", $"{node}.network.key");
+
+    private byte[] KeyOf(string node) => NetworkKey.FromPem(File.ReadAllText(KeyFile(node))).PublicKey.ToArray();
+}
