@@ -159,7 +159,10 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(from);
-        long head = await GetHeadAsync(cancellationToken);
+        Task<long> asking = GetHeadAsync(cancellationToken).AsTask();
+        for (; await _notices.BringsAsync(from, asking) && _notices.Records.Take(from) is { } announced; from++)
+            yield return announced;
+        long head = await asking;
         for (int bytes = FirstPageBytes; from < head; bytes = Math.Min(bytes * 4, PageBytesMax))
         {
             (List<JournalRecord> records, _) = await ReadPageAsync(from, head, bytes, cancellationToken);
@@ -208,7 +211,10 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         while (true)
         {
             Task appended = _appended.Next;
-            if (await GetHeadAsync(cancellationToken) > position)
+            if (_notices.Records.Has(position))
+                return;
+            Task<long> asking = GetHeadAsync(cancellationToken).AsTask();
+            if (await _notices.BringsAsync(position, asking) || await asking > position)
                 return;
             if (Volatile.Read(ref _head) >= 0)
                 await appended.WaitAsync(cancellationToken);
@@ -226,7 +232,8 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
             chains[i] = unchecked((int)(chain = PostgresChain.Continue(chain, head + i, records[i].Span)));
         try
         {
-            object[] values = [head, chains, records.Select(record => record.ToArray()).ToArray(), session.Process];
+            byte[][] bytes = [.. records.Select(static record => record.ToArray())];
+            object[] values = [head, chains, bytes, session.Process, AnnouncedRecords.ToNotice(head, records)];
             object? added = await session.WriteAsync(_schema.Append, values, CancellationToken.None);
             if (added is 0L)
             {

@@ -95,19 +95,22 @@ internal sealed class PostgresSchema
         """;
 
     /// <summary>
-    /// Appends at $1 the chains $2 and bytes $3, all or nothing, and only when $1 is the head and the session that of process $4; tells those who
-    /// listen, and how many it were.
+    /// Appends at $1 the chains $2 and bytes $3, all or nothing, and only when $1 is the head and the session that of process $4; sends the notice
+    /// $5 to those who listen, and returns how many records it added.
     /// </summary>
     public string Append => $"""
         WITH added AS (
             INSERT INTO "{Name}".record SELECT $1 + place - 1, chain, bytes FROM unnest($2, $3) WITH ORDINALITY AS new (chain, bytes, place)
             WHERE $1 = (SELECT coalesce(max(position) + 1, 0) FROM "{Name}".record) AND pg_backend_pid() = $4
             RETURNING 1)
-        SELECT count(*), pg_notify('{Channel}', '') FROM added
+        SELECT count(*), pg_notify('{Channel}', CASE WHEN count(*) > 0 THEN $5 ELSE '' END) FROM added
         """;
 
     /// <summary>From now on the session hears of appends.</summary>
     public string Listen => $"LISTEN \"{Channel}\"";
+
+    /// <summary>Whether the session of process $1 has logged in with the same role as this one.</summary>
+    public const string HasOwnRole = "SELECT usename = session_user FROM pg_stat_activity WHERE pid = $1";
 
     /// <summary>Where this is, for people; without the password.</summary>
     public string Describe(string connectionString)

@@ -1,0 +1,71 @@
+using Npgsql;
+using Walrus.Servers;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Storage.Servers.Tests.Journals;
+
+public sealed class AnnouncedRecordsTests(PostgresServer server)
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public void A_notice_carries_small_records_once()
+    {
+        AnnouncedRecords announced = new();
+        announced.Add(AnnouncedRecords.ToNotice(7, [new byte[] { 1 }, new byte[] { 2, 3 }]));
+        foreach (string foreign in new[] { "", "hello world", "9 ***" })
+            announced.Add(foreign);
+
+        Assert.Null(announced.Take(6));
+        Assert.Equal([2, 3], announced.Take(8)!.Value.Bytes.ToArray());
+        Assert.All(new[] { 7, 8, 9 }, position => Assert.Null(announced.Take(position)));
+    }
+
+    [Fact]
+    public async Task Records_around_the_size_of_a_notice_reach_a_follower()
+    {
+        string connection = await server.CreateDatabaseAsync("announced_sizes");
+        await using PostgresLedgerJournal writer = new(connection), follower = new(connection);
+        long head = await writer.AcquireWriterAsync(Cancel);
+        foreach (int length in new[] { 1, 5_900, 5_922, 5_923, 6_000, 100_000, 1 })
+        {
+            byte[] record = [.. Enumerable.Range(0, length).Select(i => (byte)(i + head))];
+            ValueTask waiting = follower.WaitForAppendAsync(head, Cancel);
+            await writer.AppendAsync(head, [record], Cancel);
+            await waiting;
+            Assert.Equal(record, (await follower.ReadAsync(head++, Cancel).SingleAsync(Cancel)).Bytes.ToArray());
+        }
+    }
+
+    [Fact]
+    public async Task Only_notices_of_the_own_role_bring_records()
+    {
+        string connection = await server.CreateDatabaseAsync("announced_roles");
+        await using var own = NpgsqlDataSource.Create(connection);
+        await using (NpgsqlCommand create = own.CreateCommand("CREATE ROLE announced_stranger LOGIN"))
+            await create.ExecuteNonQueryAsync(Cancel);
+        await using var stranger = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(connection) { Username = "announced_stranger" });
+        AppendSignal heard = new();
+        PostgresJournalOptions options = new() { PollInterval = TimeSpan.FromMilliseconds(20) };
+        await using PostgresNotices notices = new(own, "LISTEN test", heard, options);
+
+        await using NpgsqlConnection member = await own.OpenConnectionAsync(Cancel), other = await stranger.OpenConnectionAsync(Cancel);
+        while (!notices.Records.Has(1))
+            await NotifyAsync(member, "1 AQ==");
+        for (int i = 0; i < 10; i++)
+            await NotifyAsync(other, "2 Ag==");
+        // Notices arrive in order, so one of the stranger's would be first.
+        while (!notices.Records.Has(2))
+            await NotifyAsync(member, "2 Aw==");
+
+        Assert.Equal([3], notices.Records.Take(2)!.Value.Bytes.ToArray());
+
+        async Task NotifyAsync(NpgsqlConnection sender, string notice)
+        {
+            Task next = heard.Next;
+            await using NpgsqlCommand notify = PostgresSchema.Command(sender, "SELECT pg_notify('test', $1)", notice);
+            await notify.ExecuteNonQueryAsync(Cancel);
+            await notices.WaitAsync(next, Cancel);
+        }
+    }
+}
