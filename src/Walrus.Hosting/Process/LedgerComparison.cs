@@ -1,6 +1,8 @@
+using System.Globalization;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
+using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
@@ -18,23 +20,48 @@ internal sealed class LedgerComparison(ServerOptions options)
 {
     private const string KeyPattern = "*.key";
 
-    /// <summary>Returns whether to continue with a ledger that lacks blocks which the data followed, because the options say that it was restored.</summary>
+    /// <summary>The end of the ledger, the data that followed it further, and the time of a restore that is new to this process.</summary>
+    private sealed record Outcome(BlockHeader? End, List<LedgerTrace> Ahead, DateTimeOffset? NewRestore);
+
+    /// <summary>Returns whether the process continues with a restored ledger, which lacks blocks that its data followed.</summary>
     /// <exception cref="OptionException">The ledger is not that of the data. Nothing was changed.</exception>
     /// <exception cref="IOException">The ledger cannot be read.</exception>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
+        Outcome outcome = await CompareAsync(cancellationToken);
+        if (outcome.Ahead.Count > 0)
+            await ContinueFromAsync(outcome.End, outcome.Ahead, cancellationToken);
+
+        // A restore excuses missing blocks once. An old copy of the ledger that is put back later is refused again.
+        if (outcome.NewRestore is { } time && LastRestoreFile is { } file)
+            LocalLedgerStore.Replace(file, time.ToString("O", CultureInfo.InvariantCulture));
+        return outcome.Ahead.Count > 0;
+    }
+
+    /// <summary>Throws as <see cref="RunAsync"/> does, but changes nothing.</summary>
+    public Task CheckAsync(CancellationToken cancellationToken) => CompareAsync(cancellationToken);
+
+    private async Task<Outcome> CompareAsync(CancellationToken cancellationToken)
+    {
         // Read the data first: a growing ledger then has at least the blocks that they followed.
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
         await using ILedgerJournal? journal = OpenJournal();
-        if (journal is null || await LedgerFounding.FindAsync(journal, cancellationToken) is not { } genesis)
+        Genesis? genesis = journal is null ? null : await LedgerFounding.FindAsync(journal, cancellationToken);
+        DateTimeOffset? newRestore = await FindNewRestoreAsync(cancellationToken);
+        if (journal is null || genesis is null)
         {
             RequireNew(traces);
-            return false;
+            return new Outcome(End: null, [], NewRestore: null);
         }
 
         NetworkId network = NetworkId.Of(genesis);
-        foreach (LedgerTrace trace in traces.Where(trace => trace.Last is { } last && last.Network != network))
-            throw new OptionException($"The ledger in {Place} is that of network {network}, but {trace.Data} belong to network {trace.Last!.Network}. Nothing was changed.");
+        if (traces.FirstOrDefault(trace => trace.Last is { } last && last.Network != network) is { } foreign)
+        {
+            throw new OptionException(
+                $"The ledger in {Place} is that of network {network}, but {foreign.Data} belong to network {foreign.Last!.Network}. "
+                + "Nothing was changed.");
+        }
+
         List<LedgerTrace> ahead = [];
         foreach (LedgerTrace trace in traces)
         {
@@ -42,14 +69,22 @@ internal sealed class LedgerComparison(ServerOptions options)
                 ahead.Add(trace);
         }
 
-        if (ahead.Count == 0)
-            return false;
-        BlockHeader? end = (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header;
-        if (!options.LedgerWasRestored)
-            throw Refuse(ahead[0], end?.Height ?? 0);
-        await ContinueFromAsync(end, ahead, cancellationToken);
-        return true;
+        BlockHeader? end = ahead.Count == 0 ? null : (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header;
+        return ahead.Count == 0 || options.LedgerWasRestored || newRestore is not null
+            ? new Outcome(end, ahead, newRestore)
+            : throw Refuse(ahead[0], end?.Height ?? 0);
     }
+
+    /// <summary>The time of the last <c>walrus restore</c>, unless this process has started since.</summary>
+    private async Task<DateTimeOffset?> FindNewRestoreAsync(CancellationToken cancellationToken)
+    {
+        if (LedgerStore.Of(options) is not { } store || await store.FindRestoreAsync(cancellationToken) is not { } restored)
+            return null;
+        string? text = File.Exists(LastRestoreFile) ? await File.ReadAllTextAsync(LastRestoreFile, cancellationToken) : null;
+        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out DateTimeOffset seen) && seen >= restored ? null : restored;
+    }
+
+    private string? LastRestoreFile => options.DataFolder is { } data ? Path.Combine(data, "last-restore") : null;
 
     private string Place => options.Journal switch
     {

@@ -5,13 +5,14 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Process;
 
 /// <summary>Reads what the data of a process say of their ledger. Changes nothing.</summary>
 internal sealed class LedgerTraces(ServerOptions options)
 {
-    private const string SegmentPattern = "*.slivers";
+    private const string SegmentPattern = "*.slivers", LockFile = "lock";
     private const int SegmentHeaderLength = 64;
 
     /// <summary>Everything that followed a ledger, or shows that there was one.</summary>
@@ -21,6 +22,24 @@ internal sealed class LedgerTraces(ServerOptions options)
         if (await OfCheckpointsAsync(cancellationToken) is { } signed)
             traces.Add(signed);
         return traces;
+    }
+
+    /// <summary>Whether a running node holds one of the sliver folders.</summary>
+    public bool IsAnySliverFolderLocked()
+    {
+        string[] folders = options.DataFolder is not null && Directory.Exists(StorageFactory.SliverFolder(options))
+            ? Directory.GetDirectories(StorageFactory.SliverFolder(options))
+            : [];
+        try
+        {
+            foreach (string folder in folders.Where(static folder => File.Exists(Path.Combine(folder, LockFile))))
+                new LocalDevice(folder).Lock(LockFile).Dispose();
+            return false;
+        }
+        catch (DeviceLockedException)
+        {
+            return true;
+        }
     }
 
     private async Task<List<LedgerTrace>> OfFoldersAsync(CancellationToken cancellationToken)

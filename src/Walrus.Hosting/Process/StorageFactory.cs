@@ -19,9 +19,12 @@ internal sealed class StorageFactory(ServerOptions options)
     {
         StorageKind.Local => new LocalLedgerJournal(JournalFolder(options), new LocalJournalOptions { IsShared = options.IsCluster }),
         StorageKind.Postgres => Connect(ServerOptions.PostgresName, () => new PostgresLedgerJournal(options.PostgresConnection!)),
-        StorageKind.Azure => new AzureLedgerJournal(Container(LedgerContainer, ForShortCalls())),
+        StorageKind.Azure => new AzureLedgerJournal(CreateLedgerContainer()),
         _ => new MemoryLedgerJournal(),
     };
+
+    /// <summary>The container of a journal in Azure.</summary>
+    public BlobContainerClient CreateLedgerContainer() => Container(LedgerContainer, ForShortCalls());
 
     /// <summary>The sliver store of a node.</summary>
     /// <exception cref="OptionException">A connection string is not of its form.</exception>

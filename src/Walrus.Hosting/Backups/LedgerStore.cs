@@ -1,0 +1,184 @@
+using System.Globalization;
+using System.Text;
+using Npgsql;
+using Walrus.Core.Files;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Storage;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>
+/// The folder, schema or container of the ledger's journal. A restore leaves a note there, which tells every process of the cluster that
+/// the ledger is older on purpose.
+/// </summary>
+internal abstract class LedgerStore(ServerOptions options)
+{
+    protected const string Unfinished = "unfinished";
+
+    /// <summary>Names the store in messages.</summary>
+    public abstract string Place { get; }
+
+    /// <summary>Returns null if the ledger is in memory, or belongs to another cluster.</summary>
+    public static LedgerStore? Of(ServerOptions options) => options.Ledger is not null ? null : options.Journal switch
+    {
+        StorageKind.Local => new LocalLedgerStore(options),
+        StorageKind.Postgres => new PostgresLedgerStore(options),
+        StorageKind.Azure => new AzureLedgerStore(options),
+        _ => null,
+    };
+
+    public ILedgerJournal OpenJournal() => new StorageFactory(options).CreateJournal();
+
+    /// <summary>Whether there is a journal, even a damaged one. Creates nothing.</summary>
+    public virtual async Task<bool> HasJournalAsync(CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = OpenJournal();
+        try
+        {
+            return await journal.GetHeadAsync(cancellationToken) > 0;
+        }
+        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Describes a running server that uses the journal; null if there is none.</summary>
+    public virtual async Task<string?> FindUserAsync(CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = OpenJournal();
+        try
+        {
+            await journal.AcquireWriterAsync(cancellationToken);
+            return null;
+        }
+        catch (JournalLockedException)
+        {
+            return $"A running server writes the ledger in {Place}";
+        }
+        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        {
+            // The lock is taken before the journal is checked.
+            return null;
+        }
+    }
+
+    /// <summary>The time at which this ledger was restored; null if it never was.</summary>
+    /// <exception cref="OptionException">A restore has not finished.</exception>
+    public async Task<DateTimeOffset?> FindRestoreAsync(CancellationToken cancellationToken) => await ReadNoteAsync(cancellationToken) switch
+    {
+        null => null,
+        string note when DateTimeOffset.TryParse(note, CultureInfo.InvariantCulture, out DateTimeOffset time) => time,
+        _ => throw new OptionException(
+            $"The restore of the ledger in {Place} has not finished. If it was interrupted, run 'walrus restore --replace' again."),
+    };
+
+    /// <summary>Keeps servers from starting, and moves the old journal aside if <paramref name="aside"/> names a place for it.</summary>
+    /// <returns>The new place of the old journal.</returns>
+    public abstract Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken);
+
+    public Task FinishRestoreAsync(DateTimeOffset time, CancellationToken cancellationToken) =>
+        WriteNoteAsync(time.ToString("O", CultureInfo.InvariantCulture), cancellationToken);
+
+    protected abstract Task<string?> ReadNoteAsync(CancellationToken cancellationToken);
+
+    protected abstract Task WriteNoteAsync(string note, CancellationToken cancellationToken);
+}
+
+internal sealed class LocalLedgerStore(ServerOptions options) : LedgerStore(options)
+{
+    private const string Note = "restored", Lock = "lock";
+
+    public override string Place { get; } = StorageFactory.JournalFolder(options);
+
+    private IEnumerable<string> JournalFiles => Directory.EnumerateFiles(Place).Where(static file => Path.GetFileName(file) is not (Note or Lock));
+
+    // Opening a journal would create its folder.
+    public override Task<bool> HasJournalAsync(CancellationToken cancellationToken) => Task.FromResult(Directory.Exists(Place) && JournalFiles.Any());
+
+    /// <summary>The files move into a subfolder, because the folder itself may be a mount point.</summary>
+    public override async Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken)
+    {
+        await WriteNoteAsync(Unfinished, cancellationToken);
+        if (aside is null)
+            return null;
+
+        string folder = Path.Combine(Place, aside);
+        DurableFile.CreateFolder(folder);
+        foreach (string file in JournalFiles.ToList())
+            File.Move(file, Path.Combine(folder, Path.GetFileName(file)));
+        DurableFile.SyncFolder(folder);
+        DurableFile.SyncFolder(Place);
+        return folder;
+    }
+
+    /// <summary>Replaces a small file in one step.</summary>
+    public static void Replace(string file, string text)
+    {
+        string next = $"{file}.{Path.GetRandomFileName()}";
+        DurableFile.Create(next, Encoding.UTF8.GetBytes(text));
+        File.Move(next, file, overwrite: true);
+        DurableFile.SyncFolder(Path.GetDirectoryName(file)!);
+    }
+
+    protected override async Task<string?> ReadNoteAsync(CancellationToken cancellationToken) =>
+        Path.Combine(Place, Note) is var file && File.Exists(file) ? await File.ReadAllTextAsync(file, cancellationToken) : null;
+
+    protected override Task WriteNoteAsync(string note, CancellationToken cancellationToken)
+    {
+        Replace(Path.Combine(Place, Note), note);
+        return Task.CompletedTask;
+    }
+}
+
+internal sealed class PostgresLedgerStore(ServerOptions options) : LedgerStore(options)
+{
+    private static readonly string Schema = new PostgresJournalOptions().Schema;
+
+    private readonly NpgsqlConnectionStringBuilder _database = StorageFactory.Connect(
+        ServerOptions.PostgresName, () => new NpgsqlConnectionStringBuilder(options.PostgresConnection) { Pooling = false });
+
+    public override string Place => $"the database {_database.Host}:{_database.Port}/{_database.Database}";
+
+    /// <summary>The statements are one transaction.</summary>
+    public override async Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken)
+    {
+        string? schema = aside is null ? null : $"{Schema}_{aside}";
+        await RunAsync(
+            $"""
+            {(schema is null ? "" : $"ALTER SCHEMA {Schema} RENAME TO {schema};")}
+            CREATE SCHEMA IF NOT EXISTS {Schema};
+            DROP TABLE IF EXISTS {Schema}.restored;
+            CREATE TABLE {Schema}.restored AS SELECT text '{Unfinished}' AS note
+            """,
+            cancellationToken);
+        return schema is null ? null : $"the schema {schema}";
+    }
+
+    protected override async Task<string?> ReadNoteAsync(CancellationToken cancellationToken) =>
+        await RunAsync($"SELECT to_regclass('{Schema}.restored') IS NOT NULL", cancellationToken) is true
+            ? await RunAsync($"SELECT note FROM {Schema}.restored", cancellationToken) as string
+            : null;
+
+    protected override Task WriteNoteAsync(string note, CancellationToken cancellationToken) =>
+        RunAsync($"UPDATE {Schema}.restored SET note = '{note}'", cancellationToken);
+
+    private async Task<object?> RunAsync(string sql, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using NpgsqlConnection connection = new(_database.ConnectionString);
+            await connection.OpenAsync(cancellationToken);
+#pragma warning disable CA2100 // The text holds only constants and times.
+            await using NpgsqlCommand command = new(sql, connection);
+#pragma warning restore CA2100
+            return await command.ExecuteScalarAsync(cancellationToken);
+        }
+        catch (NpgsqlException failure)
+        {
+            throw new IOException($"The ledger in {Place} cannot be used: {failure.Message.TrimEnd('.')}.", failure);
+        }
+    }
+}
