@@ -103,6 +103,7 @@ public static class ServiceDefaultsExtensions
             from check in report.Entries.Values
             where check.Status != HealthStatus.Healthy
             select ServerOwner.Sent(context.Request) ? check.Description : check.Data.GetValueOrDefault(DefaultEndpoints.PublicDescription) as string;
+        ServerOwner.HideFromPages(context.Response);
         context.Response.ContentType = "text/plain";
         return context.Response.WriteAsync(string.Join('\n', [report.Status.ToString(), .. lines.OfType<string>()]));
     }

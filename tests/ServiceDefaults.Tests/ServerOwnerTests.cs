@@ -21,7 +21,13 @@ public sealed class ServerOwnerTests
     [InlineData("X-Real-IP", "127.0.0.1", false)]
     [InlineData("CF-Connecting-IP", "192.0.2.1", false)]
     [InlineData("Via", "1.1 cache", false)]
-    public void Names_and_traces_of_proxies_count(string header, string value, bool isOwner)
+    [InlineData("Host", "[::ffff:7f00:1]:31415", false)]
+    [InlineData("Sec-Fetch-Site", "none", true)]
+    [InlineData("Sec-Fetch-Site", "same-origin", false)]
+    [InlineData("Sec-Fetch-Site", "same-site", false)]
+    [InlineData("Referer", "http://127.0.0.1:31415/v1/blobs/page", false)]
+    [InlineData("Origin", "null", false)]
+    public void Names_and_traces_of_proxies_and_pages_count(string header, string value, bool isOwner)
     {
         HttpRequest request = Request();
         request.Headers[header] = value;

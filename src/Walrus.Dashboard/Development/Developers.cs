@@ -27,6 +27,7 @@ internal static class Developers
     private static bool IsFromHere(HttpRequest request)
     {
         string origin = request.Headers.Origin.ToString();
-        return (origin.Length == 0 || string.Equals(origin, $"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase)) && ServerOwner.Sent(request);
+        bool isOwnPage = origin.Length == 0 || origin.Equals($"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase);
+        return isOwnPage && ServerOwner.IsConnected(request);
     }
 }

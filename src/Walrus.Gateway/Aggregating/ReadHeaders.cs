@@ -71,6 +71,9 @@ internal sealed class AttributeHeaders(IEnumerable<string>? allowed)
     private static readonly FrozenSet<string> Reserved = new[]
     {
         "connection", "content-length", "content-range", "date", "etag", "keep-alive", "proxy-authenticate", "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
+
+        // With these, one stored page could take over the whole origin, or set cookies for the dashboard's host.
+        "service-worker-allowed", "set-cookie",
     }.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     private readonly FrozenSet<string>? _allowed = allowed?.ToFrozenSet(StringComparer.OrdinalIgnoreCase);

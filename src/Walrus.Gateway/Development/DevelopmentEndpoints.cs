@@ -17,18 +17,20 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Gateway.Development;
 
 /// <summary>
-/// Fault and clock controls and the faucet of a development network (interfaces 4). For tools of the server's owner only: a browser
-/// page of any origin is turned away as well.
+/// Fault and clock controls and the faucet of a development network (interfaces 4). They are for the tools of the server's owner.
+/// Web pages are refused, including the stored ones that this gateway serves on the same origin.
 /// </summary>
 internal sealed class DevelopmentEndpoints(
     INodeControls nodes, ClockDriver clock, Ed25519Account faucet, AccountSubmitters submitters)
 {
-    private const string OwnerOnly = "development controls are for the user who runs this server, with tools on the same machine and not through a proxy";
+    private const string OwnerOnly =
+        "development controls are for the user who runs this server, with tools on the same machine and not through a proxy or a web page";
 
     public void Map(IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("/dev/v1");
-        group.MapGet("/nodes", Guarded(async http => await NodeControlAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted))));
+        // The list holds no secret, and Aspire's dashboard links to it.
+        group.MapGet("/nodes", Guarded(ListAsync, static request => ServerOwner.IsConnected(request) && request.Headers.Origin.Count == 0));
         group.MapPost("/nodes/{index:int}/stop", Guarded(http => SwitchAsync(http, nodes.StopAsync)));
         group.MapPost("/nodes/{index:int}/start", Guarded(http => SwitchAsync(http, nodes.StartAsync)));
         group.MapPost("/nodes/{index:int}/faults", Guarded(InjectAsync));
@@ -36,15 +38,20 @@ internal sealed class DevelopmentEndpoints(
         group.MapPost("/faucet", Guarded(PayAsync));
     }
 
-    public static RequestDelegate Guarded(RequestDelegate handler) => Refusals.Guard(
+    public static RequestDelegate Guarded(RequestDelegate handler) => Guarded(handler, ServerOwner.Sent);
+
+    private static RequestDelegate Guarded(RequestDelegate handler, Func<HttpRequest, bool> isAllowed) => Refusals.Guard(
         http =>
         {
-            if (http.Request.Headers.ContainsKey("Origin") || !ServerOwner.Sent(http.Request))
+            if (!isAllowed(http.Request))
                 throw Refusals.Ledger(ErrorStatus.PermissionDenied, "LOOPBACK_ONLY", OwnerOnly);
             http.Response.Headers.Remove("Access-Control-Allow-Origin");
+            ServerOwner.HideFromPages(http.Response);
             return handler(http);
         },
         ErrorDomains.Ledger);
+
+    private async Task ListAsync(HttpContext http) => await NodeControlAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted));
 
     private static Task SwitchAsync(HttpContext http, Func<int, CancellationToken, Task<bool>> turn) => NodeControlAnswers.ControlAsync(http, turn, "FAULT_NOT_SUPPORTED");
 
