@@ -37,6 +37,8 @@ public static class AspireWalrusExtensions
         if (builder.Configuration.GetConnectionString(name) is { } connection)
             settings.Endpoint = FindEndpoint(connection) ?? throw new InvalidOperationException($"ConnectionStrings:{name} is invalid: expected Endpoint=http://host:port.");
         configureSettings?.Invoke(settings);
+        foreach (string section in new[] { Section, $"{Section}:{name}" })
+            RequireNothingIgnored(builder.Configuration.GetSection($"{section}:Options"), settings.Options);
         Uri gateway = settings.Endpoint ?? throw new InvalidOperationException(
             $"No Walrus gateway is configured. Call WithReference in the AppHost, or set ConnectionStrings:{name} or {Section}:Endpoint.");
 
@@ -47,6 +49,20 @@ public static class AspireWalrusExtensions
         {
             builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
                 client, services => new GatewayHealthCheck(services.GetRequiredService<IHttpClientFactory>().CreateClient(client)), null, null, HealthTimeout));
+        }
+    }
+
+    /// <summary>The binder skips these without an error, which would leave data unencrypted or unverified.</summary>
+    private static void RequireNothingIgnored(IConfigurationSection section, WalrusClientOptions options)
+    {
+        Require(nameof(options.Account), options.Account is not null);
+        Require(nameof(options.Encryption), options.Encryption is not null);
+        Require(nameof(options.TrustedGenesis), options.TrustedGenesis is { IsEmpty: false });
+
+        void Require(string option, bool isSet)
+        {
+            if (!isSet && !string.IsNullOrEmpty(section[option]))
+                throw new InvalidOperationException($"{section.Path}:{option} cannot come from configuration. Set it in configureSettings.");
         }
     }
 

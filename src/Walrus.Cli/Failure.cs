@@ -1,3 +1,4 @@
+using Walrus.Client.Text;
 using Walrus.Core;
 using Walrus.Core.Parameters;
 
@@ -12,13 +13,11 @@ internal sealed record Failure(string Message, string Next)
     private const int ExistsOnUnix = 17;
     private const int ExistsOnWindows = unchecked((int)0x80070050);
 
-    private static readonly int[] UsualShards = [100, 301, 1000];
-
     /// <summary>The failure that an exception means, or null if it is a fault of this program.</summary>
     public static Failure? Explain(Exception exception) => exception switch
     {
         CommandFailedException failed => new Failure(failed.Message, failed.Next),
-        BlobTooLargeException tooLarge => new Failure(tooLarge.Message, ShardsFor(tooLarge.Size)),
+        BlobTooLargeException tooLarge => new Failure(tooLarge.Message, ShardsFor(tooLarge.Size, "--n-shards")),
         ProtocolException invalid => new Failure(invalid.Message, "The input is damaged, or of another kind. Fetch it again."),
         OperationCanceledException => new Failure("Interrupted before the end.", "Run the command again to start over."),
         UnauthorizedAccessException denied => new Failure(denied.Message, "Check the permissions of the file and its folder."),
@@ -29,9 +28,8 @@ internal sealed record Failure(string Message, string Next)
         _ => null,
     };
 
-    private static string ShardsFor(long size)
-    {
-        int enough = UsualShards.FirstOrDefault(shards => size <= new RedStuffParameters(shards).MaxBlobSize);
-        return enough == 0 ? "Split the file: no network can hold it in one blob." : $"A network of {enough} shards can hold it: --n-shards {enough}.";
-    }
+    /// <summary>The advice for a file that is too large, with the option that sets the number of shards.</summary>
+    public static string ShardsFor(long size, string option) => ShardAdvice.ForBlob(size) is { Shards: var enough }
+        ? $"A network of {enough} shards can hold it: {option} {enough}."
+        : "Split the file: no network can hold it in one blob.";
 }

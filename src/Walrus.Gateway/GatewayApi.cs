@@ -124,7 +124,11 @@ internal sealed record StoreResources(BlobUploader Uploader, BlobUploader Serial
     {
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
         MemoryBudget memory = new(options.EncodeMemory, time) { WorkingBytes = Environment.ProcessorCount * (120L << 20) };
-        BlobUploaderOptions usual = services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions { BackgroundTimeout = TimeSpan.FromSeconds(30) };
+        BlobUploaderOptions usual = services.GetService<BlobUploaderOptions>() ?? new BlobUploaderOptions
+        {
+            BackgroundTimeout = TimeSpan.FromSeconds(30),
+            WaitsForStoppedNodes = services.GetService<GatewayOptions>()?.Development is null,
+        };
         return new StoreResources(
             CreateUploader(usual), CreateUploader(usual with { BackgroundTimeout = TimeSpan.Zero }), Limiters.Create(options.Limits.Stores, waiting: int.MaxValue));
 

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
+using Walrus.Client.Text;
 using Walrus.Client.Writing;
 using Walrus.Core;
 using Walrus.Core.Bcs;
@@ -160,7 +161,7 @@ public sealed class WalrusClient : IDisposable
         {
             NetworkLimits limits = _limits ??= await GetLimitsAsync(cancellationToken).ConfigureAwait(false);
             StoreOrder order = OrderOf(options, limits);
-            using UploadBuffers buffers = new(limits.Encoding.MaxBlobSize, _options.Encryption, key);
+            using UploadBuffers buffers = new(limits.Encoding, _options.Encryption, key);
             IBlobSource source = await open(buffers, limits.Encoding).ConfigureAwait(false);
             WalrusBlob blob = _verified is null
                 ? ToBlob(await PublishAsync(source, order, key, cancellationToken).ConfigureAwait(false), source.Length)
@@ -251,7 +252,7 @@ public sealed class WalrusClient : IDisposable
             {
                 // Each file takes at least one column, and so does the index.
                 if (inputs.Count == encoding.SecondarySymbols - 1)
-                    throw new WalrusException(WalrusError.Refused, $"A quilt of this network holds at most {inputs.Count} files.");
+                    throw TooManyFiles(encoding, Math.Max(inputs.Count + 1, files.TryGetNonEnumeratedCount(out int count) ? count : 0));
                 IBlobSource content = await buffers.AddAsync(file.Content, cancellationToken).ConfigureAwait(false);
                 inputs.Add(new QuiltInput(file.Name, content, file.Tags is null ? QuiltTags.Empty : new QuiltTags(file.Tags)));
             }
@@ -262,6 +263,15 @@ public sealed class WalrusClient : IDisposable
         {
             throw new WalrusException(WalrusError.Refused, refused.Message, refused);
         }
+    }
+
+    private static WalrusException TooManyFiles(RedStuffParameters network, int files)
+    {
+        string limit = $"A quilt of this network of {network.Shards} shards holds at most {network.SecondarySymbols - 1} files.";
+        string advice = ShardAdvice.ForQuilt(files) is { } larger
+            ? UploadBuffers.Advise(larger, $"{larger.SecondarySymbols - 1} files")
+            : "Store several quilts.";
+        return new WalrusException(WalrusError.Refused, $"{limit} {advice}");
     }
 
     private static WalrusBlob ToBlob(StoreReceipt receipt, long size)

@@ -337,7 +337,7 @@ public sealed class WalrusNetwork : IAsyncDisposable
         OrleansDefaults.Apply(builder.Configuration, _folder);
         builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
         // Tests look at the nodes right after a store, so the gateway waits for them instead of finishing in the background.
-        builder.Services.AddSingleton(new BlobUploaderOptions());
+        builder.Services.AddSingleton(new BlobUploaderOptions { WaitsForStoppedNodes = false });
         builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
         builder.AddWalrus(new ProcessParts
         {

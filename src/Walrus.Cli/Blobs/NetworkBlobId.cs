@@ -15,19 +15,20 @@ internal static class NetworkBlobId
     {
         RedStuffParameters parameters = Gateway.ParametersOf(network);
         using BlobFile file = BlobFile.Open(path, console);
-        RequireFit(path, file.Source, parameters, "Only a network with more shards can store it.");
+        RequireFit(path, file.Source, parameters);
         using ProgressLine? progress = ProgressLine.Start(console, "Computing the blob id", file.Source.Length);
         return new BlobEncoder(parameters).ComputeMetadata(file.Source, Work.Options(progress, cancellationToken)).BlobId;
     }
 
     /// <summary>Refuses a file that is too large for one blob.</summary>
-    /// <exception cref="CommandFailedException">It is. <paramref name="next"/> is the way out.</exception>
-    public static void RequireFit(string path, IBlobSource source, RedStuffParameters parameters, string next)
+    /// <exception cref="CommandFailedException">It is.</exception>
+    public static void RequireFit(string path, IBlobSource source, RedStuffParameters parameters)
     {
         if (source.Length > parameters.MaxBlobSize)
         {
             throw new CommandFailedException(
-                $"'{path}' has {source.Length} bytes; a blob has at most {parameters.MaxBlobSize} in this network of {parameters.Shards} shards.", next);
+                $"'{path}' has {source.Length} bytes; a blob has at most {parameters.MaxBlobSize} in this network of {parameters.Shards} shards.",
+                $"Nothing was stored. {Failure.ShardsFor(source.Length, "start a new server with --shards")}");
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Authentication;
 using Walrus.Cli.Options;
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
@@ -13,6 +14,10 @@ internal static class NetworkFailure
 {
     private const string NotReached = "Is the network running? `walrus up` starts one on this machine. Choose another gateway with --url or WALRUS_URL.";
 
+    /// <summary>The advice after a failed TLS handshake.</summary>
+    public const string CheckCertificate = "Use https:// only with a server that has a certificate, and use a host name that is in it. "
+        + "To trust a private authority, name its PEM file in SSL_CERT_FILE (Linux) or add it to the system's trust store.";
+
     /// <summary>The failure that an exception means, or null if the network has nothing to do with it.</summary>
     public static CommandFailedException? Explain(Exception exception) => exception switch
     {
@@ -20,6 +25,9 @@ internal static class NetworkFailure
             new(untrusted.Message, "Check that --genesis is the genesis of this network, or choose another gateway with --url."),
         WalrusException { InnerException: { } cause } when Explain(cause) is { } explained => explained,
         WalrusException failed => new(failed.Message, failed.IsTransient ? "`walrus health` shows which storage nodes are down." : "Check the arguments of the command."),
+        LedgerApiException { Reason: LedgerApiException.NotAGateway } other => new(other.Message, "Name the gateway with --url or WALRUS_URL."),
+        LedgerApiException or GatewayUnreachableException when exception.GetBaseException() is AuthenticationException =>
+            new(exception.Message, CheckCertificate),
         LedgerApiException { Code: null } silent => new(silent.Message, NotReached),
         LedgerApiException { Reason: { } reason } refused => LedgerFailure.Find(reason) ?? new($"{refused.Message} ({reason})", "Nothing was spent. Check the options of the command, or try again later."),
         LedgerApiException refused => new(refused.Message, "Nothing was spent. Check the options of the command, or try again later."),

@@ -44,7 +44,7 @@ internal sealed class InputFiles : IDisposable
     public void RequireFit(RedStuffParameters parameters)
     {
         foreach ((string path, IBlobSource source) in All)
-            NetworkBlobId.RequireFit(path, source, parameters, "Nothing was stored. Split the file, or choose a network with more shards.");
+            NetworkBlobId.RequireFit(path, source, parameters);
     }
 
     /// <inheritdoc/>

@@ -23,13 +23,14 @@ namespace Walrus.Client.Ledger;
 /// <param name="http">Reaches the gateway; its base address is the gateway's. Not disposed.</param>
 public sealed class LedgerClient(HttpClient http)
 {
+    private const string InfoPath = "/v1/ledger/info";
     private const int MaxJsonBytes = 64 << 20;
     private const int MaxBcsBytes = 64 << 20;
 
     /// <summary>Where the network stands.</summary>
     /// <exception cref="LedgerApiException">It cannot be reached, or refuses. So with every method here.</exception>
     public Task<LedgerInfo> GetInfoAsync(CancellationToken cancellation = default) =>
-        GetJsonAsync("/v1/ledger/info", static json => ApiJson.Read<LedgerInfoBody>(json).ToInfo(), cancellation);
+        GetJsonAsync(InfoPath, static json => ApiJson.Read<LedgerInfoBody>(json).ToInfo(), cancellation);
 
     /// <summary>An account and a page of what it owns.</summary>
     public Task<LedgerAccount> GetAccountAsync(Address address, ObjectId? after = null, int limit = 100, CancellationToken cancellation = default) =>
@@ -86,15 +87,33 @@ public sealed class LedgerClient(HttpClient http)
         try
         {
             HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
-            if (answer.IsSuccessStatusCode)
+            string? sign = FindSignOfOtherServer(request, answer);
+            if (sign is null && answer.IsSuccessStatusCode)
                 return answer;
             using (answer)
-                throw await RefusalAsync(answer, cancellationToken).ConfigureAwait(false);
+            {
+                throw sign is null
+                    ? await RefusalAsync(answer, cancellationToken).ConfigureAwait(false)
+                    : new LedgerApiException(http.BaseAddress, sign);
+            }
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
         {
-            throw new LedgerApiException($"The ledger API at {http.BaseAddress} cannot be reached: {failure.Message}", failure);
+            throw new LedgerApiException($"The ledger API at {http.BaseAddress} cannot be reached: {ConnectionFailure.Describe(failure)}", failure);
         }
+    }
+
+    /// <summary>A gateway explains every 404 in JSON or plain text, and its ledger API sends neither XML nor web pages.</summary>
+    private static string? FindSignOfOtherServer(HttpRequestMessage request, HttpResponseMessage answer)
+    {
+        bool asksForInfo = request.RequestUri?.OriginalString.EndsWith(InfoPath, StringComparison.Ordinal) == true;
+        return ((int)answer.StatusCode, answer.Content.Headers.ContentType?.MediaType) switch
+        {
+            ( < 500, "application/xml") => "it answers like an S3 server",
+            (200 or 404, "text/html") => "it answers with a web page",
+            (404, var type) when type is null || asksForInfo => "it has no ledger API",
+            _ => null,
+        };
     }
 
     private async Task<LedgerApiException> RefusalAsync(HttpResponseMessage answer, CancellationToken cancellationToken)

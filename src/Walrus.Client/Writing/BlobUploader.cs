@@ -123,7 +123,7 @@ public sealed class BlobUploader(
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
         long start = time.GetTimestamp();
         UploadJob job = new(metadata, persistence, committee.Epoch, _options, time);
-        UploadQuorum quorum = new(committee, metadata.BlobId, persistence, _options.RecoveryWait, verifier, time);
+        UploadQuorum quorum = new(committee, metadata.BlobId, persistence, _options, verifier, time);
         // The nodes probably still hold a blob that was uploaded lately, so they are asked before slivers are sent.
         SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
         RunningUpload upload = new(job, quorum, atOnce, token => new SharedEncoding(job, blob, memory, _background, work, committee.Members.Length, token));

@@ -12,6 +12,12 @@ public sealed record BlobUploaderOptions
     /// </summary>
     public TimeSpan RecoveryWait { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// Whether nodes that refuse connections also get the <see cref="RecoveryWait"/>, which lets an upload survive their restart. Tests and
+    /// development networks turn it off: their nodes are stopped on purpose.
+    /// </summary>
+    public bool WaitsForStoppedNodes { get; init; } = true;
+
     /// <summary>Longest time that a node may take to learn that the blob is registered.</summary>
     public TimeSpan RegistrationWait { get; init; } = TimeSpan.FromSeconds(10);
 

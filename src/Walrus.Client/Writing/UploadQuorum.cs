@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Client.Committees;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
@@ -23,13 +24,15 @@ internal sealed class UploadQuorum : IDisposable
     // A node that came back and failed again as often is not believed any more, until it confirms: it must not hold up the answer for ever.
     private const int FailuresForgiven = 2;
 
-    private readonly TimeSpan _recoveryWait;
+    private readonly BlobUploaderOptions _options;
     private readonly ITimer _recovery;
     private bool _outOfReach;
 
-    public UploadQuorum(CommitteeSnapshot committee, BlobId blob, BlobPersistence persistence, TimeSpan recoveryWait, IAggregateVerifier? verifier, TimeProvider time)
+    public UploadQuorum(
+        CommitteeSnapshot committee, BlobId blob, BlobPersistence persistence, BlobUploaderOptions options, IAggregateVerifier? verifier,
+        TimeProvider time)
     {
-        _recoveryWait = recoveryWait;
+        _options = options;
         _recovery = time.CreateTimer(static quorum => ((UploadQuorum)quorum!).GiveUp(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _committee = committee;
         _blob = blob;
@@ -103,11 +106,16 @@ internal sealed class UploadQuorum : IDisposable
         if (outOfReach)
             _retries.TrySetResult(true);
         if (outOfReach != _outOfReach)
-            _recovery.Change(outOfReach ? _recoveryWait : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _recovery.Change(outOfReach ? _options.RecoveryWait : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _outOfReach = outOfReach;
-        if (!ShardWeights.IsQuorum(Weight(entry => entry.State != NodeUploadState.Failed || entry.MayRecover), shards))
+        if (!ShardWeights.IsQuorum(Weight(entry => entry.MayConfirm), shards) || OnlyStoppedNodesCouldHelp())
             Decide(() => _certified.TrySetException(new InsufficientConfirmationsException(_blob, shards, Results())));
     }
+
+    /// <summary>It lets the running nodes finish first, so that the error names only the stopped ones.</summary>
+    private bool OnlyStoppedNodesCouldHelp() => !_options.WaitsForStoppedNodes
+        && _entries.All(static entry => entry.State is NodeUploadState.Confirmed or NodeUploadState.Failed)
+        && !ShardWeights.IsQuorum(Weight(static entry => entry.MayConfirm && !entry.IsStopped), _committee.Parameters.Shards);
 
     /// <summary>The failed nodes had their time to come back.</summary>
     private void GiveUp()
@@ -129,5 +137,10 @@ internal sealed class UploadQuorum : IDisposable
         _committee.Members.Where((_, i) => counts(_entries[i])).Sum(member => member.Weight);
 
     // The default entry is a node at work.
-    private readonly record struct Entry(NodeUploadState? State, Exception? Failure, bool MayRecover, int Failures);
+    private readonly record struct Entry(NodeUploadState? State, Exception? Failure, bool MayRecover, int Failures)
+    {
+        public bool MayConfirm => State != NodeUploadState.Failed || MayRecover;
+
+        public bool IsStopped => Failure is NodeUnreachableException { Kind: UnreachableKind.Refused };
+    }
 }

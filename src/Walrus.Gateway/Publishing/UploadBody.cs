@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Walrus.Client.Text;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Http;
 using Walrus.Storage.Spooling;
@@ -86,8 +87,6 @@ internal sealed class UploadBody
 /// <summary>Largest body of <c>PUT /v1/blobs</c>, and the message for a client that exceeds it (HTTP API 3).</summary>
 internal sealed class BodyLimit(long bytes, RedStuffParameters parameters)
 {
-    private static readonly int[] UsualShardCounts = [100, 301, 1000];
-
     /// <summary>The limit in bytes.</summary>
     public long Bytes { get; } = Math.Min(bytes, parameters.MaxBlobSize);
 
@@ -99,7 +98,8 @@ internal sealed class BodyLimit(long bytes, RedStuffParameters parameters)
             : $"the body exceeds the limit of {Bytes} bytes of this network of {parameters.Shards} shards";
         if (size is not { } needed || needed <= parameters.MaxBlobSize)
             return limit;
-        int fitting = UsualShardCounts.FirstOrDefault(shards => new RedStuffParameters(shards).MaxBlobSize >= needed);
-        return fitting == 0 ? $"{limit}; no number of shards up to 1000 holds {needed} bytes in one blob" : $"{limit}; {fitting} shards would hold {needed} bytes";
+        return ShardAdvice.ForBlob(needed) is { } larger
+            ? $"{limit}; {larger.Shards} shards would hold {needed} bytes"
+            : $"{limit}; no number of shards up to 1000 holds {needed} bytes in one blob";
     }
 }

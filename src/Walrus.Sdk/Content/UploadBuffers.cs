@@ -1,4 +1,6 @@
+using Walrus.Client.Text;
 using Walrus.Core.Encoding;
+using Walrus.Core.Parameters;
 
 namespace Walrus.Sdk;
 
@@ -6,7 +8,7 @@ namespace Walrus.Sdk;
 /// Makes the streams of one store readable by position, as encoding and retries need. A stream that cannot seek, and ciphertext, are
 /// copied: into memory while they are small, otherwise into a temporary file.
 /// </summary>
-internal sealed class UploadBuffers(long maxBytes, EncryptionKey? encryption, string idempotencyKey) : IDisposable
+internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? encryption, string idempotencyKey) : IDisposable
 {
     private const int MaxMemoryBytes = 256 << 10;
 
@@ -30,6 +32,11 @@ internal sealed class UploadBuffers(long maxBytes, EncryptionKey? encryption, st
     /// <summary>A file that only this user can read, and that is deleted when it is closed.</summary>
     public static FileStream CreateTemporaryFile() =>
         new(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+
+    /// <summary>Says how to get a network with a higher limit.</summary>
+    public static string Advise(RedStuffParameters larger, string limit) =>
+        $"With {larger.Shards} shards it holds {limit}: set Shards = {larger.Shards} in the WalrusNetworkOptions of a test, "
+        + $"or start a new server with --shards {larger.Shards}.";
 
     public void Dispose() => _files.ForEach(static file => file.Dispose());
 
@@ -58,8 +65,13 @@ internal sealed class UploadBuffers(long maxBytes, EncryptionKey? encryption, st
 
     private void RequireFit(long length)
     {
-        if (length > maxBytes - _usedBytes)
-            throw new WalrusException(WalrusError.Refused, $"The content is too large: a blob of this network holds at most {maxBytes} bytes.");
+        if (length <= network.MaxBlobSize - _usedBytes)
+            return;
+        string limit = $"The content is too large: a blob of this network of {network.Shards} shards holds at most {network.MaxBlobSize} bytes.";
+        string advice = ShardAdvice.ForBlob(_usedBytes + length) is { } larger
+            ? Advise(larger, $"{larger.MaxBlobSize} bytes")
+            : "Split it, or store it through S3.";
+        throw new WalrusException(WalrusError.Refused, $"{limit} {advice}");
     }
 
     private sealed class StreamSource(Stream stream) : IBlobSource

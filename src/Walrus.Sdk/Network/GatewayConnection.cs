@@ -67,8 +67,19 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
             await answer.Content.LoadIntoBufferAsync(MaxErrorBytes, cancellationToken).ConfigureAwait(false);
             byte[] body = await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
             string reason = ErrorEnvelope.TryParse(body, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? $": {envelope.Message} ({envelope.Reason})" : "";
+            if (envelope is null && answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
+                await RequireGatewayAsync(cancellationToken).ConfigureAwait(false);
             throw new WalrusException(ErrorOf(answer.StatusCode), $"The gateway answered {(int)answer.StatusCode}{reason}.");
         }
+    }
+
+    /// <summary>A 404 from another kind of server must not pass for a missing blob.</summary>
+    private async Task RequireGatewayAsync(CancellationToken cancellationToken)
+    {
+        Task<LedgerInfo> probe = Ledger.GetInfoAsync(cancellationToken);
+        await ((Task)probe).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (probe.Exception?.InnerException is LedgerApiException { Reason: LedgerApiException.NotAGateway } other)
+            throw Translate(other)!;
     }
 
     /// <summary>Enumerates what the ledger API lists, with its failures translated.</summary>
@@ -96,6 +107,8 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
     {
         WalrusException known => known,
         OperationCanceledException => new(WalrusError.Unavailable, "The network did not answer in time.", failure),
+        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+            new(WalrusError.Unavailable, $"The TLS handshake failed. {failure.GetBaseException().Message}", failure),
         _ => ErrorOf(failure) is { } error ? new(error, failure.Message, failure) : null,
     };
 

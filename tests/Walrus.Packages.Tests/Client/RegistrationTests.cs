@@ -48,6 +48,16 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
         static bool IsResilient(HttpMessageHandler? handler) => handler is ResilienceHandler || (handler is DelegatingHandler outer && IsResilient(outer.InnerHandler));
     }
 
+    [Theory, InlineData("Encryption"), InlineData("Account"), InlineData("TrustedGenesis")]
+    public void A_key_in_the_configuration_is_not_silently_ignored(string option)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["ConnectionStrings:storage"] = "Endpoint=http://gateway.test";
+        builder.Configuration[$"Aspire:Walrus:Client:Options:{option}"] = "c2VjcmV0";
+
+        Assert.Contains($"Options:{option}", Assert.Throws<InvalidOperationException>(() => builder.AddWalrusClient("storage")).Message);
+    }
+
     [Theory, InlineData(null), InlineData("Host=gateway.test"), InlineData("gateway.test:80")]
     public void A_missing_or_invalid_connection_string_is_named(string? connection)
     {

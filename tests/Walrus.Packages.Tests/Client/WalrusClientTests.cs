@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
@@ -156,6 +157,40 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
+    public async Task A_store_does_not_wait_for_nodes_that_the_test_has_stopped()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync();
+        foreach (WalrusTestNode node in network.Nodes.Take(4))
+            await node.StopAsync();
+
+        // With waiting, the four attempts take 40 s.
+        Task<WalrusBlob> store = network.Walrus.StoreAsync(NewContent()).WaitAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Contains("6 of 10 shards", (await FailsAsync(WalrusError.Unavailable, store)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(404, null), InlineData(404, "text/plain"), InlineData(404, "text/html"), InlineData(403, "application/xml")]
+    public async Task Another_kind_of_server_is_not_taken_for_a_gateway_without_the_blob(int status, string? type)
+    {
+        using WalrusClient walrus = Intercept(Options(false), (_, _) => Task.FromResult(new HttpResponseMessage((HttpStatusCode)status)
+        {
+            Content = new ByteArrayContent([]) { Headers = { ContentType = type is null ? null : new(type) } },
+        }));
+
+        foreach (Task call in new Task[] { walrus.StoreAsync(NewContent()), walrus.OpenReadAsync(default(BlobId)) })
+            Assert.StartsWith("http://gateway.test is not a Walrus gateway", (await FailsAsync(WalrusError.Refused, call)).Message);
+    }
+
+    [Fact]
+    public async Task The_port_of_S3_is_not_taken_for_a_gateway()
+    {
+        using WalrusClient walrus = new((await Network.ListenAsync()).S3!);
+
+        foreach (Task call in new Task[] { walrus.StoreAsync(NewContent()), walrus.OpenReadAsync(default(BlobId)), walrus.FindAsync(default) })
+            Assert.Contains("not a Walrus gateway: it answers like an S3 server", (await FailsAsync(WalrusError.Refused, call)).Message);
+    }
+
+    [Fact]
     public async Task Bad_input_is_refused_with_its_cause()
     {
         WalrusClient walrus = Network.Walrus;
@@ -164,7 +199,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         (Task Call, string Cause)[] refusals =
         [
             (walrus.StoreAsync(NewContent(), new() { Epochs = 0 }), "1 to 53 epochs"),
-            (walrus.StoreAsync(new MemoryStream(new byte[2_000_000])), "too large"),
+            (walrus.StoreAsync(new MemoryStream(new byte[2_000_000])), "set Shards = 100 "),
+            (walrus.StoreQuiltAsync([.. Enumerable.Range(0, 70).Select(name => new QuiltFile($"{name}", NewContent()))]), "set Shards = 301 "),
             (walrus.StoreAsync(Unseekable(new byte[2_000_000])), "too large"),
             (walrus.StoreQuiltAsync([new("twin", NewContent()), new("twin", NewContent())]), "twin"),
             (walrus.StoreQuiltAsync(Enumerable.Range(0, int.MaxValue).Select(name => new QuiltFile($"{name}", NewContent()))), "at most 6 files"),

@@ -22,6 +22,11 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         using HttpClient http = new();
         string files = api.GetEndpoint("http").Url + "/files", gateway = storage.GetEndpoint("http").Url;
         string id = await (await http.PutAsync(files, new StringContent("a file of the service"))).EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+        foreach ((string wrong, int status) in new[] { (new string('A', 43), 404), ("not-an-id", 400) })
+        {
+            if ((int)(await http.GetAsync($"{files}/{wrong}")).StatusCode != status)
+                throw new Exception($"/files/{wrong} does not answer {status}.");
+        }
         foreach (string command in new[] { "next-epoch", "stop-node", "stop-node", "start-node" })
         {
             if (await app.ResourceCommands.ExecuteCommandAsync("storage", command) is { Success: false } failed)

@@ -1,0 +1,15 @@
+using Walrus.Core.Parameters;
+
+namespace Walrus.Client.Text;
+
+/// <summary>Finds the number of shards to recommend when content exceeds the limits of a network.</summary>
+public static class ShardAdvice
+{
+    private static readonly RedStuffParameters[] Usual = [new(100), new(301), new(1000)];
+
+    /// <summary>The smallest usual network that holds a blob of this size; null if none does.</summary>
+    public static RedStuffParameters? ForBlob(long size) => Usual.FirstOrDefault(network => size <= network.MaxBlobSize);
+
+    /// <summary>The smallest usual network that holds a quilt of this many files; null if none does.</summary>
+    public static RedStuffParameters? ForQuilt(int files) => Usual.FirstOrDefault(network => files < network.SecondarySymbols);
+}
