@@ -106,6 +106,7 @@ internal static class CommandLine
             HealthCommand.Create(console),
             VerifyCommand.Create(console)),
         new("For those who run it",
+            ClusterCommand.Create(console),
             GenesisCommand.Create(console),
             NodeCommand.Create(console),
             NodeAdminCommand.Create(console),

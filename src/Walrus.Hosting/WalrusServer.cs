@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
@@ -72,11 +73,11 @@ public static class WalrusServer
         builder.Configuration.AddInMemoryCollection(given);
         log.Configure(builder.Logging, builder.Configuration);
         ServerOptions options = ServerOptions.From(builder.Configuration);
-        int nodes = !options.Roles.HasFlag(ServerRoles.Node) ? 0 : options.HostsOneNode ? 1 : options.Nodes ?? ServerOptions.DefaultNodes;
-        FileDescriptors.Require(FileDescriptors.Limit, nodes, Console.Error.WriteLine);
+        FileDescriptors.Require(FileDescriptors.Limit, options.HostedNodes, Console.Error.WriteLine);
         Task warmHttp = Task.Run(() => WarmUp.HttpAsync(stop));
         Task warmSerializer = warmHttp.ContinueWith(static _ => WarmUp.ActorSerializer(), TaskScheduler.Default);
         await using ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, stop.Token);
+        options = process.Options;
         foreach (string fault in process.Parts.Faults)
             await Console.Error.WriteLineAsync(fault);
         Task warmUp = Task.Run(() => WarmUp.LedgerAndEncoder(process.Parts));
@@ -131,6 +132,7 @@ public static class WalrusServer
             host.ShutdownTimeout = DrainLimit;
             host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.StopHost;
         });
+        ImpliedSettings.AddTo(builder.Configuration, options);
         KeyedAzureClients.Add(builder);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         builder.UseOrleans(silo =>
@@ -200,8 +202,9 @@ internal static class StartBanner
         console.WriteLine(options is { Dev: true, S3Settings.RootKey: null } && (options.KeysFolder is null || !Console.IsOutputRedirected)
             ? $"s3 key               export {string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"))}"
             : $"s3 key               {(s3.EnvironmentFile is { } file ? $"in {file}; " : "")}`walrus s3 env` prints the exports");
-        if (!s3.IsTemporary && !account.WasUsed && options.KeysFolder is { } keys)
-            console.WriteLine($"s3 backup            keep a copy of {Path.Combine(keys, "buckets.key")}: no bucket can be read without it");
+        string? key = options.ClusterSecret is not null ? "the cluster secret" : options.KeysFolder is { } keys ? Path.Combine(keys, "buckets.key") : null;
+        if (!s3.IsTemporary && !account.WasUsed && key is not null)
+            console.WriteLine($"s3 backup            keep a copy of {key}: no bucket can be read without it");
         if (!options.Dev && account.Balance == 0)
             console.WriteLine($"s3 account           has no WAL yet: {account.FundingCommand}");
     }

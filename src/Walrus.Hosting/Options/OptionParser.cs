@@ -1,9 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
+using Walrus.Client.Founding;
 using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Authentication;
+using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
 using Walrus.Node.Pending;
@@ -17,7 +19,8 @@ internal sealed class OptionParser(IConfiguration configuration)
     public ServerOptions Parse()
     {
         ServerRoles roles = Get(OptionTable.Roles);
-        IPAddress bind = Get(OptionTable.Bind);
+        ClusterSecret? secret = Get(OptionTable.ClusterSecret);
+        IPAddress bind = Get(OptionTable.Bind) ?? IPAddress.Loopback;
         string? folder = Get(OptionTable.Data) is not "memory" and var data ? Path.GetFullPath(data) : null;
         StorageKind kept = folder is null ? StorageKind.Memory : StorageKind.Local;
         StorageKind slivers = Get(OptionTable.Slivers) ?? kept;
@@ -35,16 +38,20 @@ internal sealed class OptionParser(IConfiguration configuration)
             NodeBasePort = Get(OptionTable.NodeBasePort),
             NodePort = Get(OptionTable.NodePort),
             Bind = bind,
+            IsBindGiven = Get(OptionTable.Bind) is not null,
+            ClusterSecret = secret,
+            ClusterAddress = secret is null ? null : ReadClusterAddress(),
+            Capacity = Get(OptionTable.Capacity),
             NodeName = Get(OptionTable.NodeName),
             NodeIndex = Get(OptionTable.NodeIndex),
             Account = Get(OptionTable.Account),
-            IsCluster = OrleansDefaults.IsCluster(configuration),
+            IsCluster = secret is not null || OrleansDefaults.IsCluster(configuration),
             Ledger = Get(OptionTable.Ledger),
             PublicUrl = Get(OptionTable.PublicUrl),
             NodeTls = Get(OptionTable.NodeTls),
             KeysFolder = Get(OptionTable.Keys) ?? (folder is null ? null : Path.Combine(folder, "keys")),
             GenesisFile = Get(OptionTable.Genesis),
-            Journal = Get(OptionTable.Journal) ?? kept,
+            Journal = Get(OptionTable.Journal) ?? (secret is null ? kept : StorageKind.Postgres),
             LedgerFolder = Get(OptionTable.LedgerFolder) is { } ledger ? Path.GetFullPath(ledger) : null,
             LedgerWasRestored = Get(OptionTable.LedgerWasRestored),
             Slivers = slivers,
@@ -53,7 +60,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             ReadBatch = Get(OptionTable.ReadBatch),
             AdminTokenFile = Get(OptionTable.AdminTokenFile),
             Seed = Get(OptionTable.Seed),
-            Dev = Get(OptionTable.Dev) ?? (IPAddress.IsLoopback(bind) && ServerOptions.HostsNetwork(roles)),
+            Dev = Get(OptionTable.Dev) ?? (secret is null && IPAddress.IsLoopback(bind) && ServerOptions.HostsNetwork(roles)),
             GatewaySettings = gateway,
             NodeSettings = ReadNodes(slivers),
             S3Settings = ReadS3(),
@@ -65,6 +72,13 @@ internal sealed class OptionParser(IConfiguration configuration)
     }
 
     private T Get<T>(TypedOption<T> option) => option.From(configuration);
+
+    private IPAddress? ReadClusterAddress()
+    {
+        if (configuration[ImpliedSettings.AddressKey] is { Length: > 0 } text)
+            return ValueFormats.Address.TryParse(text) ?? throw new OptionException($"{ImpliedSettings.AddressKey} {text}: expected an IP address.");
+        return Get(OptionTable.Bind) is { } bind && !bind.Equals(IPAddress.Any) && !bind.Equals(IPAddress.IPv6Any) ? bind : null;
+    }
 
     private NodeSettings ReadNodes(StorageKind slivers)
     {

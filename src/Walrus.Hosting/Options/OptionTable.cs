@@ -28,6 +28,9 @@ internal static class OptionTable
     private static readonly ValueFormat<string?> HeaderWord = Text.Where(
         "ASCII without spaces, commas and slashes", static text => !text.Any(static letter => letter is <= ' ' or > '~' or '/' or ','));
 
+    private static readonly ValueFormat<ClusterSecret?> Secret =
+        new(Client.Founding.ClusterSecret.Expected, Client.Founding.ClusterSecret.TryParse) { IsSecret = true };
+
     public static IReadOnlyList<ServerOption> All => Declared;
 
     // The process
@@ -37,7 +40,11 @@ internal static class OptionTable
         ServerRoles.All, "what this process does");
     public static readonly TypedOption<string> Data = Add(
         "data", FilePath, "./data", "folder for everything that must survive a restart; 'memory' keeps nothing");
-    public static readonly TypedOption<IPAddress> Bind = Add("bind", Address, IPAddress.Loopback, "address of all listeners");
+    public static readonly TypedOption<ClusterSecret?> ClusterSecret = Optional(
+        "cluster-secret", Secret, "none",
+        "joins the cluster in ConnectionStrings:walrusdb, and derives all its keys; set Walrus__ClusterSecret, not the option").AsGuard();
+    public static readonly TypedOption<IPAddress?> Bind = Optional(
+        "bind", Address, "127.0.0.1; with a cluster secret, the address that reaches the database", "address of all listeners");
     public static readonly TypedOption<string?> Keys = Optional("keys", FilePath, "<data>/keys", "folder of the key files, mode 0600");
     public static readonly TypedOption<string?> AdminTokenFile = Optional(
         "admin-token-file", FilePath, "none: no admin API", "file with the token for /admin/v1: state, drain and scrub of storage nodes");
@@ -49,7 +56,8 @@ internal static class OptionTable
     // The network and its ledger
 
     public static readonly TypedOption<int?> Nodes = Optional(
-        "nodes", Number(1, MaxNodes), $"{ServerOptions.DefaultNodes}", "storage nodes in this process");
+        "nodes", Number(1, MaxNodes), $"{ServerOptions.DefaultNodes}",
+        "storage nodes in this process; with a cluster secret, the cluster is founded once so many have started");
     public static readonly TypedOption<int?> Shards = Optional(
         "shards", Number(RedStuffParameters.MinShards, RedStuffParameters.MaxShards), $"{ServerOptions.DefaultShards}",
         "shards of the network, fixed at genesis; they bound the blob size: 100 = 149 MB, 301 = 1.33 GB, 1000 = 13.6 GiB");
@@ -60,7 +68,8 @@ internal static class OptionTable
     public static readonly TypedOption<Uri?> Ledger = Optional(
         "ledger", Url, "none", "URL of a gateway of the cluster that orders the ledger, if that is another one");
     public static readonly TypedOption<StorageKind?> Journal = Optional(
-        "journal", OneOf(StorageKind.Local, StorageKind.Postgres, StorageKind.Azure, StorageKind.Memory), "local",
+        "journal", OneOf(StorageKind.Local, StorageKind.Postgres, StorageKind.Azure, StorageKind.Memory),
+        "local; postgres with a cluster secret",
         "where the ledger's journal is kept; postgres uses ConnectionStrings:walrusdb, azure ConnectionStrings:blobs");
     public static readonly TypedOption<string?> LedgerFolder = Optional(
         "ledger-folder", FilePath, "<data>/ledger", "folder of a local journal; the processes of a cluster on one machine share it");
@@ -81,6 +90,8 @@ internal static class OptionTable
     public static readonly TypedOption<bool?> NodeTls = Optional(
         "node-tls", Flag, "on with a cluster secret",
         "nodes speak only TLS, with a key that they register on the ledger; false removes that key").AsGuard();
+    public static readonly TypedOption<long?> Capacity = Optional(
+        "capacity", Size(max: 1L << 54), "90% of the free disk space", "encoded bytes that each node offers when it founds or joins a network");
     public static readonly TypedOption<StorageKind?> Slivers = Optional(
         "slivers", OneOf(StorageKind.Local, StorageKind.Azure, StorageKind.Memory), "local",
         "where slivers are kept; azure uses ConnectionStrings:blobs");

@@ -135,6 +135,21 @@ public sealed record ServerOptions
     /// <summary>The secret from which all keys of the cluster derive; null when keys are files.</summary>
     internal ClusterSecret? ClusterSecret { get; init; }
 
+    /// <summary>The address at which the other processes of such a cluster reach this one; null until it is guessed.</summary>
+    internal IPAddress? ClusterAddress { get; init; }
+
+    /// <summary>Whether the operator chose <see cref="Bind"/>. If not, a process with a secret listens on its cluster address.</summary>
+    internal bool IsBindGiven { get; init; }
+
+    /// <summary>The database in which such a cluster's hosts announce themselves. A cluster on Azure has only that of S3.</summary>
+    internal string? RegistryConnection => PostgresConnection ?? S3Connection;
+
+    /// <summary>Encoded bytes that each node offers; null: most of the free space.</summary>
+    internal long? Capacity { get; init; }
+
+    /// <summary>The storage nodes that this process expects to host.</summary>
+    internal int HostedNodes => !Roles.HasFlag(ServerRoles.Node) ? 0 : HostsOneNode || ClusterSecret is not null ? 1 : Nodes ?? DefaultNodes;
+
     /// <summary>Folder of key files; null when keys are not kept.</summary>
     public required string? KeysFolder { get; init; }
 
@@ -241,6 +256,8 @@ public sealed record ServerOptions
 
     private void Check()
     {
+        if (ClusterSecret is not null)
+            CheckSecret();
         if (DataFolder is null && (Journal == StorageKind.Local || Slivers == StorageKind.Local))
             throw new OptionException("--data memory: --journal and --slivers cannot be local without a data folder.");
         if (Journal == StorageKind.Postgres && PostgresConnection is null)
@@ -248,12 +265,12 @@ public sealed record ServerOptions
         if ((Journal == StorageKind.Azure || Slivers == StorageKind.Azure) && AzureConnection is null)
             throw Unconnected(Journal == StorageKind.Azure ? "--journal azure" : "--slivers azure", AzureName);
         CheckCluster();
-        (int nodes, int shards) = (Nodes ?? DefaultNodes, Shards ?? DefaultShards);
-        if (nodes > shards)
-            throw new OptionException($"--nodes {nodes}: there are only {shards} shards.");
+        (int nodes, int shards) = (ClusterSecret is null ? Nodes ?? DefaultNodes : 1, Shards ?? DefaultShards);
+        if ((Nodes ?? nodes) > shards)
+            throw new OptionException($"--nodes {Nodes ?? nodes}: there are only {shards} shards.");
         if (NodeBasePort + nodes - 1 > 65535)
             throw new OptionException($"--node-base-port {NodeBasePort}: {nodes} nodes need ports up to {NodeBasePort + nodes - 1}.");
-        if (NodePort is not null && !HostsOneNode)
+        if (NodePort is not null && !HostsOneNode && ClusterSecret is null)
             throw new OptionException("--node-port: this process hosts all storage nodes; --node-name or --node-index names one.");
         if (HostsNetwork(Roles) && GatewayPort >= NodeBasePort && GatewayPort < NodeBasePort + nodes)
             throw new OptionException($"--gateway-port {GatewayPort}: that port belongs to storage node {GatewayPort - NodeBasePort}.");
@@ -265,6 +282,24 @@ public sealed record ServerOptions
             throw new OptionException($"--dev: development controls need a loopback address, not --bind {Bind}.");
     }
 
+    private void CheckSecret()
+    {
+        if (Ledger is not null)
+            throw new OptionException("--ledger: a node of another cluster has its own key files, and no cluster secret.");
+        if (Seed is not null)
+            throw new OptionException("--seed: the keys of this cluster derive from its secret.");
+        if (RegistryConnection is null)
+            throw Unconnected("--cluster-secret", PostgresName);
+        if (Dev && !IsBindGiven)
+            throw new OptionException("--dev: with a cluster secret, development controls need --bind 127.0.0.1.");
+        if (NodeName is { } name && (name.Length > 64 || name[0] == '.' || !name.All(IsNameCharacter)))
+            throw new OptionException($"--node-name {name}: expected at most 64 letters, digits, hyphens, underscores and inner dots.");
+        if (NodeName is NetworkFounder.GatewayAccount or NetworkFounder.TreasuryAccount or NetworkFounder.DevelopmentAccount)
+            throw new OptionException($"--node-name {NodeName}: the cluster has an account of this name. Choose another.");
+
+        static bool IsNameCharacter(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.';
+    }
+
     private void CheckCluster()
     {
         if (LedgerFolder is not null && Journal != StorageKind.Local)
@@ -273,7 +308,7 @@ public sealed record ServerOptions
             throw new OptionException("--journal: the processes of a cluster share the ledger's journal: postgres, azure, or on one machine local with the same --ledger-folder.");
         if (Ledger is not null && GenesisFile is null)
             throw new OptionException("--ledger: a ledger that another cluster orders is verified from its genesis file: --genesis.");
-        if (HostsOneNode && Roles.HasFlag(ServerRoles.Node) && GenesisFile is null && IsCluster)
+        if (HostsOneNode && Roles.HasFlag(ServerRoles.Node) && GenesisFile is null && IsCluster && ClusterSecret is null)
             throw new OptionException("--genesis: a process of a cluster starts from the genesis file that `walrus genesis` writes.");
     }
 

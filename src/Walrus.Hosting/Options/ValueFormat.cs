@@ -24,7 +24,8 @@ internal sealed record ValueFormat<T>(string Expected, Func<string, T> TryParse,
 /// <summary>The formats that options share.</summary>
 internal static class ValueFormats
 {
-    private static readonly (string Unit, long Factor)[] SizeUnits = [("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("", 1)];
+    private static readonly (string Unit, long Factor)[] SizeUnits =
+        [("TiB", 1L << 40), ("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("", 1)];
     private static readonly (string Unit, long Factor)[] TimeUnits =
         [("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1000), ("ms", 1)];
 

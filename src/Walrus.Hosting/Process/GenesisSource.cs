@@ -20,13 +20,16 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
         // In a cluster, only the process that orders the ledger writes the journal.
         if (!options.IsCluster)
             await journal.AcquireWriterAsync(cancellationToken);
-        if (await LedgerFounding.FindAsync(journal, cancellationToken) is not { } found)
+        Genesis? sealedGenesis = options.ClusterSecret is null ? null : given;
+        if ((await LedgerFounding.FindAsync(journal, cancellationToken) ?? sealedGenesis) is not { } found)
             return given ?? Found();
 
         TimeSpan epoch = TimeSpan.FromMilliseconds(found.EpochDurationMs);
         Require(given is null || NetworkId.Of(given) == NetworkId.Of(found), "--genesis", "another network's genesis");
         Require(options.Shards is null || options.Shards == found.Shards, "--shards", $"{found.Shards} shards");
-        Require(options.Nodes is null || options.Nodes == found.Nodes.Length, "--nodes", $"{found.Nodes.Length} nodes");
+        // With a secret, --nodes only says when to found the cluster, which may have grown since.
+        Require(options.Nodes is null || options.Nodes == found.Nodes.Length || options.ClusterSecret is not null,
+            "--nodes", $"{found.Nodes.Length} nodes");
         Require(options.Epoch is null || options.Epoch == epoch, "--epoch", $"epochs of {found.EpochDurationMs} ms");
         return found;
     }
@@ -47,9 +50,10 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
             Shards = options.Shards ?? ServerOptions.DefaultShards,
             Epoch = options.Epoch ?? ServerOptions.DefaultEpoch,
             NodeUrls = [.. Enumerable.Range(0, options.Nodes ?? ServerOptions.DefaultNodes).Select(new Listeners(options).NodeUrl)],
-            Capacity = ProcessNodes.FindCapacity(options),
+            Capacity = ProcessNodes.FindCapacity(options, options.Nodes ?? ServerOptions.DefaultNodes),
             OneProcess = true,
             Tls = options.NodeTls == true,
+            FundsS3 = !options.Dev,
             Development = options.Dev,
         };
         return NetworkFounder.Found(plan, keys);

@@ -18,7 +18,8 @@ internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
     public Ed25519Account OpenAccount()
     {
         bool isFounder = options.Ledger is null && options.Account == NetworkFounder.GatewayAccount;
-        return keys.Account(options.Account, joins: !isFounder && !Directory.Exists(VoucherFolder));
+        // A key that derives from the cluster's secret cannot get lost.
+        return keys.Account(options.Account, joins: !isFounder && (options.ClusterSecret is not null || !Directory.Exists(VoucherFolder)));
     }
 
     public GatewayParts Open() => new(options.GatewaySettings)

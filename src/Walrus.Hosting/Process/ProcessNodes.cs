@@ -34,11 +34,13 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     private bool IsLocalNetwork => genesis.Name == NetworkPlan.LocalName;
 
     /// <summary>
-    /// Nine tenths of the free disk space, or half of the memory. Azure has no limit. Development has none either: many small blobs, each
-    /// charged for all its shards, would use up the capacity long before the disk.
+    /// The capacity of so many nodes: what the operator says, else nine tenths of the free disk space, or half of the memory. Azure has no
+    /// limit. Nor has development, where many small blobs, each charged for all its shards, would use it up long before the disk.
     /// </summary>
-    public static long FindCapacity(ServerOptions options)
+    public static long FindCapacity(ServerOptions options, int nodes = 1)
     {
+        if (options.Capacity is { } each)
+            return each * nodes;
         if (options.Dev || options.Slivers == StorageKind.Azure)
             return EndlessCapacity;
         if (options.Slivers == StorageKind.Memory)
@@ -108,7 +110,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     {
         // Check before the store makes its folder.
         bool ranBefore = options.Slivers == StorageKind.Local && Directory.Exists(StorageFactory.SliverFolder(options, node.Name));
-        bool joins = node.Index >= genesis.Nodes.Length && !ranBefore;
+        bool joins = node.Index >= genesis.Nodes.Length && (!ranBefore || options.ClusterSecret is not null);
         (BlsSecretKey protocolKey, Ed25519Account account) = (keys.Protocol(node.Name, joins), keys.Account(node.Name, joins));
         NetworkKey? networkKey = options.NodeTls == true ? keys.Network(node.Name) : null;
         ISliverStore store = await _storage.OpenSliversAsync(node.Name, cancellationToken);

@@ -4,6 +4,7 @@ using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
@@ -48,6 +49,9 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>The development account, where there is one.</summary>
     public DevelopmentAccountNote? Development { get; private set; }
 
+    /// <summary>The options, completed with what a cluster with a secret finds out: the address and the node's name.</summary>
+    internal ServerOptions Options => _options;
+
     /// <summary>The reason why S3 does not run although the roles include it.</summary>
     internal string? S3Obstacle { get; private set; }
 
@@ -57,10 +61,18 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         if (options.DataFolder is { } folder)
             OptionFiles.PrepareDataFolder(folder);
+        if (options.ClusterSecret is not null)
+            options = ClusterEntry.RecallName(options);
         // A ledger of another cluster may not answer now: its followers compare when it does.
         bool restored = options.Ledger is null && await new LedgerComparison(options).RunAsync(cancellation);
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
+        if (options.ClusterSecret is not null)
+        {
+            (options, SealedFounding founding) = await new ClusterEntry(options, time, Console.Out).EnterAsync(given, cancellation);
+            (keys, given) = (founding.Keys, founding.Genesis);
+        }
+
         HttpClient? remote = options.Ledger is { } url ? new HttpClient { BaseAddress = url, Timeout = RemoteTimeout } : null;
         ILedgerJournal journal = remote is null
             ? new StorageFactory(options).CreateJournal()

@@ -25,10 +25,20 @@ public sealed class KeyRing
 
     private readonly string? _folder;
     private readonly ulong? _seed;
+    private readonly ClusterSecret? _secret;
+    private readonly IReadOnlyDictionary<string, string>? _imported;
     private readonly Dictionary<(string Name, string Purpose), byte[]> _drawn = [];
 
     /// <summary>A ring in <paramref name="folder"/>; null keeps keys for the life of the process only.</summary>
     public KeyRing(string? folder, ulong? seed) => (_folder, _seed) = (folder, seed);
+
+    /// <summary>A ring without files: every key derives from the cluster's secret, except those of an older network.</summary>
+    /// <param name="secret">The cluster's secret.</param>
+    /// <param name="imported">The content of that network's key files, by file name.</param>
+    internal KeyRing(ClusterSecret secret, IReadOnlyDictionary<string, string>? imported) => (_secret, _imported) = (secret, imported);
+
+    /// <summary>Whether missing keys are derived, so that they are the same at every start.</summary>
+    internal bool Derives => _seed is not null || _secret is not null;
 
     /// <summary>The file of an account's key, or null when keys are not kept.</summary>
     public string? AccountFile(string name) => FileOf(name, AccountPurpose);
@@ -56,7 +66,7 @@ public sealed class KeyRing
             return known;
         if (CanDraw(name, AccountPurpose) && isKnown(Ed25519Account.FromSeed(Draw(name, AccountPurpose)).Address))
             return Account(name);
-        throw new KeyMissingException(AccountFile(name), name);
+        throw Missing(name, AccountPurpose);
     }
 
     /// <summary>The BLS key with which the storage node of this name signs protocol messages; it is made when there is none.</summary>
@@ -82,7 +92,7 @@ public sealed class KeyRing
             return known;
         if (CanDraw(node, ProtocolPurpose) && isKnown(BlsSecretKey.FromSeed(Draw(node, ProtocolPurpose)).PublicKey))
             return Protocol(node);
-        throw new KeyMissingException(FileOf(node, ProtocolPurpose), node);
+        throw Missing(node, ProtocolPurpose);
     }
 
     /// <summary>
@@ -91,11 +101,10 @@ public sealed class KeyRing
     /// <exception cref="InvalidDataException">The file does not hold a network key.</exception>
     public NetworkKey Network(string node)
     {
-        string? file = FileOf(node, NetworkPurpose);
-        if (file is null || Read(file) is not { } pem)
+        if (Find($"{node}.{NetworkPurpose}.key") is not (string file, string pem))
         {
             NetworkKey key = NetworkKey.FromSeed(Draw(node, NetworkPurpose));
-            Keep(file, key.ToPem());
+            Keep(FileOf(node, NetworkPurpose), key.ToPem());
             return key;
         }
 
@@ -116,7 +125,7 @@ public sealed class KeyRing
     /// <exception cref="InvalidDataException">The file does not hold an account's key.</exception>
     public byte[] Buckets()
     {
-        if (BucketsFile is { } file && Read(file) is { } text)
+        if (Find($"{BucketsName}.key") is (string file, string text))
             return DecodeSeed(file, text);
 
         byte[] seed = Draw(BucketsName, BucketsName);
@@ -133,11 +142,11 @@ public sealed class KeyRing
     }
 
     private Ed25519Account? ReadAccount(string name) =>
-        AccountFile(name) is { } file && Read(file) is { } text ? Ed25519Account.FromSeed(DecodeSeed(file, text)) : null;
+        Find($"{name}.{AccountPurpose}.key") is (string file, string text) ? Ed25519Account.FromSeed(DecodeSeed(file, text)) : null;
 
     private BlsSecretKey? ReadProtocol(string node)
     {
-        if (FileOf(node, ProtocolPurpose) is not { } file || Read(file) is not { } text)
+        if (Find($"{node}.{ProtocolPurpose}.key") is not (string file, string text))
             return null;
         try
         {
@@ -149,7 +158,11 @@ public sealed class KeyRing
         }
     }
 
-    private bool CanDraw(string name, string purpose) => _seed is not null || _drawn.ContainsKey((name, purpose));
+    private Exception Missing(string name, string purpose) => _secret is null
+        ? new KeyMissingException(FileOf(name, purpose), name)
+        : new InvalidDataException($"The cluster lacks {name}.{purpose}.key. Import it: walrus cluster import --keys DIR");
+
+    private bool CanDraw(string name, string purpose) => Derives || _drawn.ContainsKey((name, purpose));
 
     private string? FileOf(string name, string purpose) => _folder is null ? null : Path.Combine(_folder, $"{name}.{purpose}.key");
 
@@ -157,13 +170,22 @@ public sealed class KeyRing
     {
         if (_drawn.TryGetValue((name, purpose), out byte[]? before))
             return before;
+        if (_secret is not null)
+            return _secret.Derive($"key/{purpose}/{name}", SeedLength);
         byte[] secret = _seed is { } seed
             ? Blake2b256.Hash(Encoding.UTF8.GetBytes($"walrus-cloud/development-key/{seed}/{purpose}/{name}")).ToArray()
             : RandomNumberGenerator.GetBytes(SeedLength);
         return _drawn[(name, purpose)] = secret;
     }
 
-    private static string? Read(string file) => File.Exists(file) ? File.ReadAllText(file).Trim() : null;
+    /// <summary>The path and content of a key file, on disk or imported.</summary>
+    private (string File, string Text)? Find(string fileName)
+    {
+        if (_imported?.GetValueOrDefault(fileName) is { } imported)
+            return (fileName, imported.Trim());
+        string? file = _folder is null ? null : Path.Combine(_folder, fileName);
+        return File.Exists(file) ? (file, File.ReadAllText(file).Trim()) : null;
+    }
 
     private static byte[] DecodeSeed(string file, string text)
     {

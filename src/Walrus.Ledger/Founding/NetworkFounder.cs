@@ -16,7 +16,11 @@ public static class NetworkFounder
     /// <summary>Name of the account that testers are paid from.</summary>
     public const string DevelopmentAccount = "development";
 
-    private const string TreasuryAccount = "treasury";
+    /// <summary>Name of the account that holds what is neither staked nor given to others.</summary>
+    internal const string TreasuryAccount = "treasury";
+
+    // Pays for some 600 terabyte-years at the default price, and is a thirtieth of one shard's stake in a network of 1000 shards.
+    private const ulong S3Balance = 100_000_000_000_000;
     private const ulong GatewayBalance = 1_000_000_000_000_000_000;
     private const ulong SkewOfOneProcessMs = 10;
 
@@ -35,16 +39,18 @@ public static class NetworkFounder
         RequireWebAddresses(plan.NodeUrls);
 
         // All processes with the role s3 need the same one.
-        keys.Buckets();
+        using Ed25519Account s3 = Ed25519Account.FromSeed(keys.Buckets());
         List<GenesisAccount> funded =
             [.. Enumerable.Range(0, plan.Gateways).Select(index => new GenesisAccount(AddressOf(keys, GatewayName(index)), GatewayBalance / (ulong)plan.Gateways))];
+        if (plan.FundsS3)
+            funded.Add(new GenesisAccount(s3.Address, S3Balance));
         if (plan.Development)
             funded.Add(new GenesisAccount(AddressOf(keys, DevelopmentAccount), GenesisDefaults.DevelopmentBalance));
         Genesis genesis = GenesisDefaults.Create(
             plan.Name,
             (ushort)plan.Shards,
             (ulong)plan.Epoch.TotalMilliseconds,
-            [.. plan.NodeUrls.Select((url, index) => Identity(NodeName(index), url, plan, keys))],
+            [.. plan.NodeUrls.Select((url, index) => Identity(index, url, plan, keys))],
             AddressOf(keys, TreasuryAccount),
             funded);
         using Ed25519Account opener = keys.Account(GatewayAccount);
@@ -67,8 +73,9 @@ public static class NetworkFounder
         }
     }
 
-    private static NodeIdentity Identity(string name, Uri url, NetworkPlan plan, KeyRing keys)
+    private static NodeIdentity Identity(int index, Uri url, NetworkPlan plan, KeyRing keys)
     {
+        (string name, long capacity) = plan.Founders?[index] ?? (NodeName(index), plan.Capacity / plan.NodeUrls.Count);
         if (plan.Tls)
             url = new UriBuilder(url) { Scheme = Uri.UriSchemeHttps }.Uri;
         BlsSecretKey protocol = keys.Protocol(name);
@@ -80,7 +87,7 @@ public static class NetworkFounder
             ProofOfPossession.Prove(protocol, new Epoch(0), account).Bytes,
             plan.Tls ? keys.Network(name).PublicKey : default,
             url.ToString().TrimEnd('/'),
-            (ulong)(plan.Capacity / plan.NodeUrls.Count));
+            (ulong)capacity);
     }
 
     private static Address AddressOf(KeyRing keys, string name)

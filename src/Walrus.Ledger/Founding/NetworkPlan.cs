@@ -30,6 +30,12 @@ public sealed record NetworkPlan
     /// <summary>Whether the nodes get network keys, and with them https URLs.</summary>
     public bool Tls { get; init; }
 
+    /// <summary>The name and capacity of each node; null gives them numbers and equal shares of <see cref="Capacity"/>.</summary>
+    internal IReadOnlyList<(string Name, long Capacity)>? Founders { get; init; }
+
+    /// <summary>Whether the account of S3 starts with funds.</summary>
+    internal bool FundsS3 { get; init; }
+
     /// <summary>Whether there is a funded development account.</summary>
     public required bool Development { get; init; }
 }

@@ -1,0 +1,48 @@
+using Walrus.Client.Founding;
+using Walrus.Storage.Clusters;
+
+namespace Walrus.Cli.Founding;
+
+/// <summary>
+/// Reaches a cluster with a secret through the two variables that its hosts have. They are not options, because other users can see a
+/// command line.
+/// </summary>
+internal static class ClusterAccess
+{
+    private const string DatabaseVariable = "ConnectionStrings__walrusdb";
+    private const string Source = $"Export {ClusterSecret.Variable} and {DatabaseVariable} with the values that the cluster's hosts have.";
+
+    /// <summary>Whether the environment has a cluster's secret.</summary>
+    public static bool IsConfigured => Environment.GetEnvironmentVariable(ClusterSecret.Variable) is not null;
+
+    /// <summary>The founded cluster: <c>Founding.Keys</c> has every key, and <c>Nodes</c> the hosts that have announced themselves.</summary>
+    /// <exception cref="CommandFailedException">It cannot be reached, or is not founded yet.</exception>
+    public static async Task<(SealedFounding Founding, IReadOnlyList<AnnouncedNode> Nodes)> ReadAsync(CancellationToken cancellationToken)
+    {
+        ClusterState state = await UseAsync(registry => registry.ReadAsync(cancellationToken));
+        return (RequireFounded(state), state.Nodes);
+    }
+
+    public static SealedFounding RequireFounded(ClusterState state) =>
+        state.Founding ?? throw new CommandFailedException("The cluster has not been founded yet.", "Run `walrus cluster init`.");
+
+    /// <exception cref="CommandFailedException">A variable is missing or wrong, or the registry refuses.</exception>
+    public static async Task<T> UseAsync<T>(Func<ClusterRegistry, Task<T>> work)
+    {
+        ClusterSecret secret = ClusterSecret.TryParse(Require(ClusterSecret.Variable))
+            ?? throw new CommandFailedException($"{ClusterSecret.Variable} is too weak: expected {ClusterSecret.Expected}.", Source);
+        try
+        {
+            await using ClusterRegistry registry = new(Require(DatabaseVariable), secret);
+            return await work(registry);
+        }
+        catch (ClusterException refused)
+        {
+            throw new CommandFailedException(refused.Problem, refused.Remedy);
+        }
+    }
+
+    private static string Require(string variable) => Environment.GetEnvironmentVariable(variable) is { Length: > 0 } value
+        ? value
+        : throw new CommandFailedException($"{variable} is not set.", Source);
+}

@@ -1,0 +1,130 @@
+using System.Net;
+using System.Text;
+using Walrus.Client.Founding;
+using Walrus.Core.Files;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Ledger.Networks;
+using Walrus.Storage.Clusters;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Clusters;
+
+/// <summary>
+/// Takes a process into a cluster with a secret: it finds its address and its node's name, imports any key files, announces the node, and
+/// waits for the genesis. With <c>--nodes</c> it writes the genesis itself once that many nodes are waiting.
+/// </summary>
+internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, TextWriter console)
+{
+    private const string NameFile = "node-name";
+
+    /// <summary>Adds the name that the node of this data folder had before, if the options give none.</summary>
+    /// <exception cref="OptionException">The folder holds several nodes.</exception>
+    public static ServerOptions RecallName(ServerOptions options)
+    {
+        if (options.HostsOneNode || !options.Roles.HasFlag(ServerRoles.Node) || options.DataFolder is not { } data)
+            return options;
+        if (File.Exists(Path.Combine(data, NameFile)))
+            return options with { NodeName = File.ReadAllText(Path.Combine(data, NameFile)).Trim() };
+        string slivers = StorageFactory.SliverFolder(options);
+        string[] stores = Directory.Exists(slivers) ? Directory.GetDirectories(slivers) : [];
+        return stores.Length <= 1
+            ? options with { NodeName = stores.Select(Path.GetFileName).FirstOrDefault() }
+            : throw new OptionException($"--node-name: {slivers} holds {stores.Length} nodes, and a process with a secret hosts one. Name it.");
+    }
+
+    /// <summary>Returns the options with everything that was found out, and the cluster's genesis and keys.</summary>
+    /// <param name="given">The content of <c>--genesis</c>, which a network with key files has.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async Task<(ServerOptions Options, SealedFounding Founding)> EnterAsync(Genesis? given, CancellationToken cancellationToken)
+    {
+        await using ClusterRegistry registry = new(options.RegistryConnection!, options.ClusterSecret!);
+        await registry.ReadAsync(cancellationToken);
+        await ImportAsync(registry, given, cancellationToken);
+        IPAddress address = options.ClusterAddress ?? await HostAddress.GuessAsync(registry.Host, cancellationToken);
+        ServerOptions found = options with { Bind = options.IsBindGiven ? options.Bind : address };
+        RequireReachable(await registry.ReadAsync(cancellationToken), address);
+
+        AnnouncedNode? node = options.Roles.HasFlag(ServerRoles.Node) ? await AnnounceAsync(registry, found, address, cancellationToken) : null;
+        SealedFounding founding = await WaitAsync(registry, node, address, cancellationToken);
+        if (node is not null)
+            found = found with { NodeName = node.Name, NodeIndex = null, NodePort = PortOf(options), PublicUrl = node.Url };
+        return (found with { ClusterAddress = address }, founding);
+    }
+
+    private static int PortOf(ServerOptions options) => options.NodePort ?? options.NodeBasePort + (options.NodeIndex ?? 0);
+
+    /// <summary>A host that used key files brings them along, so adding the secret to its settings is all that its operator does.</summary>
+    private async Task ImportAsync(ClusterRegistry registry, Genesis? given, CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = new StorageFactory(options).CreateJournal();
+        Genesis? existing = given ?? await LedgerFounding.FindAsync(journal, cancellationToken);
+        if (SealedFounding.FindKeyFiles(options.KeysFolder).Length > 0)
+            await registry.ImportAsync(options.KeysFolder!, existing, cancellationToken);
+        if (existing is null)
+            return;
+        SealedFounding founding = (await registry.ReadAsync(cancellationToken)).Founding ?? throw ClusterRegistry.NotImported;
+        if (NetworkId.Of(founding.Genesis) != NetworkId.Of(existing))
+            throw new OptionException($"{(given is null ? "--journal" : "--genesis")}: the cluster in the database is another network.");
+    }
+
+    private async Task<AnnouncedNode> AnnounceAsync(
+        ClusterRegistry registry, ServerOptions found, IPAddress address, CancellationToken cancellationToken)
+    {
+        int port = PortOf(options);
+        // A node that cannot listen must not become a founder.
+        LocalPorts.RequireFree(new IPEndPoint(found.Bind, port), $"--node-port {port}");
+        string name = options.NodeName ?? (options.NodeIndex is { } index ? NetworkFounder.NodeName(index) : "");
+        Uri url = options.PublicUrl ?? new Uri($"http://{new IPEndPoint(address, port)}");
+        if (options.NodeTls == true)
+            url = new UriBuilder(url) { Scheme = Uri.UriSchemeHttps }.Uri;
+        AnnouncedNode node = await registry.AnnounceAsync(new(name, url, address, ProcessNodes.FindCapacity(options)), cancellationToken);
+        if (options.DataFolder is { } data)
+            Remember(Path.Combine(data, NameFile), node.Name);
+        await console.WriteLineAsync($"node name            {node.Name}");
+        return node;
+    }
+
+    private static void Remember(string file, string name)
+    {
+        if (File.Exists(file) && File.ReadAllText(file).Trim() == name)
+            return;
+        File.Delete(file);
+        DurableFile.Create(file, Encoding.UTF8.GetBytes(name + "\n"));
+    }
+
+    private async Task<SealedFounding> WaitAsync(
+        ClusterRegistry registry, AnnouncedNode? node, IPAddress address, CancellationToken cancellationToken)
+    {
+        ClusterPlan? plan = options.Nodes is { } nodes
+            ? new(nodes, options.Shards ?? ServerOptions.DefaultShards, options.Epoch ?? ServerOptions.DefaultEpoch, options.Dev)
+            : null;
+        for (int shown = -1; ; await Task.Delay(ClusterRegistry.PollInterval, time, cancellationToken))
+        {
+            if (node is not null)
+                await registry.AnnounceAsync(node, cancellationToken);
+            ClusterState state = await (plan is null ? registry.ReadAsync(cancellationToken) : registry.TryFoundAsync(plan, cancellationToken));
+            RequireReachable(state, address);
+            if (state.Founding is { } founding)
+                return founding;
+            if (state.Founders.Count == shown)
+                continue;
+            shown = state.Founders.Count;
+            await console.WriteLineAsync(plan is null
+                ? $"waiting              for `walrus cluster init`; storage nodes so far: {shown}"
+                : $"waiting              for storage nodes: {shown} of {plan.Nodes} have started");
+        }
+    }
+
+    /// <summary>On the database's own machine, the guess is loopback. A founded cluster may be moved there on purpose.</summary>
+    private void RequireReachable(ClusterState state, IPAddress address)
+    {
+        bool isIntended = options.ClusterAddress is not null && state.Founding is not null;
+        if (IPAddress.IsLoopback(address) && !isIntended && state.Remote is { } remote)
+        {
+            throw new OptionException($"--bind: {remote.Name} at {remote.Address} cannot reach this process at {address}. "
+                + "Give the address that this machine has in the cluster's network.");
+        }
+    }
+}

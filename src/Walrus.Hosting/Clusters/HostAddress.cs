@@ -1,0 +1,46 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Walrus.Hosting.Clusters;
+
+/// <summary>Guesses the address at which other hosts reach this one: all of them reach the database, so it is the one on that route.</summary>
+internal static class HostAddress
+{
+    // Connecting a datagram socket only chooses a route. Nothing is sent, so the port does not matter.
+    private const int AnyPort = 5432;
+
+    /// <param name="databaseHosts">The value of Host in a connection string: names, addresses or socket folders, with optional ports.</param>
+    /// <param name="cancellationToken">Ends the name lookup.</param>
+    /// <exception cref="IOException">No host has a route.</exception>
+    public static async Task<IPAddress> GuessAsync(string databaseHosts, CancellationToken cancellationToken)
+    {
+        SocketException? failure = null;
+        foreach (string host in databaseHosts.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (Path.IsPathRooted(host) || host.StartsWith('@'))
+                return IPAddress.Loopback;
+            try
+            {
+                IPAddress database = await ResolveAsync(host, cancellationToken);
+                using Socket probe = new(database.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+                await probe.ConnectAsync(database, AnyPort, cancellationToken);
+                return ((IPEndPoint)probe.LocalEndPoint!).Address;
+            }
+            catch (SocketException unreachable)
+            {
+                failure = unreachable;
+            }
+        }
+
+        throw new IOException($"--bind: cannot tell this machine's address from its route to {databaseHosts}. Give the address.", failure);
+    }
+
+    private static async Task<IPAddress> ResolveAsync(string host, CancellationToken cancellationToken)
+    {
+        if (IPEndPoint.TryParse(host, out IPEndPoint? literal))
+            return literal.Address;
+        IPAddress[] addresses = await Dns.GetHostAddressesAsync(host.Split(':')[0], cancellationToken);
+        // Hosts must agree on one family, and more of them have IPv4.
+        return addresses.MinBy(static address => address.AddressFamily) ?? throw new SocketException((int)SocketError.HostNotFound);
+    }
+}

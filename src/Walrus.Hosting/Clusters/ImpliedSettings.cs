@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Configuration;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Clusters;
+
+/// <summary>The settings of Orleans that a cluster secret implies. Whatever the operator has configured stays.</summary>
+internal static class ImpliedSettings
+{
+    public const string AddressKey = "Orleans:Endpoints:AdvertisedIPAddress";
+
+    private const string SiloPort = "11111";
+    private static readonly string[] Providers = ["Orleans:Clustering", "Orleans:GrainStorage:Default", "Orleans:Reminders"];
+
+    public static void AddTo(IConfigurationManager configuration, ServerOptions options)
+    {
+        if (options.ClusterSecret is null)
+            return;
+        Dictionary<string, string?> implied = new() { [AddressKey] = $"{options.ClusterAddress}", ["Orleans:Endpoints:SiloPort"] = SiloPort };
+        // An operator who chose where the members meet has chosen the other providers too.
+        if (!OrleansDefaults.IsCluster(configuration))
+        {
+            foreach (string section in Providers.Where(section => !configuration.GetSection(section).Exists()))
+            {
+                implied[$"{section}:ProviderType"] = "AdoNet";
+                implied[$"{section}:Invariant"] = "Npgsql";
+                implied[$"{section}:ConnectionName"] = options.PostgresConnection is null ? ServerOptions.S3Name : ServerOptions.PostgresName;
+            }
+        }
+
+        configuration.AddInMemoryCollection([.. implied.Where(setting => string.IsNullOrEmpty(configuration[setting.Key]))]);
+    }
+}

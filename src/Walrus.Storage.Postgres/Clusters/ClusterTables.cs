@@ -1,0 +1,106 @@
+using System.Net;
+using Npgsql;
+using Walrus.Core.Bcs;
+using Walrus.Ledger.Journals;
+using Walrus.Ledger.Networks;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Storage.Clusters;
+
+/// <summary>A storage node as its host describes it to the cluster.</summary>
+/// <param name="Name">Its name, from which its keys derive.</param>
+/// <param name="Url">Where others reach it.</param>
+/// <param name="Address">The address at which its process talks to the others.</param>
+/// <param name="Capacity">Encoded bytes that it can store.</param>
+internal sealed record AnnouncedNode(string Name, Uri Url, IPAddress Address, long Capacity)
+{
+    /// <summary>Whether its host has announced it in the last seconds. Hosts repeat that only until the cluster is founded.</summary>
+    public bool IsWaiting { get; init; }
+
+    /// <summary>Tells hosts with different secrets apart, and reveals nothing about them.</summary>
+    public string Fingerprint { get; init; } = "";
+}
+
+/// <summary>One transaction on the tables of a cluster. It holds a lock, so hosts that start together take turns.</summary>
+internal sealed class ClusterTables(NpgsqlConnection connection, CancellationToken cancellationToken)
+{
+    private const int Version = 1;
+
+    // A process that freezes in its turn holds the others up for seconds only.
+    private const string Lock = """
+        SET LOCAL idle_in_transaction_session_timeout = '15s';
+        SELECT pg_advisory_xact_lock(hashtextextended('walrus cluster', 0))
+        """;
+
+    private static readonly string Create = $"""
+        CREATE SCHEMA IF NOT EXISTS walrus_cluster;
+        CREATE TABLE walrus_cluster.format (version integer NOT NULL);
+        CREATE TABLE walrus_cluster.founding (single boolean PRIMARY KEY DEFAULT true CHECK (single), sealed bytea NOT NULL);
+        CREATE TABLE walrus_cluster.node (
+            name text PRIMARY KEY, url text NOT NULL, address text NOT NULL, capacity bigint NOT NULL,
+            fingerprint text NOT NULL, announced timestamptz NOT NULL);
+        INSERT INTO walrus_cluster.format VALUES ({Version})
+        """;
+
+    /// <summary>Waits for the lock, and creates the tables if they are missing.</summary>
+    public async Task LockAsync()
+    {
+        await ExecuteAsync(Lock);
+        if (await ExecuteAsync("SELECT to_regclass('walrus_cluster.format') IS NULL") is true)
+            await ExecuteAsync(Create);
+        if (await ExecuteAsync("SELECT version FROM walrus_cluster.format") is not Version and var found)
+        {
+            throw new ClusterException(
+                $"The cluster's tables have format {found}, but this release knows only format {Version}.", "Install the newer release.");
+        }
+    }
+
+    public async Task<byte[]?> ReadFoundingAsync() => await ExecuteAsync("SELECT sealed FROM walrus_cluster.founding") as byte[];
+
+    public Task WriteFoundingAsync(byte[] box) => ExecuteAsync(
+        "INSERT INTO walrus_cluster.founding (sealed) VALUES ($1) ON CONFLICT (single) DO UPDATE SET sealed = excluded.sealed", box);
+
+    /// <summary>All announced nodes, with node-2 before node-10.</summary>
+    public async Task<List<AnnouncedNode>> ReadNodesAsync()
+    {
+        await using NpgsqlCommand command = PostgresSchema.Command(connection, """
+            SELECT name, url, address, capacity, fingerprint, announced > clock_timestamp() - interval '10 seconds'
+            FROM walrus_cluster.node ORDER BY length(name), name COLLATE "C"
+            """);
+        await using NpgsqlDataReader row = await command.ExecuteReaderAsync(cancellationToken);
+        List<AnnouncedNode> nodes = [];
+        while (await row.ReadAsync(cancellationToken))
+        {
+            nodes.Add(new AnnouncedNode(row.GetString(0), new Uri(row.GetString(1)), IPAddress.Parse(row.GetString(2)), row.GetInt64(3))
+            {
+                Fingerprint = row.GetString(4),
+                IsWaiting = row.GetBoolean(5),
+            });
+        }
+
+        return nodes;
+    }
+
+    public Task WriteNodeAsync(AnnouncedNode node) => ExecuteAsync(
+        """
+        INSERT INTO walrus_cluster.node VALUES ($1, $2, $3, $4, $5, clock_timestamp())
+        ON CONFLICT (name) DO UPDATE SET (url, address, capacity, fingerprint, announced) = ($2, $3, $4, $5, clock_timestamp())
+        """,
+        node.Name, node.Url.ToString(), node.Address.ToString(), node.Capacity, node.Fingerprint);
+
+    /// <summary>The genesis of the ledger's journal, if this database holds one.</summary>
+    public async Task<Genesis?> ReadLedgerGenesisAsync()
+    {
+        PostgresSchema journal = new(new PostgresJournalOptions().Schema);
+        if (await ExecuteAsync(journal.Exists) is not true)
+            return null;
+        byte[]? first = await ExecuteAsync($"SELECT bytes FROM \"{journal.Name}\".record WHERE position = 0") as byte[];
+        return first is not null && BcsFormat.FromBytes<JournalEntry>(first) is JournalEntry.Founding founding ? founding.Genesis : null;
+    }
+
+    private async Task<object?> ExecuteAsync(string sql, params object[] values)
+    {
+        await using NpgsqlCommand command = PostgresSchema.Command(connection, sql, values);
+        return await command.ExecuteScalarAsync(cancellationToken);
+    }
+}
