@@ -7,31 +7,20 @@ namespace Walrus.Hosting.Options;
 internal sealed class ServerCommand
 {
     private readonly RootCommand _root = new("A Walrus storage network: storage nodes, publisher, aggregator and ledger. Every option is also configuration: Walrus:GatewayPort or Walrus__GatewayPort for --gateway-port.");
-    private readonly Dictionary<Option<string?>, ServerOption> _options = [];
+    private readonly ServerArguments _arguments;
 
     public ServerCommand()
     {
         _root.Subcommands.Add(OpenApiCommand.Create());
         _root.Subcommands.Add(OptionsPage.CreateCommand());
-        foreach (ServerOption option in ServerOption.All)
-        {
-            Option<string?> argument = new($"--{option.Name}")
-            {
-                // A flag may stand alone.
-                Arity = option.Values == ValueFormats.Flag.Expected ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
-                Description = $"{option.Meaning} [{option.Values}; default: {option.Default}]",
-                HelpName = "value",
-            };
-            _root.Options.Add(argument);
-            _options.Add(argument, option);
-        }
+        _arguments = new ServerArguments(_root, isShown: static _ => true);
     }
 
     /// <summary>Runs <paramref name="serve"/> with the values that were given; --help and --version answer by themselves.</summary>
     /// <returns>Exit code: 2 when the command line is wrong.</returns>
     public async Task<int> RunAsync(string[] args, Func<IReadOnlyDictionary<string, string?>, Task<int>> serve)
     {
-        _root.SetAction((result, _) => serve(Given(result)));
+        _root.SetAction((result, _) => serve(_arguments.Given(result)));
         ParseResult parsed = _root.Parse(args);
         if (parsed.Errors.Count > 0)
         {
@@ -41,8 +30,33 @@ internal sealed class ServerCommand
 
         return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
     }
+}
 
-    private Dictionary<string, string?> Given(ParseResult parsed) => _options
+/// <summary>The server's options as the options of a command.</summary>
+internal sealed class ServerArguments
+{
+    private readonly Dictionary<Option<string?>, ServerOption> _options = [];
+
+    /// <summary>Adds all options to the command. Its help lists those that <paramref name="isShown"/> selects.</summary>
+    public ServerArguments(Command command, Func<ServerOption, bool> isShown)
+    {
+        foreach (ServerOption option in ServerOption.All)
+        {
+            Option<string?> argument = new($"--{option.Name}")
+            {
+                // A flag may stand alone.
+                Arity = option.Values == ValueFormats.Flag.Expected ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
+                Description = $"{option.Meaning} [{option.Values}; default: {option.Default}]",
+                HelpName = "value",
+                Hidden = !isShown(option),
+            };
+            command.Options.Add(argument);
+            _options.Add(argument, option);
+        }
+    }
+
+    /// <summary>The values on the command line, by their configuration keys.</summary>
+    public Dictionary<string, string?> Given(ParseResult parsed) => _options
         .Where(pair => parsed.GetResult(pair.Key) is { Implicit: false })
         .ToDictionary(static pair => pair.Value.Key, pair => (string?)(parsed.GetValue(pair.Key) ?? "true"));
 }

@@ -5,6 +5,7 @@ using Walrus.Core.Signatures;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Clusters;
+using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
@@ -33,6 +34,7 @@ public sealed class ServerProcess : IAsyncDisposable
     private readonly ICheckpointStore _checkpoints;
     private readonly SocketTransport _transport = new();
     private ProcessNodes? _nodes;
+    private IAsyncDisposable? _inUse;
     private ILedgerEventLog _events = new MemoryEventLog();
 
     private ServerProcess(ServerOptions options, KeyRing keys, ILedgerJournal journal, Genesis? given, HttpClient? remote)
@@ -98,6 +100,8 @@ public sealed class ServerProcess : IAsyncDisposable
         await _checkpoints.DisposeAsync();
         await _events.DisposeAsync();
         await _journal.DisposeAsync();
+        if (_inUse is not null)
+            await _inUse.DisposeAsync();
         _remote?.Dispose();
         _transport.Dispose();
         if (Parts?.S3 is { IsTemporary: true, Options.Folder: string names } && Directory.Exists(names))
@@ -107,6 +111,8 @@ public sealed class ServerProcess : IAsyncDisposable
     private async Task OpenAsync(TimeProvider time, bool ledgerWasRestored, CancellationToken cancellationToken)
     {
         Genesis genesis = _remote is null ? await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken) : _given!;
+        if (LedgerStore.Of(_options) is AzureLedgerStore azure)
+            _inUse = await azure.MarkInUseAsync(time);
         MemberKeys members = new(_keys, genesis);
         ProcessGateway gateway = new(_options, members);
         _nodes = new ProcessNodes(_options, genesis, members, ledgerWasRestored);

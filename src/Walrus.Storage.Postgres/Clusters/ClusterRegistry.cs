@@ -137,6 +137,16 @@ internal sealed class ClusterRegistry : IAsyncDisposable
         },
         cancellationToken);
 
+    /// <summary>Puts the founding of a backup back. An existing one stays, because it may have more keys.</summary>
+    public Task<SealedFounding> RestoreAsync(SealedFounding founding, CancellationToken cancellationToken) => TransactAsync(
+        async (tables, state) =>
+        {
+            if (state.Founding is null)
+                await tables.WriteFoundingAsync(founding.Seal());
+            return state.Founding ?? founding;
+        },
+        cancellationToken);
+
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
 
     private static string ChooseName(Uri url, ClusterState state)
