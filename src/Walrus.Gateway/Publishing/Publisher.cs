@@ -150,24 +150,30 @@ internal sealed partial class Publisher(
 
     private async Task<StoreStep?> RegisterAsync(StoreTicket store, StoreStep.Register step, PaymentFence fence)
     {
-        (VerifiedBlobMetadata metadata, StoreRequest request) = (store.Metadata, store.Request);
-        TransactionBuilder commands = new();
-        ObjectArgument space = step.Space ?? default(ObjectArgument);
-        if (step.Space is null)
-            commands.Add(new ReserveSpace(store.EncodedLength, request.Epochs), out space);
-        commands.Add(
-            new RegisterBlob(space, store.Blob, metadata.Metadata.ComputeRoot(), (ulong)metadata.UnencodedLength, (byte)EncodingType.RS2, Deletable: !request.Permanent),
-            out ObjectArgument registered);
-        // A retry has to find the registration by its key, even if the upload fails.
-        if (request.Key is not null)
-            commands.Add(new ReplaceAttributes(registered, request.Attributes));
-        if (await PayAsync(commands, fence) is not { } effects)
+        (VerifiedBlobMetadata metadata, StoreRequest request, ulong size) = (store.Metadata, store.Request, store.EncodedLength);
+        TransactionEffects? effects = await (request.Space?.UseAsync(size, RegisterInAsync) ?? RegisterAsPlannedAsync());
+        if (effects is null)
             return null;
         // The blob wraps the reservation, so it is the last object created.
         return new StoreStep.Certify(
             effects.Created[^1],
-            step.Space is null ? new ResourceOperation.FromScratch(store.EncodedLength, request.Epochs) : new ResourceOperation.ReuseStorage(store.EncodedLength),
+            step.Space is null ? new ResourceOperation.FromScratch(size, request.Epochs) : new ResourceOperation.ReuseStorage(size),
             effects.Cost.Storage + effects.Cost.Write);
+
+        Task<TransactionEffects?> RegisterAsPlannedAsync() => step.Space is { } owned
+            ? RegisterInAsync(new TransactionBuilder(), owned)
+            : RegisterInAsync(new TransactionBuilder().Add(new ReserveSpace(size, request.Epochs), out ObjectArgument bought), bought);
+
+        Task<TransactionEffects?> RegisterInAsync(TransactionBuilder commands, ObjectArgument space)
+        {
+            (Bytes32 root, ulong length) = (metadata.Metadata.ComputeRoot(), (ulong)metadata.UnencodedLength);
+            RegisterBlob register = new(space, store.Blob, root, length, (byte)EncodingType.RS2, Deletable: !request.Permanent);
+            commands.Add(register, out ObjectArgument registered);
+            // A retry has to find the registration by its key, even if the upload fails.
+            if (request.Key is not null)
+                commands.Add(new ReplaceAttributes(registered, request.Attributes));
+            return PayAsync(commands, fence);
+        }
     }
 
     /// <summary>Null if another gateway has paid since the plan. Not cancellable: the next leader should find the payment on the ledger.</summary>

@@ -5,8 +5,16 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 using Walrus.Ledger.Blobs;
+using Walrus.Ledger.Transactions;
 
 namespace Walrus.Gateway.Publishing;
+
+/// <summary>Finds space for a blob that is about to be registered.</summary>
+internal interface ISpaceSource
+{
+    /// <summary>Calls <paramref name="register"/> with commands that make a reservation of this size, until it succeeds.</summary>
+    Task<T> UseAsync<T>(ulong size, Func<TransactionBuilder, ObjectArgument, Task<T>> register);
+}
 
 /// <summary>The parameters of a store (HTTP API 5.1).</summary>
 internal sealed record StoreRequest
@@ -32,6 +40,9 @@ internal sealed record StoreRequest
 
     /// <summary>Use storage and registered blobs that the publisher's account owns.</summary>
     public required bool ReuseResources { get; init; }
+
+    /// <summary>Provides the reservation for a new blob object; null buys one.</summary>
+    public ISpaceSource? Space { get; init; }
 
     /// <summary>Attributes that the new blob object gets.</summary>
     public BlobAttributes Attributes { get; init; } = BlobAttributes.Empty;
