@@ -1,6 +1,6 @@
 namespace Walrus.S3;
 
-/// <summary>Ends a request with one of S3's error codes. Throw it where the reason is known; <see cref="S3Api"/> sends it.</summary>
+/// <summary>Ends a request with one of S3's error codes. Throw it where the reason is known.</summary>
 internal sealed class S3Exception(int status, string code, string message) : Exception(message)
 {
     public int Status => status;
@@ -12,7 +12,8 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
 
     public static S3Exception InvalidArgument(string message) => new(400, nameof(InvalidArgument), message);
 
-    public static S3Exception InvalidValue(string name, string? value, string expected) => InvalidArgument($"Invalid value '{value}' for {name}: expected {expected}.");
+    public static S3Exception InvalidValue(string name, string? value, string expected) =>
+        InvalidArgument($"Invalid value '{value}' for {name}: expected {expected}.");
 
     public static S3Exception InvalidRequest(string message) => new(400, nameof(InvalidRequest), message);
 
@@ -24,9 +25,13 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
 
     public static S3Exception NoSuchKey(string key) => new(404, nameof(NoSuchKey), $"The key '{key}' does not exist.");
 
-    public static S3Exception PreconditionFailed(string condition) => new(412, nameof(PreconditionFailed), $"The condition {condition} does not hold.");
+    public static S3Exception PreconditionFailed(string condition) =>
+        new(412, nameof(PreconditionFailed), $"The condition {condition} does not hold.");
 
-    public static S3Exception NotImplemented(string feature) => new(501, nameof(NotImplemented), $"This server does not implement {feature}.");
+    public static S3Exception NotImplemented(string feature) =>
+        new(501, nameof(NotImplemented), $"This server does not implement {feature}.");
+
+    public static S3Exception QuotaExceeded(string message) => new(403, nameof(QuotaExceeded), message);
 
     /// <summary>Every SDK repeats the request.</summary>
     public static S3Exception SlowDown(string cause) => new(503, nameof(SlowDown), $"{cause} Please try again.");

@@ -6,7 +6,7 @@ namespace Walrus.S3;
 /// <summary>The instruments of the S3 interface. docs/reference/metrics.md describes them.</summary>
 internal sealed class S3Metrics
 {
-    private readonly Counter<long> _requests, _chores;
+    private readonly Counter<long> _requests, _tasks;
     private readonly Histogram<double> _duration;
     private readonly Gauge<double> _fundedEpochs, _fundedTime, _unsavedTime;
     private readonly Gauge<long> _waitingFiles;
@@ -16,10 +16,13 @@ internal sealed class S3Metrics
         Meter meter = meters.Create(WalrusTelemetry.Name);
         _requests = meter.CreateCounter<long>("walrus.s3.requests", "{request}", "S3 requests, by operation and status.");
         _duration = meters.CreateDuration("walrus.s3.requests.duration", "Time until an S3 request was answered, by operation.");
-        _chores = meter.CreateCounter<long>("walrus.s3.chores", "{item}", "Files, blobs and snapshots that the keepers have handled, by chore and result.");
-        _fundedEpochs = meter.CreateGauge<double>("walrus.s3.funded.epochs", "{epoch}", "Epochs for which the S3 account can pay for its blobs.");
+        _tasks = meter.CreateCounter<long>(
+            "walrus.s3.chores", "{item}", "Files, blobs and snapshots that maintenance has handled, by chore and result.");
+        _fundedEpochs = meter.CreateGauge<double>(
+            "walrus.s3.funded.epochs", "{epoch}", "Epochs for which the S3 account can pay for its blobs.");
         _fundedTime = meter.CreateGauge<double>("walrus.s3.funded.time", "s", "The same as a time.");
-        _unsavedTime = meter.CreateGauge<double>("walrus.s3.unsaved.time", "s", "Age of the last snapshot of the names, or 0 if nothing has changed since.");
+        _unsavedTime = meter.CreateGauge<double>(
+            "walrus.s3.unsaved.time", "s", "Age of the last snapshot of the names, or 0 if nothing has changed since.");
         _waitingFiles = meter.CreateGauge<long>("walrus.s3.waiting.files", "{file}", "Small files that only the database holds.");
     }
 
@@ -30,7 +33,7 @@ internal sealed class S3Metrics
         _duration.Record(duration.TotalSeconds, name);
     }
 
-    public void CountChore(string chore, string result, long items) => _chores.Add(items, new("chore", chore), new("result", result));
+    public void CountTask(string task, string result, long items) => _tasks.Add(items, new("chore", task), new("result", result));
 
     public void RecordAccount(double fundedEpochs, TimeSpan epoch, TimeSpan unsaved, long waitingFiles)
     {

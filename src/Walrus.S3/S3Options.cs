@@ -1,6 +1,6 @@
 using Walrus.Gateway;
 using Walrus.Ledger.Accounts;
-using Walrus.S3.Signing;
+using Walrus.S3.Model;
 
 namespace Walrus.S3;
 
@@ -30,6 +30,10 @@ public sealed record S3Credentials(string AccessKey, string SecretKey)
 {
     /// <summary>The id alone, so that no log shows the secret.</summary>
     public override string ToString() => AccessKey;
+
+    /// <summary>Turns 32 random bytes into a key with Amazon's lengths, and without characters that a shell or a URL must escape.</summary>
+    internal static S3Credentials FromRandom(byte[] random) =>
+        new($"WK{Convert.ToHexString(random, 0, 9)}", Convert.ToHexStringLower(random, 12, 20));
 }
 
 /// <summary>The settings, with the key and the places that the process opened for S3.</summary>
@@ -51,6 +55,12 @@ internal sealed class S3Options
 
     /// <summary>The development account, which funds that of S3; null if the operator does.</summary>
     public Ed25519Account? Sponsor { get; init; }
+
+    /// <summary>False if the catalog ends with the process anyway.</summary>
+    public bool SavesAtStop { get; init; }
+
+    /// <summary>Once the database holds this much of small files, further ones go to the network before they are acknowledged.</summary>
+    public long MaxPendingBytes { get; set; } = 1L << 30;
 
     public S3Credentials RootKey => field ??= Settings.RootKey ?? Key.DeriveRootKey();
 }

@@ -82,7 +82,7 @@ public sealed class WalrusNetwork : IAsyncDisposable
                 Shards = options.Shards,
                 Epoch = options.Epoch,
                 NodeUrls = [.. Enumerable.Range(0, options.Nodes).Select(UrlOf)],
-                Capacity = 1L << 40,
+                Capacity = options.NodeCapacity,
                 OneProcess = true,
                 Development = true,
             },

@@ -45,6 +45,9 @@ public sealed record WalrusNetworkOptions
     /// <summary>Settings of the S3 interface.</summary>
     public S3Settings S3 { get; init; } = new();
 
+    /// <summary>The encoded bytes that each node offers.</summary>
+    internal long NodeCapacity { get; init; } = 1L << 40;
+
     /// <summary>A PostgreSQL database for its names, instead of SQLite.</summary>
     internal string? S3Connection { get; init; }
 

@@ -8,7 +8,8 @@ using Walrus.Client.Founding;
 using Walrus.Gateway;
 using Walrus.Hosting.S3;
 using Walrus.S3;
-using Walrus.S3.Signing;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol;
 
 namespace Walrus.Testing;
 

@@ -22,12 +22,14 @@ public sealed class Networks : IAsyncDisposable
     public PostgresServer Postgres { get; } = new();
 
     /// <summary>With 10 shards, a quilt holds six files and a blob 1.8 MB.</summary>
-    public async Task<WalrusNetwork> StartAsync(Database database, TimeSpan? epoch = null) => await WalrusNetwork.StartAsync(new()
-    {
-        Nodes = 4,
-        Epoch = epoch ?? TimeSpan.FromDays(30),
-        S3Connection = database == Database.Postgres ? await Postgres.CreateDatabaseAsync(NewName()) : null,
-    });
+    public async Task<WalrusNetwork> StartAsync(Database database, TimeSpan? epoch = null, long nodeCapacity = 1L << 30) =>
+        await WalrusNetwork.StartAsync(new()
+        {
+            Nodes = 4,
+            Epoch = epoch ?? TimeSpan.FromDays(30),
+            NodeCapacity = nodeCapacity,
+            S3Connection = database == Database.Postgres ? await Postgres.CreateDatabaseAsync(NewName()) : null,
+        });
 
     public async Task<TestBucket> CreateBucketAsync(Database database = Database.Sqlite, bool isPublic = false) =>
         await TestBucket.CreateAsync(await _shared[database].Value, NewName(), isPublic);

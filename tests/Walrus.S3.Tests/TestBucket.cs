@@ -6,10 +6,11 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
+using Walrus.Grains.Health;
 using Walrus.Ledger.Objects;
-using Walrus.S3.Addressing;
-using Walrus.S3.Extents;
-using Walrus.S3.Names;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Protocol.Requests;
 using Walrus.Testing;
 
 namespace Walrus.S3.Tests;
@@ -94,6 +95,19 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
     /// <summary>The blob objects of the S3 account on the ledger: its snapshots, or all others.</summary>
     internal BlobObject[] OwnedBlobs(bool snapshots = false) =>
         [.. Service<BlobAccount>().ListBlobs().SelectMany(static page => page).Where(blob => blob.Attributes?.Find("s3-snapshot") is not null == snapshots)];
+
+    /// <summary>The names of S3's problems in <c>/health</c>.</summary>
+    internal string[] Problems() =>
+        [.. Service<HealthBoard>().Check().Select(static active => active.Problem.Name).Where(static name => name is ['s', '3', ..]).Order()];
+
+    /// <summary>The keys that <c>walrus s3 verify</c> names, each with "lost" or "at risk".</summary>
+    internal async Task<string[]> VerifyAsync()
+    {
+        string[] lines = (await GetAsync("/_walrus/verify")).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        S3VerifiedBody[] pages = [.. lines.Select(static line => JsonSerializer.Deserialize(line, S3Json.Default.S3VerifiedBody)!)];
+        Assert.True(pages[^1].IsComplete);
+        return [.. pages.SelectMany(static page => page.Findings).Select(static found => $"{found.Key} {(found.IsLost ? "lost" : "at risk")}")];
+    }
 
     /// <summary>Lets time pass in steps, as it does for a keeper that is woken often.</summary>
     public async Task WaitAsync(int minutes)

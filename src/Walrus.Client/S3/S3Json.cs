@@ -18,9 +18,16 @@ internal sealed record S3PlacementBody(string[] BlobIds, long? EndEpoch, bool Is
 /// <summary>The answer of <c>POST /_walrus/snapshot</c> and <c>POST /_walrus/restore</c>.</summary>
 internal sealed record S3SnapshotBody(DateTimeOffset Taken, long Buckets, long Objects);
 
+/// <summary>A key, or one of its open uploads, whose bytes are lost or at risk.</summary>
+internal sealed record S3FindingBody(string Bucket, string Key, string? UploadId, bool IsLost, string? BlobId, string Reason);
+
+/// <summary>One line of <c>GET /_walrus/verify</c>: the number of keys that it covers, and those among them that are in trouble.</summary>
+internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false);
+
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(S3KeyBody[]))]
 [JsonSerializable(typeof(S3StatusBody))]
 [JsonSerializable(typeof(S3PlacementBody))]
 [JsonSerializable(typeof(S3SnapshotBody))]
+[JsonSerializable(typeof(S3VerifiedBody))]
 internal sealed partial class S3Json : JsonSerializerContext;

@@ -11,10 +11,13 @@ using Microsoft.Extensions.Hosting;
 using OpenTelemetry.Metrics;
 using Walrus.Core.Files;
 using Walrus.Gateway.Development;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Process;
 using Walrus.Hosting.Transport;
-using Walrus.S3;
+using Walrus.S3.Protocol;
+using Walrus.S3.Protocol.Endpoints;
 
 namespace Walrus.Hosting.S3;
 
@@ -116,7 +119,12 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         }
 
         // S3's services are created by the first request, not during the start.
-        application.Run(http => services.GetRequiredService<S3Api>().HandleAsync(http));
+        HealthAnswer health = new ProcessHealth(services.GetRequiredService<HealthBoard>(), ListenerRoles.S3).AnswerAsync;
+        application.Run(http =>
+        {
+            http.Features.Set(health);
+            return services.GetRequiredService<S3Api>().HandleAsync(http);
+        });
         return application;
     }
 }

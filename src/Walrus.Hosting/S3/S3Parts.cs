@@ -5,7 +5,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Ledger.Accounts;
 using Walrus.S3;
-using Walrus.S3.Signing;
+using Walrus.S3.Model;
 
 namespace Walrus.Hosting.S3;
 
@@ -55,6 +55,7 @@ internal sealed record S3Parts(S3Options Options, IPEndPoint? Endpoint = null)
                 PostgresConnection = postgres,
                 SpoolFolder = spoolFolder,
                 Sponsor = sponsor,
+                SavesAtStop = !isTemporary,
             };
             return (new S3Parts(opened, new IPEndPoint(options.Bind, options.S3Port ?? ServerOptions.DefaultS3Port))
             {

@@ -1,6 +1,4 @@
-using Walrus.S3.Buckets;
-using Walrus.S3.Names;
-using Walrus.S3.Objects;
+using Walrus.S3.Catalog;
 using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Listing;
@@ -30,10 +28,10 @@ public sealed class ListingTests(Networks networks)
 
     private static async Task SeedAsync(TestBucket bucket, string[] keys)
     {
-        NameDatabase names = bucket.Service<NameDatabase>();
+        CatalogDatabase names = bucket.Service<CatalogDatabase>();
         long id = (await names.ReadAsync(db => db.GetBucketAsync(bucket.Name))).Id;
         string quote = bucket.Service<ISqlEngine>() is SqliteEngine ? "x'" : @"'\x";
         await names.WriteAsync(db => db.RunScriptAsync($"INSERT INTO object (id, bucket, {ObjectTable.SummaryColumns}, headers, parts) VALUES " + string.Join(
-            ',', keys.Select(key => $"({db.NewId()}, {id}, {quote}{Convert.ToHexString(key.ToUtf8())}', 0, 0, '', 'MD5', '', '', {quote}')"))));
+            ',', keys.Select((key, index) => $"({1_000_000 + index}, {id}, {quote}{Convert.ToHexString(key.ToUtf8())}', 0, 0, '', 'MD5', '', '', {quote}')"))), CancellationToken.None);
     }
 }

@@ -1,0 +1,181 @@
+using System.Data.Common;
+using Walrus.Core.Identifiers;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>A blob that is gone but still has live bytes is lost.</summary>
+internal enum BlobState { Kept, Deleting, Gone }
+
+/// <summary>A blob object of the account. <c>IsExposed</c> marks a public quilt with deleted files whose purge is not scheduled yet.</summary>
+internal sealed record BlobRow(long Id, ObjectId Object, long EndEpoch, long Live, BlobState State, bool IsExposed);
+
+/// <summary>The blobs of a bucket that are alive, the storage units that they cost, and its files that wait for a quilt.</summary>
+internal sealed record BucketUsage(long Blobs = 0, long Units = 0, long LostBlobs = 0, long PendingFiles = 0, long PendingBytes = 0)
+{
+    public static BucketUsage Sum(IEnumerable<BucketUsage> all) => all.Aggregate(new BucketUsage(), static (sum, next) => new BucketUsage(
+        sum.Blobs + next.Blobs, sum.Units + next.Units, sum.LostBlobs + next.LostBlobs, sum.PendingFiles + next.PendingFiles,
+        sum.PendingBytes + next.PendingBytes));
+}
+
+/// <summary>
+/// The table <c>blob</c>: one row for each blob object of the account, with the bytes that extents still use. Stores and maintenance
+/// meet at the column <c>state</c>: a blob is marked before it is deleted, and a store cannot claim a marked one.
+/// </summary>
+internal static class BlobTable
+{
+    /// <summary>The bucket of snapshots, and of blobs that no store has claimed.</summary>
+    public const long NoBucket = 0;
+
+    private const string Kept = "0", Deleting = "1", Gone = "2";
+
+    private const string Insert = $"""
+        INSERT INTO blob (id, bucket, object_id, blob_id, units, end_epoch, size, live, touched, state)
+        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, {Kept}) ON CONFLICT (object_id) DO
+        """;
+
+    // Each of these repeats the condition of a partial index. A blob without live bytes that was never released belongs to an upload.
+    private const string IsEnding = $"state = {Kept} AND size > 0 AND end_epoch <= $1 AND (live > 0 OR released = 0)";
+    private const string IsMostlyDead = $"2 * live <= size AND 2 * live < size AND live > 0 AND state = {Kept}";
+    private const string IsPurging = $"purge_at IS NOT NULL AND live > 0 AND live < size AND state = {Kept}";
+    private const string IsDead = $"2 * live <= size AND live = 0 AND state <> {Gone}";
+
+    /// <summary>Adds live bytes to a blob, and restarts its grace period. Returns its row's id.</summary>
+    public static async Task<long> ClaimBlobAsync(this SqlSession db, long bucket, Placement placement, long bytes)
+    {
+        long id = await db.NumberAsync(
+            $"{Insert} UPDATE SET bucket = $2, size = $7, live = blob.live + $8, touched = $9 WHERE blob.state = {Kept} RETURNING id",
+            await db.ToRowAsync(bucket, placement, bytes));
+        return id > 0 ? id : throw S3Exception.SlowDown("The upload stalled for so long that its first bytes were cleaned up.");
+    }
+
+    /// <summary>Starts the grace period of a blob that has no row.</summary>
+    public static async Task NoteStrayBlobAsync(this SqlSession db, Placement stray) =>
+        db.Execute($"{Insert} NOTHING", await db.ToRowAsync(NoBucket, stray, live: 0));
+
+    public static void ReleaseBlob(this SqlSession db, long blob, long bytes) =>
+        db.Execute("UPDATE blob SET live = live - $2, touched = $3, released = 1 WHERE id = $1", blob, bytes, db.Now);
+
+    /// <summary>Makes exactly these blobs of snapshots alive.</summary>
+    public static async Task KeepSnapshotsAsync(this SqlSession db, IReadOnlyCollection<Placement> needed)
+    {
+        List<(long Id, ObjectId Object, long Live)> alive = await db.QueryAsync(
+            $"SELECT id, object_id, live FROM blob WHERE state = {Kept} AND size > 0 AND bucket = $1 AND live > 0",
+            static row => (row.GetInt64(0), row.GetObjectId(1), row.GetInt64(2)), NoBucket);
+        foreach ((long id, _, long live) in alive.ExceptBy(needed.Select(static blob => blob.Location.Object), static row => row.Object))
+            db.ReleaseBlob(id, live);
+        foreach (Placement blob in needed.ExceptBy(alive.Select(static row => row.Object), static blob => blob.Location.Object))
+        {
+            db.Execute(
+                $"{Insert} UPDATE SET size = $7, live = $8, touched = $9 WHERE blob.state = {Kept}",
+                await db.ToRowAsync(NoBucket, blob, blob.BlobBytes));
+        }
+    }
+
+    /// <summary>The buckets that may have a task due. A deleted one is among them while copies still use its blobs.</summary>
+    public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, Epoch endingBy, TimeSpan settling, TimeSpan grace) =>
+        db.QueryAsync(
+            $"""
+            SELECT bucket FROM blob WHERE {IsEnding}
+            UNION SELECT bucket FROM extent WHERE blob IS NULL AND created <= $2
+            UNION SELECT bucket FROM blob WHERE {IsMostlyDead} AND touched <= $2
+            UNION SELECT bucket FROM blob WHERE {IsDead} AND touched <= $3
+            UNION SELECT bucket FROM blob WHERE {IsPurging} AND purge_at <= $4
+            """,
+            static row => row.GetInt64(0), endingBy, db.Now - settling, db.Now - grace, db.Now);
+
+    public static Task<List<ObjectId>> FindEndingBlobsAsync(this SqlSession db, long bucket, Epoch endingBy, int limit) => db.QueryAsync(
+        $"SELECT object_id FROM blob WHERE {IsEnding} AND bucket = $2 ORDER BY end_epoch LIMIT $3", ReadObjectId, endingBy, bucket, limit);
+
+    /// <summary>Quilts that are mostly dead or due to be purged. The choice is random, so that unreadable ones block no others.</summary>
+    public static Task<List<long>> FindQuiltsToRewriteAsync(this SqlSession db, long bucket, TimeSpan settling, int limit) => db.QueryAsync(
+        $"""
+        SELECT id FROM (
+            SELECT id FROM blob WHERE {IsMostlyDead} AND bucket = $1 AND touched <= $2
+            UNION SELECT id FROM blob WHERE {IsPurging} AND bucket = $1 AND purge_at <= $3) due
+        ORDER BY random() LIMIT $4
+        """,
+        static row => row.GetInt64(0), bucket, db.Now - settling, db.Now, limit);
+
+    /// <summary>Blobs of a bucket that nothing has named for the grace period.</summary>
+    public static Task<List<long>> FindDeadBlobsAsync(this SqlSession db, long bucket, TimeSpan grace, int limit) =>
+        db.FindDeletableAsync("bucket = $2 AND touched <= $3", limit, bucket, db.Now - grace);
+
+    /// <summary>Blobs of any bucket that have lost their last name, however lately. No upload is waiting to claim these.</summary>
+    public static Task<List<long>> FindReleasedBlobsAsync(this SqlSession db, bool evenInSnapshot, int limit) => evenInSnapshot
+        ? db.QueryAsync($"SELECT id FROM blob WHERE {IsDead} AND released = 1 LIMIT $1", static row => row.GetInt64(0), limit)
+        : db.FindDeletableAsync("released = 1", limit);
+
+    /// <summary>Marks those of the blobs that no store has claimed since, and returns their objects.</summary>
+    public static Task<List<ObjectId>> MarkDeletingAsync(this SqlSession db, List<long> ids, DateTimeOffset untouchedSince) => db.QueryAsync(
+        $"""
+        UPDATE blob SET state = {Deleting}
+        WHERE id {db.InList} AND live = 0 AND state <> {Gone} AND touched <= $2 RETURNING object_id
+        """,
+        ReadObjectId, ids.ToArray(), untouchedSince);
+
+    /// <summary>The row stays for a while, so that a stalled upload cannot claim the blob. Returns the bytes that objects still need.</summary>
+    public static Task<long> MarkGoneAsync(this SqlSession db, ObjectId id) =>
+        db.NumberAsync($"UPDATE blob SET state = {Gone}, touched = $2 WHERE object_id = $1 RETURNING live", id, db.Now);
+
+    /// <summary>The ledger has a blob that was marked as gone. It is kept if objects need it, and deleted otherwise.</summary>
+    public static void Revive(this SqlSession db, ObjectId id) => db.Execute(
+        $"UPDATE blob SET state = CASE WHEN live > 0 THEN {Kept} ELSE {Deleting} END WHERE object_id = $1 AND state = {Gone}", id);
+
+    public static void SetEndEpoch(this SqlSession db, ObjectId id, Epoch end) =>
+        db.Execute("UPDATE blob SET end_epoch = $2 WHERE object_id = $1", id, end);
+
+    public static void SchedulePurge(this SqlSession db, long id, TimeSpan delay) =>
+        db.Execute("UPDATE blob SET purge_at = $2 WHERE id = $1 AND purge_at IS NULL", id, db.Now + delay);
+
+    public static void ForgetGoneBlobs(this SqlSession db, TimeSpan retention) =>
+        db.Execute($"DELETE FROM blob WHERE 2 * live <= size AND live = 0 AND state = {Gone} AND touched <= $1", db.Now - retention);
+
+    public static Task<List<BlobRow>> ScanBlobsAsync(this SqlSession db, long after, int limit) => db.QueryAsync(
+        """
+        SELECT id, object_id, end_epoch, live, state, CASE WHEN purge_at IS NULL AND live > 0 AND live < size
+            THEN (SELECT 1 FROM (SELECT sealed_key FROM extent WHERE blob IS NOT NULL AND blob = l.id LIMIT 1) e WHERE sealed_key IS NULL) END
+        FROM blob l WHERE id > $1 ORDER BY id LIMIT $2
+        """,
+        static row => new BlobRow(
+            row.GetInt64(0), row.GetObjectId(1), row.GetInt64(2), row.GetInt64(3), (BlobState)row.GetInt64(4), !row.IsDBNull(5)),
+        after, limit);
+
+    public static Task<List<ObjectId>> ListBlobObjectsAsync(this SqlSession db, ObjectId first, ObjectId last) =>
+        db.QueryAsync("SELECT object_id FROM blob WHERE object_id BETWEEN $1 AND $2", ReadObjectId, first, last);
+
+    /// <summary>The usage of each bucket, by its id.</summary>
+    public static async Task<Dictionary<long, BucketUsage>> MeasureUsageAsync(this SqlSession db)
+    {
+        List<(long Bucket, BucketUsage Usage)> rows = await db.QueryAsync(
+            $"""
+            SELECT bucket, count(*), sum(units), 0, 0, 0 FROM blob WHERE live > 0 AND state = {Kept} GROUP BY bucket
+            UNION ALL SELECT bucket, 0, 0, count(*), 0, 0 FROM blob WHERE live > 0 AND state = {Gone} AND bucket <> $1 GROUP BY bucket
+            UNION ALL SELECT bucket, 0, 0, 0, count(*), sum(length) FROM extent WHERE blob IS NULL GROUP BY bucket
+            """,
+            static row => (row.GetInt64(0), new BucketUsage(row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4), row.GetInt64(5))),
+            NoBucket);
+        return rows.GroupBy(static row => row.Bucket, static row => row.Usage).ToDictionary(static bucket => bucket.Key, BucketUsage.Sum);
+    }
+
+    /// <summary>
+    /// The last snapshot must not need the blob. One that is still in the table of changes was alive for all that snapshot knows,
+    /// unless it is younger than the snapshot.
+    /// </summary>
+    private static Task<List<long>> FindDeletableAsync(this SqlSession db, string condition, params object?[] values) => db.QueryAsync(
+        $"""
+        SELECT id FROM blob WHERE {IsDead} AND {condition} EXCEPT SELECT row_id FROM change
+        UNION SELECT id FROM blob WHERE {IsDead} AND {condition}
+            AND (state = {Deleting} OR id > (SELECT snapshot_last_id FROM state WHERE snapshot_token IS NULL))
+        LIMIT $1
+        """,
+        static row => row.GetInt64(0), values);
+
+    private static async ValueTask<object?[]> ToRowAsync(this SqlSession db, long bucket, Placement placement, long live)
+    {
+        (BlobLocation blob, long units, long size) = placement;
+        return [await db.NewIdAsync(), bucket, blob.Object, blob.Blob, units, blob.EndEpoch, size, live, db.Now];
+    }
+
+    private static ObjectId ReadObjectId(DbDataReader row) => row.GetObjectId(0);
+}

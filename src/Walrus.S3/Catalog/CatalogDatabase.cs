@@ -1,0 +1,246 @@
+using System.Data.Common;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>
+/// Runs transactions on the catalog, which it opens at the first use. Writes run one after the other, so each decides its conditions
+/// on the final state. Writes that wait together share one commit, and none is answered before that commit is durable.
+/// </summary>
+internal sealed class CatalogDatabase(ISqlEngine engine, S3Options options, LedgerFounding founding, NetworkClock clock, HealthBoard health)
+{
+    private const int MaxWritesPerCommit = 60;
+
+    // A full disk still serves reads, so only a failed read takes the gateway out of service.
+    private static readonly Problem Unreadable = new("s3_database_down", Stops: ListenerRoles.S3), Unwritable = new("s3_database_read_only");
+
+    private readonly string _owner = $"account {options.Key.Account.Address} of network {NetworkId.Of(founding.Genesis)}";
+    private readonly SilenceWatch _silence = new(engine, clock.Underlying);
+    private readonly Lock _lock = new();
+    private readonly List<PendingWrite> _pending = [];
+    private Task? _opening;
+    private bool _isWriting;
+    private long _failures, _lastSnapshot;
+
+    private sealed record PendingWrite(Func<SqlSession, Task> RunAsync, CancellationToken Client)
+    {
+        public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task Outcome { get; set; } = Task.CompletedTask;
+
+        public bool IsAbandoned => Client.IsCancellationRequested || Done.Task.IsCompleted;
+    }
+
+    /// <summary>Counts failures. The database that comes back after one may be a backup, or empty.</summary>
+    public long Failures => Volatile.Read(ref _failures);
+
+    /// <summary>Runs a function that sends one query.</summary>
+    public Task<T> QueryAsync<T>(Func<SqlSession, Task<T>> query) => ReadAsync(SessionKind.OneQuery, query);
+
+    /// <summary>Runs queries on one state of the catalog.</summary>
+    public Task<T> ReadAsync<T>(Func<SqlSession, Task<T>> read) => ReadAsync(SessionKind.Read, read);
+
+    /// <inheritdoc cref="WriteAsync(Func{SqlSession, Task}, CancellationToken)"/>
+    public async Task<T> WriteAsync<T>(Func<SqlSession, Task<T>> write, CancellationToken cancellationToken)
+    {
+        T result = default!;
+        await WriteAsync(async db => { result = await write(db); }, cancellationToken);
+        return result;
+    }
+
+    /// <inheritdoc cref="WriteAsync(Func{SqlSession, Task}, CancellationToken)"/>
+    public Task WriteAsync(Action<SqlSession> write, CancellationToken cancellationToken) => WriteAsync(
+        db =>
+        {
+            write(db);
+            return Task.CompletedTask;
+        },
+        cancellationToken);
+
+    /// <summary>Applies all of a write, or nothing if it throws. It must not wait for anything but the database.</summary>
+    public async Task WriteAsync(Func<SqlSession, Task> write, CancellationToken cancellationToken)
+    {
+        PendingWrite pending = new(write, cancellationToken);
+        try
+        {
+            await _silence.RequireAnswerAsync();
+            Enqueue(pending);
+            await _silence.WaitAsync(pending.Done.Task);
+        }
+        catch (SilentDatabaseException silent)
+        {
+            pending.Done.TrySetCanceled(CancellationToken.None);
+            throw NoteFailure(Unreadable, silent);
+        }
+    }
+
+    private async Task<T> ReadAsync<T>(SessionKind kind, Func<SqlSession, Task<T>> read)
+    {
+        try
+        {
+            await _silence.RequireAnswerAsync();
+            Task<T> reading = RunAsync();
+            await _silence.WaitAsync(reading);
+            health.Report(Unreadable, null);
+            return await reading;
+        }
+        catch (DbException failure)
+        {
+            throw NoteFailure(Unreadable, failure);
+        }
+
+        async Task<T> RunAsync()
+        {
+            await OpenAsync();
+            await using SqlSession db = await engine.BeginAsync(kind);
+            db.Now = clock.GetUtcNow();
+            return await read(db);
+        }
+    }
+
+    private void Enqueue(PendingWrite write)
+    {
+        lock (_lock)
+        {
+            _pending.Add(write);
+            if (!_isWriting)
+                ThreadPool.UnsafeQueueUserWorkItem(static database => _ = database.DrainAsync(), this, preferLocal: false);
+            _isWriting = true;
+        }
+    }
+
+    private PendingWrite[] TakePending()
+    {
+        lock (_lock)
+        {
+            PendingWrite[] writes = [.. _pending];
+            _pending.Clear();
+            _isWriting = writes.Length > 0;
+            return writes;
+        }
+    }
+
+    private async Task DrainAsync()
+    {
+        while (TakePending() is { Length: > 0 } writes)
+        {
+            try
+            {
+                foreach (PendingWrite[] batch in writes.Chunk(MaxWritesPerCommit))
+                    await CommitAsync(batch);
+            }
+            catch (Exception failure)
+            {
+                // The later batches fail too: each would wait for the same timeout.
+                Exception answer = failure is DbException database ? NoteFailure(Unwritable, database) : failure;
+                Array.ForEach(writes, write => write.Done.TrySetException(answer));
+            }
+
+            // SQLite never yields. The answers go out first, and the next batch grows during that time.
+            await Task.Yield();
+        }
+    }
+
+    private async Task CommitAsync(PendingWrite[] batch)
+    {
+        await OpenAsync();
+        await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
+        db.Now = clock.GetUtcNow();
+        CatalogIdentity? identity = null;
+        db.Prefetch(CatalogIdentity.Query, row => (identity, db.LastId) = (CatalogIdentity.Read(row), row.GetInt64(3)));
+        foreach (PendingWrite write in batch)
+        {
+            db.Execute("SAVEPOINT one");
+            try
+            {
+                await (write.Outcome = ApplyAsync(db, write));
+            }
+            catch (Exception refusal) when (refusal is not DbException)
+            {
+                db.Execute("ROLLBACK TO one");
+            }
+
+            db.Execute("RELEASE one");
+        }
+
+        if (identity is null)
+            await db.FlushAsync();
+        RequireSameDatabase(identity!);
+
+        // Even a batch that changes nothing writes a row, and so waits for a standby: its answers may rest on an unconfirmed commit.
+        db.Execute("UPDATE state SET last_id = $1", db.LastId);
+        await db.CommitAsync();
+        health.Report(Unwritable, null);
+
+        // A refusal waits for the commit too: it may rest on an earlier write of the batch.
+        Array.ForEach(batch, static write => write.Done.TrySetFromTask(write.Outcome));
+    }
+
+    /// <summary>
+    /// A client that has given up may have sent a newer write since, which this one must not undo. Only a check that is made while the
+    /// write lock is held rules that out.
+    /// </summary>
+    private static async Task ApplyAsync(SqlSession db, PendingWrite write)
+    {
+        if (!write.IsAbandoned)
+            await write.RunAsync(db);
+        if (db.LastId is null)
+            await db.FlushAsync();
+        if (write.IsAbandoned)
+            throw new OperationCanceledException(write.Client);
+    }
+
+    /// <summary>A pooler or a failover can put another database behind a connection string, and a newer release can migrate this one.</summary>
+    private void RequireSameDatabase(CatalogIdentity found)
+    {
+        if (found.Owner != _owner || found.Version != CatalogSchema.Version || found.LastSnapshot < _lastSnapshot)
+            throw new ReplacedDatabaseException();
+        _lastSnapshot = found.LastSnapshot;
+    }
+
+    private Task OpenAsync()
+    {
+        lock (_lock)
+            return _opening is { IsFaulted: false } ? _opening : _opening = Task.Run(MigrateAsync);
+    }
+
+    private async Task MigrateAsync()
+    {
+        try
+        {
+            await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
+            await CatalogSchema.MigrateAsync(db, engine, _owner);
+            await db.CommitAsync();
+            _lastSnapshot = 0;
+        }
+        catch (S3Exception wrong)
+        {
+            health.Report(Unreadable, wrong.Message);
+            throw;
+        }
+    }
+
+    private S3Exception NoteFailure(Problem problem, DbException failure)
+    {
+        lock (_lock)
+            _opening = _opening?.IsCompleted == false ? _opening : null;
+        Interlocked.Increment(ref _failures);
+        if (problem == Unreadable)
+            health.Report(Unwritable, null);
+        string requests = problem == Unreadable ? "all requests" : "writes";
+        health.Report(problem, $"The S3 database failed, so {requests} are answered 503: {failure.Message}");
+        return S3Exception.SlowDown("The database of names is not available; the server's log has the cause.");
+    }
+
+    private sealed record CatalogIdentity(string? Owner, long Version, long LastSnapshot)
+    {
+        public const string Query = "SELECT owner, (SELECT max(version) FROM migration), snapshot_number, last_id FROM state";
+
+        public static CatalogIdentity Read(DbDataReader row) => new(row[0] as string, row.GetNumber(1), row.GetInt64(2));
+    }
+
+    private sealed class ReplacedDatabaseException() : DbException("It was replaced or migrated while this process was using it.");
+}

@@ -1,0 +1,88 @@
+namespace Walrus.S3.Catalog;
+
+/// <summary>The tables, which are the same in SQLite and PostgreSQL. docs/reference/s3.md explains them.</summary>
+internal static class CatalogSchema
+{
+    /// <summary>The tables that snapshots save, each with the column that is 0 in rows to leave out. Ids are unique across them.</summary>
+    public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables =
+        [("access_key", "id"), ("bucket", "id"), ("object", "id"), ("upload", "id"), ("part", "id"), ("extent", "id"), ("blob", "bucket")];
+
+    // A later migration adds the triggers of its own tables.
+    private const int FirstSavedTables = 7;
+
+    // Append a step for each change, and never edit a released one. A new column needs a default, so that older snapshots still load.
+    private static readonly Func<ISqlEngine, string>[] Migrations = [CreateTables, static _ => AddReclaiming];
+
+    private const string AddReclaiming = """
+        ALTER TABLE state ADD COLUMN snapshot_token text;
+        ALTER TABLE state ADD COLUMN snapshot_last_id bigint;
+        ALTER TABLE object ADD COLUMN first_extent bigint;
+        ALTER TABLE blob ADD COLUMN released bigint NOT NULL DEFAULT 0;
+        ALTER TABLE blob ADD COLUMN purge_at bigint;
+        CREATE INDEX blob_purging ON blob (purge_at) WHERE purge_at IS NOT NULL
+        """;
+
+    public static int Version => Migrations.Length;
+
+    /// <summary>Brings the tables up to date, and refuses those of another owner. The session holds the write lock.</summary>
+    public static async Task MigrateAsync(SqlSession db, ISqlEngine engine, string owner)
+    {
+        await db.RunScriptAsync($"{engine.CreateSchema} CREATE TABLE IF NOT EXISTS migration (version bigint PRIMARY KEY)");
+        long found = await db.NumberAsync("SELECT max(version) FROM migration");
+        if (found > Version)
+        {
+            throw S3Exception.ServiceUnavailable(
+                $"The S3 database has version {found}, but this server knows only {Version}. Run the newer release.");
+        }
+
+        for (long version = found; version < Version; version++)
+            await db.RunScriptAsync($"{Migrations[version](engine)}; INSERT INTO migration VALUES ({version + 1})");
+
+        db.Execute("UPDATE state SET owner = $1 WHERE owner IS NULL", owner);
+        if (await db.FindAsync("SELECT owner FROM state", static row => row.GetString(0)) is var actual && actual != owner)
+        {
+            throw S3Exception.ServiceUnavailable(
+                $"The S3 database belongs to {actual}, but this process has {owner}. Give it the matching buckets.key, or another database.");
+        }
+    }
+
+    private static string CreateTables(ISqlEngine engine) => $"""
+        CREATE TABLE state (
+            owner text, last_id bigint NOT NULL, snapshot_number bigint NOT NULL, snapshot_head {engine.Bytes}, snapshot_time bigint);
+        INSERT INTO state (last_id, snapshot_number) VALUES (0, 0);
+        CREATE TABLE change (id {engine.Id}, row_id bigint NOT NULL);
+
+        CREATE TABLE access_key (
+            id {engine.Id}, name text NOT NULL UNIQUE, secret {engine.Bytes} NOT NULL, owner text NOT NULL, bucket text,
+            read_only bigint NOT NULL, created bigint NOT NULL);
+        CREATE TABLE bucket (
+            id {engine.Id}, name text NOT NULL UNIQUE, owner text NOT NULL, is_public bigint NOT NULL, created bigint NOT NULL);
+        CREATE TABLE object (
+            id {engine.Id}, bucket bigint NOT NULL, key {engine.Bytes} NOT NULL, modified bigint NOT NULL, size bigint NOT NULL,
+            etag text NOT NULL, algorithm text NOT NULL, checksum text NOT NULL, upload text, headers text NOT NULL,
+            parts {engine.Bytes} NOT NULL, UNIQUE (bucket, key));
+
+        CREATE TABLE upload (
+            id {engine.Id}, bucket bigint NOT NULL, key {engine.Bytes} NOT NULL, token {engine.Bytes} NOT NULL, created bigint NOT NULL,
+            algorithm text, is_composite bigint NOT NULL, headers text NOT NULL, UNIQUE (bucket, key, token));
+        CREATE TABLE part (
+            id {engine.Id}, upload bigint NOT NULL, number bigint NOT NULL, modified bigint NOT NULL, content {engine.Bytes} NOT NULL,
+            UNIQUE (upload, number));
+
+        CREATE TABLE extent (
+            id {engine.Id}, bucket bigint NOT NULL, refs bigint NOT NULL, length bigint NOT NULL, created bigint NOT NULL,
+            sealed_key {engine.Bytes}, blob bigint, first_column bigint, end_column bigint, data {engine.Bytes});
+        CREATE INDEX extent_waiting ON extent (bucket, created) WHERE blob IS NULL;
+        CREATE INDEX extent_stored ON extent (blob) WHERE blob IS NOT NULL;
+
+        CREATE TABLE blob (
+            id {engine.Id}, bucket bigint NOT NULL, object_id {engine.Bytes} NOT NULL UNIQUE, blob_id {engine.Bytes} NOT NULL,
+            units bigint NOT NULL, end_epoch bigint NOT NULL, size bigint NOT NULL, live bigint NOT NULL, touched bigint NOT NULL,
+            state bigint NOT NULL);
+        CREATE INDEX blob_ending ON blob (end_epoch) WHERE state = 0 AND size > 0;
+        CREATE INDEX blob_dying ON blob (touched) WHERE 2 * live <= size;
+
+        {engine.CreateFunctions}
+        {string.Join(";\n", SavedTables.Take(FirstSavedTables).Select(saved => engine.TrackChanges(saved.Table, saved.Filter)))}
+        """;
+}

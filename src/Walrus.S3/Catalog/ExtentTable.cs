@@ -1,0 +1,122 @@
+using System.Data.Common;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Quilts;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>An extent without its bytes and its key.</summary>
+internal sealed record ExtentSummary(long Id, long Length, DateTimeOffset Created);
+
+/// <summary>The table <c>extent</c>. An extent lives as long as segments refer to it, and it keeps its blob alive.</summary>
+internal static class ExtentTable
+{
+    public const string Columns = "e.id, e.length, e.sealed_key, e.data, l.blob_id, l.object_id, e.first_column, e.end_column, l.end_epoch";
+    public const string JoinBlob = "LEFT JOIN blob l ON l.id = e.blob";
+
+    /// <summary>Counts the references of a new part, and returns its segments.</summary>
+    public static async Task<List<Segment>> AddContentAsync(this SqlSession db, long bucket, NewContent content)
+    {
+        await db.RetainAsync(content.Shared);
+        List<Segment> segments = [.. content.Shared];
+        foreach ((Extent extent, long plainLength, Placement? placement) in content.Stored)
+        {
+            long id = await db.NewIdAsync();
+            long? blob = placement is null ? null : await db.ClaimBlobAsync(bucket, placement, extent.Length);
+            QuiltColumns? columns = placement?.Location.Columns;
+            db.Execute(
+                """
+                INSERT INTO extent (id, bucket, refs, length, created, sealed_key, blob, first_column, end_column, data)
+                VALUES ($1, $2, 1, $3, $4, $5, $6, $7, $8, $9)
+                """,
+                id, bucket, extent.Length, db.Now, extent.SealedKey, blob, columns?.Start, columns?.End, extent.Data);
+            segments.Add(new Segment(id, Offset: 0, plainLength));
+        }
+
+        return segments;
+    }
+
+    /// <summary>Points an extent to a new copy of its bytes, unless it has been deleted in the meantime.</summary>
+    public static async Task MoveExtentAsync(this SqlSession db, long bucket, Extent extent, Placement placement)
+    {
+        if (await db.QueryAsync("SELECT blob FROM extent WHERE id = $1", static row => row[0] as long?, extent.Id) is not [var old])
+            return;
+
+        QuiltColumns? columns = placement.Location.Columns;
+        db.Execute(
+            "UPDATE extent SET data = NULL, blob = $2, first_column = $3, end_column = $4 WHERE id = $1",
+            extent.Id, await db.ClaimBlobAsync(bucket, placement, extent.Length), columns?.Start, columns?.End);
+        if (old is { } blob)
+            db.ReleaseBlob(blob, extent.Length);
+    }
+
+    public static Task<List<Extent>> FindExtentsAsync(this SqlSession db, IEnumerable<long> ids) =>
+        db.QueryAsync($"SELECT {Columns} FROM extent e {JoinBlob} WHERE e.id {db.InList}", static row => Read(row, 0), ids.ToArray());
+
+    public static async Task<List<(Segment Segment, Extent Extent)>> LocateAsync(this SqlSession db, IReadOnlyList<Segment> segments)
+    {
+        List<Extent> found = await db.FindExtentsAsync(segments.Select(static segment => segment.Extent));
+        var extents = found.ToDictionary(static extent => extent.Id);
+        return [.. segments.Select(segment => (segment, extents.GetValueOrDefault(segment.Extent) ?? throw SourceChanged()))];
+    }
+
+    /// <summary>Small files of a bucket that only the database holds, oldest first.</summary>
+    public static Task<List<ExtentSummary>> ListPendingAsync(this SqlSession db, long bucket, DateTimeOffset createdBy, int limit) =>
+        db.QueryAsync(
+            "SELECT id, length, created FROM extent WHERE blob IS NULL AND bucket = $1 AND created <= $2 ORDER BY created LIMIT $3",
+            ReadSummary, bucket, createdBy, limit);
+
+    public static Task<List<ExtentSummary>> ListExtentsInAsync(this SqlSession db, IEnumerable<long> blobs) =>
+        db.QueryAsync($"SELECT id, length, created FROM extent WHERE blob IS NOT NULL AND blob {db.InList}", ReadSummary, blobs.ToArray());
+
+    /// <summary>Counts the references of a copy.</summary>
+    public static async Task RetainAsync(this SqlSession db, IEnumerable<Segment> segments)
+    {
+        foreach ((long[] ids, int references) in GroupByReferences(segments))
+        {
+            string update = $"UPDATE extent SET refs = refs + $2 WHERE id {db.InList} RETURNING id";
+            if ((await db.QueryAsync(update, static row => row.GetInt64(0), ids, references)).Count != ids.Length)
+                throw SourceChanged();
+        }
+    }
+
+    /// <summary>Drops references, and the extents that have none left.</summary>
+    public static void Release(this SqlSession db, IEnumerable<Segment> segments)
+    {
+        foreach ((long[] ids, int references) in GroupByReferences(segments))
+        {
+            db.Execute(
+                $"""
+                UPDATE blob SET live = live - dead.bytes, touched = $3, released = 1
+                FROM (SELECT blob AS id, sum(length) AS bytes FROM extent WHERE id {db.InList} AND refs = $2 GROUP BY blob) dead
+                WHERE blob.id = dead.id
+                """,
+                ids, references, db.Now);
+            db.Execute($"DELETE FROM extent WHERE id {db.InList} AND refs = $2", ids, references);
+            db.Execute($"UPDATE extent SET refs = refs - $2 WHERE id {db.InList}", ids, references);
+        }
+    }
+
+    public static Extent Read(DbDataReader row, int at) =>
+        new(row.GetInt64(at), row.GetInt64(at + 1), row[at + 2] as byte[], row[at + 3] as byte[], ReadLocation(row, at + 4));
+
+    private static BlobLocation? ReadLocation(DbDataReader row, int at)
+    {
+        if (row[at] is not byte[] blob)
+            return null;
+        QuiltColumns? columns = row.IsDBNull(at + 2) ? null : new QuiltColumns(Column(at + 2), Column(at + 3));
+        return new BlobLocation(BcsFormat.FromBytes<BlobId>(blob), row.GetObjectId(at + 1), columns, row.GetInt64(at + 4));
+
+        SliverIndex Column(int index) => new(row.GetInt32(index));
+    }
+
+    private static ExtentSummary ReadSummary(DbDataReader row) => new(row.GetInt64(0), row.GetInt64(1), row.GetTime(2));
+
+    // Nearly always there is one group: every extent once.
+    private static IEnumerable<(long[] Ids, int References)> GroupByReferences(IEnumerable<Segment> segments) => segments
+        .CountBy(static segment => segment.Extent)
+        .GroupBy(static count => count.Value, static count => count.Key, static (references, ids) => (ids.ToArray(), references));
+
+    private static S3Exception SourceChanged() => S3Exception.SlowDown("The source was overwritten or deleted during the copy.");
+}

@@ -1,0 +1,86 @@
+using System.Data.Common;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>
+/// The keys of a bucket that start with a prefix. With a delimiter, one row stands for each common prefix and a single seek skips the
+/// rest, so a page costs the same in a bucket of any size.
+/// </summary>
+internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
+{
+    // UTF-8 never has this byte, so a prefix followed by it sorts behind every key with that prefix.
+    private const byte Ceiling = 0xFF;
+
+    private const string Scan =
+        $"SELECT {ObjectTable.SummaryColumns} FROM object WHERE bucket = $1 AND key >= $2 AND key < $3 ORDER BY key LIMIT $4";
+
+    // The database makes the seeks, because a round trip for each would cost more than the seek.
+    private const string SkipScan = $"""
+        WITH RECURSIVE walk AS (
+            SELECT {ObjectTable.SummaryColumns} FROM object
+            WHERE id = (SELECT id FROM object WHERE bucket = $1 AND key >= $2 AND key < $3 ORDER BY key LIMIT 1)
+            UNION ALL
+            SELECT o.key, o.modified, o.size, o.etag, o.algorithm, o.checksum FROM walk, object o
+            WHERE o.id = (
+                SELECT id FROM object n WHERE n.bucket = $1 AND n.key >= next_key(walk.key, $5, $6) AND n.key < $3 ORDER BY n.key LIMIT 1))
+        SELECT * FROM walk LIMIT $4
+        """;
+
+    private const string NextUpload =
+        $"SELECT {UploadTable.Columns} FROM upload WHERE bucket = $1 AND (key, token) > ($2, $3) AND key < $4 ORDER BY key, token LIMIT 1";
+
+    private readonly byte[] _prefix = prefix.ToUtf8(), _delimiter = delimiter.ToUtf8();
+
+    private byte[] End => [.. _prefix, Ceiling];
+
+    /// <summary>The lowest bytes behind a key, or behind its common prefix if it has one.</summary>
+    public static byte[] NextKey(byte[] key, int prefixLength, byte[] delimiter)
+    {
+        int index = key.AsSpan(prefixLength).IndexOf(delimiter);
+        return index < 0 ? [.. key, 0] : [.. key.AsSpan(0, prefixLength + index + delimiter.Length), Ceiling];
+    }
+
+    /// <summary>The key up to and including the first delimiter behind the prefix; null if there is none.</summary>
+    public string? CommonPrefixOf(string key)
+    {
+        if (delimiter.Length == 0 || !key.StartsWith(prefix, StringComparison.Ordinal))
+            return null;
+        int index = key.IndexOf(delimiter, prefix.Length, StringComparison.Ordinal);
+        return index < 0 ? null : key[..(index + delimiter.Length)];
+    }
+
+    /// <summary>The lowest bytes behind a marker. A marker that is a common prefix stands for all keys below it.</summary>
+    public byte[] After(string marker) => After(marker, isPrefix: CommonPrefixOf(marker) == marker);
+
+    public static byte[] After(string marker, bool isPrefix) => [.. marker.ToUtf8(), isPrefix ? Ceiling : (byte)0];
+
+    public static byte[] Max(byte[] left, byte[] right) => left.AsSpan().SequenceCompareTo(right) > 0 ? left : right;
+
+    public Task<List<ObjectSummary>> ListObjectsAsync(SqlSession db, byte[] start, int limit) => delimiter.Length == 0
+        ? db.QueryAsync(Scan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit)
+        : db.QueryAsync(SkipScan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit, _prefix.Length, _delimiter);
+
+    /// <summary>Uploads by key and age, behind the given one; without a token, behind all uploads of the key.</summary>
+    public async Task<List<MultipartUpload>> ListUploadsAsync(SqlSession db, string key, string token, int limit)
+    {
+        List<MultipartUpload> uploads = [];
+        while (uploads.Count < limit)
+        {
+            byte[] marker = token.Length == 0 ? After(key) : key.ToUtf8(), start = Max(_prefix, marker);
+            byte[] afterToken = start == marker ? token.ToUtf8() : [];
+            MultipartUpload? next = await db.FindAsync(NextUpload, UploadTable.Read, bucket.Id, start, afterToken, End);
+            if (next is null)
+                break;
+            uploads.Add(next);
+            (key, token) = MarkerOf(next);
+        }
+
+        return uploads;
+    }
+
+    public (string Key, string Token) MarkerOf(MultipartUpload upload) =>
+        CommonPrefixOf(upload.Key) is { } common ? (common, "") : (upload.Key, upload.Token);
+
+    private static ObjectSummary ReadSummary(DbDataReader row) => ObjectTable.ReadSummary(row, 0);
+}

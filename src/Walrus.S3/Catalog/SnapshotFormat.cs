@@ -1,0 +1,130 @@
+using System.Data.Common;
+using System.IO.Compression;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>
+/// Writes and loads rows in a form that fits both databases. A snapshot is one gzip member, so a chain is their concatenation.
+/// It holds the schema's version, the last id, the ids to delete, and for each table its name, its columns and its rows.
+/// </summary>
+internal static class SnapshotFormat
+{
+    private const int BufferBytes = 64 << 10, IdsPerStatement = 5000, RowsPerRoundTrip = 200;
+
+    private enum ValueKind : byte { Null, Number, Text, Bytes }
+
+    /// <summary>Returns the number of rows written.</summary>
+    public static async Task<long> SaveAsync(SqlSession db, Stream destination, bool onlyChanges)
+    {
+        GZipStream compressed = new(destination, CompressionLevel.Fastest, leaveOpen: true);
+        await using BinaryWriter writer = new(new BufferedStream(compressed, BufferBytes));
+        writer.Write((byte)CatalogSchema.Version);
+        writer.Write(await db.NumberAsync("SELECT last_id FROM state"));
+
+        // A changed row is deleted, and inserted again if it still exists.
+        await WriteRowsAsync(db, $"SELECT DISTINCT row_id FROM change{(onlyChanges ? "" : " LIMIT 0")}", writer);
+        writer.Write(CatalogSchema.SavedTables.Count);
+        long rows = 0;
+        foreach ((string table, string filter) in CatalogSchema.SavedTables)
+        {
+            writer.Write(table);
+            string changed = onlyChanges ? " AND id IN (SELECT row_id FROM change)" : "";
+            rows += await WriteRowsAsync(db, $"SELECT * FROM {table} WHERE {filter} <> 0{changed}", writer);
+        }
+
+        return rows;
+    }
+
+    /// <summary>Replaces all rows with those of a chain. The names of tables and columns are trusted, because the snapshot was sealed.</summary>
+    public static async Task LoadAsync(SqlSession db, Stream source)
+    {
+        foreach ((string table, _) in CatalogSchema.SavedTables)
+            db.Execute($"DELETE FROM {table}");
+
+        await db.FlushAsync();
+        GZipStream compressed = new(source, CompressionMode.Decompress, leaveOpen: true);
+        using BinaryReader reader = new(new BufferedStream(compressed, BufferBytes));
+        while (reader.BaseStream.ReadByte() is >= 0 and var version)
+        {
+            if (version > CatalogSchema.Version)
+            {
+                throw S3Exception.InvalidRequest(
+                    $"The snapshot has version {version}, but this server knows only {CatalogSchema.Version}. Run the newer release.");
+            }
+
+            db.LastId = reader.ReadInt64();
+            foreach (long[] ids in ReadRows(reader, reader.ReadString()).Select(static row => (long)row[0]!).Chunk(IdsPerStatement))
+            {
+                foreach ((string table, _) in CatalogSchema.SavedTables)
+                    db.Execute($"DELETE FROM {table} WHERE id {db.InList}", ids);
+            }
+
+            for (int tables = reader.ReadInt32(); tables > 0; tables--)
+            {
+                (string table, string columns) = (reader.ReadString(), reader.ReadString());
+                string values = string.Join(',', columns.Split(',').Select(static (_, index) => $"${index + 1}"));
+                string insert = $"INSERT INTO {table} ({columns}) VALUES ({values})";
+                foreach (object?[][] rows in ReadRows(reader, columns).Chunk(RowsPerRoundTrip))
+                {
+                    Array.ForEach(rows, row => db.Execute(insert, row));
+                    await db.FlushAsync();
+                }
+            }
+        }
+    }
+
+    private static async Task<long> WriteRowsAsync(SqlSession db, string query, BinaryWriter writer)
+    {
+        await using DbDataReader row = await db.OpenAsync(query);
+        writer.Write(string.Join(',', Enumerable.Range(0, row.FieldCount).Select(row.GetName)));
+        long count = 0;
+        for (; await row.ReadAsync(); count++)
+        {
+            writer.Write(true);
+            for (int column = 0; column < row.FieldCount; column++)
+                WriteValue(writer, row[column]);
+        }
+
+        writer.Write(false);
+        return count;
+    }
+
+    private static IEnumerable<object?[]> ReadRows(BinaryReader reader, string columns)
+    {
+        string[] names = columns.Split(',');
+        while (reader.ReadBoolean())
+            yield return Array.ConvertAll(names, _ => ReadValue(reader));
+    }
+
+    private static void WriteValue(BinaryWriter writer, object value)
+    {
+        switch (value)
+        {
+            case long number:
+                writer.Write((byte)ValueKind.Number);
+                writer.Write7BitEncodedInt64(number);
+                break;
+            case string text:
+                writer.Write((byte)ValueKind.Text);
+                writer.Write(text);
+                break;
+            case byte[] bytes:
+                writer.Write((byte)ValueKind.Bytes);
+                writer.Write7BitEncodedInt(bytes.Length);
+                writer.Write(bytes);
+                break;
+            default:
+                writer.Write(value is DBNull ? (byte)ValueKind.Null : throw new InvalidDataException($"A column holds a {value.GetType()}."));
+                break;
+        }
+    }
+
+    private static object? ReadValue(BinaryReader reader) => (ValueKind)reader.ReadByte() switch
+    {
+        ValueKind.Null => null,
+        ValueKind.Number => reader.Read7BitEncodedInt64(),
+        ValueKind.Text => reader.ReadString(),
+        ValueKind.Bytes => reader.ReadBytes(reader.Read7BitEncodedInt()),
+        ValueKind other => throw new InvalidDataException($"The snapshot has a value of the unknown kind {other}."),
+    };
+}

@@ -1,0 +1,72 @@
+using Walrus.Core.Identifiers;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>The catalog's record of its snapshots.</summary>
+/// <param name="Number">The last number that it gave to an attempt.</param>
+/// <param name="Head">The last blob of the last snapshot that succeeded.</param>
+/// <param name="Taken">The time of that snapshot.</param>
+/// <param name="Token">A random name for the attempts since then. It tells them from those of a copy of this database.</param>
+/// <param name="FirstChange">The first change since that snapshot.</param>
+/// <param name="LastChange">The last one.</param>
+internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset? Taken, string? Token, long FirstChange, long LastChange)
+{
+    private const int ChangesPerStatement = 50_000;
+    private const string RestoredToken = "restored";
+
+    public long Changes => LastChange - FirstChange + 1;
+
+    public bool HasChanges => Changes > 0;
+
+    /// <summary>Whether an operator has put this catalog back on purpose, so that it replaces any snapshot on the network.</summary>
+    public bool IsRestored => Token == RestoredToken;
+
+    public static async Task<SnapshotState> ReadAsync(SqlSession db) => (await db.FindAsync(
+        """
+        SELECT snapshot_number, snapshot_head, snapshot_time, snapshot_token,
+            coalesce((SELECT min(id) FROM change), 1), coalesce((SELECT max(id) FROM change), 0)
+        FROM state
+        """,
+        static row => new SnapshotState(
+            row.GetInt64(0), row.IsDBNull(1) ? null : row.GetObjectId(1), row.IsDBNull(2) ? null : row.GetTime(2), row[3] as string,
+            row.GetInt64(4), row.GetInt64(5))))!;
+
+    /// <summary>Gives an attempt a number above both the last one and <paramref name="newest"/>.</summary>
+    public static Task<(long Number, string Token)> StartAttemptAsync(SqlSession db, long newest, string token) => db.FindAsync(
+        """
+        UPDATE state SET snapshot_number = CASE WHEN snapshot_number > $1 THEN snapshot_number ELSE $1 END + 1,
+            snapshot_token = coalesce(snapshot_token, $2)
+        RETURNING snapshot_number, snapshot_token
+        """,
+        static row => (row.GetInt64(0), row.GetString(1)), newest, token);
+
+    /// <summary>Records a snapshot, unless a later attempt has overtaken it.</summary>
+    public static void Record(SqlSession db, long number, ObjectId head, DateTimeOffset taken) => db.Execute(
+        """
+        UPDATE state SET snapshot_head = $2, snapshot_time = $3, snapshot_token = NULL, snapshot_last_id = last_id
+        WHERE snapshot_number = $1
+        """,
+        number, head, taken);
+
+    /// <summary>Records that the rows are exactly those of this snapshot.</summary>
+    public static void RecordLoaded(SqlSession db, long number, ObjectId head, DateTimeOffset taken)
+    {
+        db.Execute("UPDATE state SET snapshot_number = $1, last_id = $2", number, db.LastId);
+        Record(db, number, head, taken);
+    }
+
+    /// <summary>Records that the rows come from a backup. The next snapshot is due at once, and has all of them.</summary>
+    public static void RecordRestored(SqlSession db) =>
+        db.Execute("UPDATE state SET snapshot_head = NULL, snapshot_time = NULL, snapshot_token = $1", RestoredToken);
+
+    /// <summary>Only the attempt with the highest number forgets changes, so one that crashes or is overtaken loses none.</summary>
+    public static void ForgetChanges(SqlSession db, (long First, long Last) range, long number) => db.Execute(
+        "DELETE FROM change WHERE id BETWEEN $1 AND $2 AND $3 = (SELECT snapshot_number FROM state)", range.First, range.Last, number);
+
+    /// <summary>The changes in portions that keep no store waiting for long.</summary>
+    public IEnumerable<(long First, long Last)> ChangeRanges()
+    {
+        for (long first = FirstChange; first <= LastChange; first += ChangesPerStatement)
+            yield return (first, Math.Min(first + ChangesPerStatement - 1, LastChange));
+    }
+}

@@ -1,0 +1,135 @@
+using System.Data.Common;
+using System.Text;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.S3.Catalog;
+
+internal enum SessionKind
+{
+    /// <summary>A single query needs no transaction, which saves a round trip.</summary>
+    OneQuery,
+
+    /// <summary>A transaction that sees one state of the database.</summary>
+    Read,
+
+    /// <summary>Only one of these runs at a time, across all processes.</summary>
+    Write,
+}
+
+/// <summary>The differences between SQLite and PostgreSQL.</summary>
+internal interface ISqlEngine : IDisposable
+{
+    /// <summary>False if the database is known to have never been opened.</summary>
+    bool MayExist { get; }
+
+    /// <summary>Whether the database is behind a network, and so can fall silent.</summary>
+    bool IsRemote { get; }
+
+    /// <summary>The declaration of a primary key that counts up by itself when no value is given.</summary>
+    string Id { get; }
+
+    /// <summary>The type of byte strings, which compare byte by byte.</summary>
+    string Bytes { get; }
+
+    string CreateSchema { get; }
+
+    string CreateFunctions { get; }
+
+    /// <summary>Triggers that note each changed row in the table <c>change</c>, unless its <paramref name="filter"/> column is 0.</summary>
+    string TrackChanges(string table, string filter);
+
+    ValueTask<SqlSession> BeginAsync(SessionKind kind);
+}
+
+/// <summary>
+/// One transaction; disposing it without a commit rolls it back. Statements number their parameters from <c>$1</c>. A statement whose
+/// result is not awaited travels with the next query or with the commit, so only those cost a round trip.
+/// </summary>
+internal abstract class SqlSession : IAsyncDisposable
+{
+    /// <summary>The network's time at the start of the transaction.</summary>
+    public DateTimeOffset Now { get; set; }
+
+    /// <summary>The highest id in use. A write learns it with its first round trip.</summary>
+    public long? LastId { get; set; }
+
+    /// <summary>The test whether a column is one of the <c>long[]</c> in <c>$1</c>.</summary>
+    public abstract string InList { get; }
+
+    public async ValueTask<long> NewIdAsync()
+    {
+        if (LastId is null)
+            await FlushAsync();
+        return (++LastId)!.Value;
+    }
+
+    public void Execute(string sql, params object?[] values) => Enqueue(sql, Bind(values), read: null);
+
+    /// <summary>Queues a query without parameters. <paramref name="read"/> gets its rows when it has run.</summary>
+    public void Prefetch(string sql, Action<DbDataReader> read) => Enqueue(sql, [], read);
+
+    public Task<DbDataReader> OpenAsync(string sql, params object?[] values) => SendAsync(sql, Bind(values));
+
+    public async Task<List<T>> QueryAsync<T>(string sql, Func<DbDataReader, T> read, params object?[] values)
+    {
+        await using DbDataReader reader = await OpenAsync(sql, values);
+        List<T> rows = [];
+        while (await reader.ReadAsync())
+            rows.Add(read(reader));
+        return rows;
+    }
+
+    public async Task<T?> FindAsync<T>(string sql, Func<DbDataReader, T> read, params object?[] values) =>
+        (await QueryAsync(sql, read, values)).SingleOrDefault();
+
+    /// <summary>One number; 0 if there is no row or no value.</summary>
+    public Task<long> NumberAsync(string sql, params object?[] values) => FindAsync(sql, static row => row.GetNumber(0), values);
+
+    /// <summary>Runs the statements that are queued.</summary>
+    public abstract Task FlushAsync();
+
+    /// <summary>Runs statements that are not worth preparing.</summary>
+    public abstract Task RunScriptAsync(string sql);
+
+    /// <summary>Returns when the transaction is as durable as the database promises.</summary>
+    public abstract Task CommitAsync();
+
+    public abstract ValueTask DisposeAsync();
+
+    protected abstract void Enqueue(string sql, object[] values, Action<DbDataReader>? read);
+
+    protected abstract Task<DbDataReader> SendAsync(string sql, object[] values);
+
+    // Columns are 64-bit numbers, text or bytes.
+    private static object[] Bind(object?[] values) => Array.ConvertAll(values, static value => value switch
+    {
+        null => DBNull.Value,
+        bool flag => flag ? 1L : 0L,
+        int number => (long)number,
+        SliverIndex column => (long)column.Value,
+        Epoch epoch => (long)epoch.Value,
+        DateTimeOffset time => time.ToUnixTimeMilliseconds(),
+        ObjectId id => BcsFormat.ToBytes(id),
+        BlobId id => BcsFormat.ToBytes(id),
+        _ => value,
+    });
+}
+
+/// <summary>Reads what <see cref="SqlSession"/> binds.</summary>
+internal static class SqlRows
+{
+    /// <summary>The sum of no rows is null, and counts as 0.</summary>
+    public static long GetNumber(this DbDataReader row, int column) => row.IsDBNull(column) ? 0 : row.GetInt64(column);
+
+    public static bool GetFlag(this DbDataReader row, int column) => row.GetInt64(column) != 0;
+
+    public static DateTimeOffset GetTime(this DbDataReader row, int column) => DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(column));
+
+    public static ObjectId GetObjectId(this DbDataReader row, int column) => BcsFormat.FromBytes<ObjectId>((byte[])row[column]);
+
+    /// <summary>Keys are stored as bytes, because S3 sorts them by their UTF-8.</summary>
+    public static string GetKey(this DbDataReader row, int column) => Encoding.UTF8.GetString((byte[])row[column]);
+
+    public static byte[] ToUtf8(this string key) => Encoding.UTF8.GetBytes(key);
+}

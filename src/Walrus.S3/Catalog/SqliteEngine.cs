@@ -1,0 +1,137 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Microsoft.Data.Sqlite;
+using Walrus.Core.Files;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>The catalog of a single process, in one file. Connections are pooled here, because each keeps its statements.</summary>
+internal sealed class SqliteEngine(string folder) : ISqlEngine
+{
+    // auto_vacuum gives the room of small files back to the disk once they are packed.
+    private const string FileSettings = "PRAGMA auto_vacuum = FULL; PRAGMA journal_mode = WAL;";
+    private const string Settings =
+        "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY";
+
+    private readonly string _file = Path.Combine(folder, "names.db");
+
+    // The writer has its own connection: the page cache of any other is void after each commit.
+    private readonly ConcurrentStack<Session> _readers = [], _writers = [];
+    private volatile bool _isDisposed;
+
+    public bool MayExist => File.Exists(_file);
+
+    public bool IsRemote => false;
+
+    public string Id => "INTEGER PRIMARY KEY";
+
+    public string Bytes => "BLOB";
+
+    public string CreateSchema => "";
+
+    public string CreateFunctions => "";
+
+    public string TrackChanges(string table, string filter) => string.Join(";\n",
+        from trigger in new[] { (Event: "insert", Row: "NEW"), (Event: "update", Row: "NEW"), (Event: "delete", Row: "OLD") }
+        select $"CREATE TRIGGER {table}_{trigger.Event} AFTER {trigger.Event} ON {table} WHEN {trigger.Row}.{filter} <> 0 "
+            + $"BEGIN INSERT INTO change (row_id) VALUES ({trigger.Row}.id); END");
+
+    public async ValueTask<SqlSession> BeginAsync(SessionKind kind)
+    {
+        bool writes = kind == SessionKind.Write;
+        ConcurrentStack<Session> pool = writes ? _writers : _readers;
+        Session session = pool.TryPop(out Session? idle) ? idle : new Session(Connect(), this, pool);
+        try
+        {
+            if (idle is null)
+                await session.RunScriptAsync(writes ? FileSettings + Settings : Settings);
+            if (kind != SessionKind.OneQuery)
+                session.Execute(writes ? "BEGIN IMMEDIATE" : "BEGIN");
+            return session;
+        }
+        catch
+        {
+            session.Close();
+            throw;
+        }
+    }
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        while (_readers.TryPop(out Session? session) || _writers.TryPop(out session))
+            session.Close();
+    }
+
+    private SqliteConnection Connect()
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        if (!Directory.Exists(folder))
+        {
+            DurableFile.CreateFolder(folder);
+            if (!OperatingSystem.IsWindows())
+                File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        }
+
+        SqliteConnectionStringBuilder settings = new() { DataSource = _file, Pooling = false, DefaultTimeout = 10 };
+        SqliteConnection connection = new(settings.ConnectionString);
+        connection.CreateFunction<byte[], int, byte[], byte[]>("next_key", KeyRange.NextKey, isDeterministic: true);
+        connection.Open();
+        return connection;
+    }
+
+    /// <summary>There are no round trips to save, so every statement runs at once.</summary>
+    private sealed class Session(SqliteConnection connection, SqliteEngine engine, ConcurrentStack<Session> pool) : SqlSession
+    {
+        private readonly Dictionary<string, SqliteCommand> _commands = [];
+
+        public override string InList => "IN (SELECT value FROM json_each($1))";
+
+        public override Task FlushAsync() => Task.CompletedTask;
+
+        public override async Task RunScriptAsync(string sql)
+        {
+            await using SqliteCommand command = new(sql, connection);
+            await command.ExecuteNonQueryAsync();
+        }
+
+        public override Task CommitAsync() => Prepare("COMMIT", []).ExecuteNonQueryAsync();
+
+        public override ValueTask DisposeAsync()
+        {
+            // Some errors, such as a full disk, end the transaction by themselves.
+            if (SQLitePCL.raw.sqlite3_get_autocommit(connection.Handle) == 0)
+                Execute("ROLLBACK");
+            LastId = null;
+            pool.Push(this);
+            if (engine._isDisposed)
+                engine.Dispose();
+            return ValueTask.CompletedTask;
+        }
+
+        public void Close() => connection.Dispose();
+
+        protected override void Enqueue(string sql, object[] values, Action<DbDataReader>? read)
+        {
+            using SqliteDataReader rows = Prepare(sql, values).ExecuteReader();
+            while (read is not null && rows.Read())
+                read(rows);
+        }
+
+        protected override Task<DbDataReader> SendAsync(string sql, object[] values) =>
+            Task.FromResult<DbDataReader>(Prepare(sql, values).ExecuteReader());
+
+        private SqliteCommand Prepare(string sql, object[] values)
+        {
+            if (!_commands.TryGetValue(sql, out SqliteCommand? command))
+            {
+                _commands[sql] = command = new SqliteCommand(sql, connection);
+                command.Parameters.AddRange(values.Select(static (_, index) => new SqliteParameter { ParameterName = $"${index + 1}" }));
+            }
+
+            foreach ((int index, object value) in values.Index())
+                command.Parameters[index].Value = value is long[] ids ? $"[{string.Join(',', ids)}]" : value;
+            return command;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Data.Common;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+internal sealed record UploadedPart(Part Part, DateTimeOffset Modified);
+
+/// <summary>The tables <c>upload</c> and <c>part</c>.</summary>
+internal static class UploadTable
+{
+    public const string Columns = "id, key, token, created, algorithm, is_composite, headers";
+
+    public static MultipartUpload Read(DbDataReader row) => new(
+        row.GetInt64(0), row.GetKey(1), row.GetKey(2), row.GetTime(3), ChecksumAlgorithm.Parse(row[4] as string), row.GetFlag(5),
+        StoredHeaders.Decode(row.GetString(6)));
+
+    public static async Task InsertUploadAsync(this SqlSession db, Bucket bucket, MultipartUpload upload)
+    {
+        await db.RequireBucketAsync(bucket);
+        db.Execute(
+            $"INSERT INTO upload (bucket, {Columns}) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)",
+            bucket.Id, await db.NewIdAsync(), upload.Key.ToUtf8(), upload.Token.ToUtf8(), upload.Created, upload.Algorithm?.Name,
+            upload.IsComposite, StoredHeaders.Encode(upload.Headers));
+    }
+
+    public static async Task<MultipartUpload> GetUploadAsync(this SqlSession db, Bucket bucket, string key, string token)
+    {
+        const string Query = $"SELECT {Columns} FROM upload WHERE bucket = $1 AND key = $2 AND token = $3";
+        return await db.FindAsync(Query, Read, bucket.Id, key.ToUtf8(), token.ToUtf8())
+            ?? throw new S3Exception(404, "NoSuchUpload", "This key has no such upload. It may have been completed or aborted.");
+    }
+
+    public static Task<List<UploadedPart>> ListPartsAsync(this SqlSession db, long upload, long after = 0, int limit = Part.MaxNumber) =>
+        db.QueryAsync(
+            "SELECT content, modified FROM part WHERE upload = $1 AND number > $2 ORDER BY number LIMIT $3",
+            static row => new UploadedPart(ReadPart(row), row.GetTime(1)), upload, after, limit);
+
+    /// <summary>Adds or replaces a part. The caller has counted its references to extents.</summary>
+    public static async Task PutPartAsync(this SqlSession db, long upload, Part part, DateTimeOffset modified)
+    {
+        const string Delete = "DELETE FROM part WHERE upload = $1 AND number = $2 RETURNING content";
+        if (await db.FindAsync(Delete, ReadPart, upload, part.Number) is { } replaced)
+            db.Release(replaced.Segments);
+        db.Execute(
+            "INSERT INTO part (id, upload, number, modified, content) VALUES ($1, $2, $3, $4, $5)",
+            await db.NewIdAsync(), upload, part.Number, modified, Part.Encode([part]));
+    }
+
+    /// <summary>Deletes an upload, and releases its parts except those that an object has taken over.</summary>
+    public static async Task DeleteUploadAsync(this SqlSession db, long upload, params IEnumerable<Part> kept)
+    {
+        List<Part> parts = await db.QueryAsync("DELETE FROM part WHERE upload = $1 RETURNING content", ReadPart, upload);
+        IEnumerable<Part> dropped = parts.ExceptBy(kept.Select(static part => part.Number), static part => part.Number);
+        db.Release(dropped.SelectMany(static part => part.Segments));
+        db.Execute("DELETE FROM upload WHERE id = $1", upload);
+    }
+
+    private static Part ReadPart(DbDataReader row) => Part.Decode((byte[])row[0])[0];
+}

@@ -1,0 +1,73 @@
+using System.Collections.Concurrent;
+using Walrus.Client.Committees;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Epochs;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Content;
+
+/// <summary>The trouble with a blob. One that is not lost can still be read.</summary>
+internal sealed record BlobTrouble(bool IsLost, string Reason);
+
+/// <summary>One run of checks whether the ledger and the nodes still have blobs.</summary>
+internal sealed class ContentAudit(BlobAccount account, BlobNetwork network, ReadingCommittees committees, StorageNodeClients nodes)
+{
+    // A node that has failed once is not asked again: each question would wait for the same timeout.
+    private readonly ConcurrentDictionary<ObjectId, bool> _unreachable = [];
+
+    /// <summary>Returns null if the blob is safe.</summary>
+    public async Task<BlobTrouble?> CheckAsync(BlobLocation blob, CancellationToken cancellationToken)
+    {
+        // Another gateway may have stored it a moment ago.
+        if (!account.Holds(blob.Object))
+            await account.CatchUpAsync(cancellationToken);
+        if (network.IsBlocked(blob.Blob))
+            return new BlobTrouble(IsLost: true, "the blob is blocked");
+        if (!account.IsCertified(blob.Blob))
+            return new BlobTrouble(IsLost: true, "the ledger does not have the blob, or it has expired");
+        return await AskNodesAsync(blob.Blob, cancellationToken) ?? CheckLifetime(blob.Object);
+    }
+
+    private BlobTrouble? CheckLifetime(ObjectId id) => account.Find(id) switch
+    {
+        _ when !account.Holds(id) => new BlobTrouble(IsLost: false, "the S3 account does not own the blob, so it cannot extend it"),
+        { End: var end } when end <= account.Epoch.Plus(account.MaxEpochs / 4) =>
+            new BlobTrouble(IsLost: false, $"the blob was not extended, and ends in epoch {end}"),
+        _ => null,
+    };
+
+    private async Task<BlobTrouble?> AskNodesAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        CommitteeSnapshot committee = committees.For(blob);
+        bool?[] answers = await Task.WhenAll(committee.Members.Select(member => HoldsAsync(committee, member, blob, cancellationToken)));
+        (int held, int unknown, int shards) = (WeightOf(true), WeightOf(null), committee.Parameters.Shards);
+        if (ShardWeights.IsQuorum(held, shards))
+            return null;
+
+        string reason = $"only {held} of {shards} shards have the blob{(unknown > 0 ? $", and {unknown} do not answer" : "")}";
+        return new BlobTrouble(IsLost: held + unknown < committee.Parameters.PrimarySymbols, reason);
+
+        int WeightOf(bool? answer) => committee.Members.Where((_, index) => answers[index] == answer).Sum(static member => member.Weight);
+    }
+
+    /// <summary>A node stores and drops its slivers of a blob together, so one of them stands for all. Null if it does not answer.</summary>
+    private async Task<bool?> HoldsAsync(CommitteeSnapshot committee, CommitteeMember member, BlobId blob, CancellationToken cancellationToken)
+    {
+        if (_unreachable.ContainsKey(member.NodeId))
+            return null;
+
+        try
+        {
+            SliverPairIndex pair = committee.PairsOf(member, blob).First();
+            return await nodes.For(member).GetSliverStatusAsync(blob, pair, Axis.Primary, cancellationToken) == StoredStatus.Stored;
+        }
+        catch (StorageNodeException failure)
+        {
+            if (failure is NodeUnreachableException)
+                _unreachable[member.NodeId] = true;
+            return null;
+        }
+    }
+}

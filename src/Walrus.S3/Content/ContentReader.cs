@@ -1,0 +1,51 @@
+using Walrus.Client.Reading;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Content;
+
+/// <summary>Reads segments from wherever their extents are, and decrypts them.</summary>
+internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, BlobNetwork network, NetworkClock clock)
+{
+    public async Task CopyToAsync(
+        IEnumerable<(Segment Segment, Extent Extent)> content, ByteSink sink, CancellationToken cancellationToken)
+    {
+        DateTimeOffset located = clock.GetUtcNow();
+        foreach ((Segment segment, Extent extent) in content)
+        {
+            // A long download may outlast the quilt from which an extent has moved.
+            bool isStale = clock.GetUtcNow() - located > BlobNetwork.GracePeriod / 2;
+            Extent? moved = isStale ? (await catalog.QueryAsync(db => db.FindExtentsAsync([extent.Id]))).SingleOrDefault() : null;
+            await CopyToAsync(moved ?? extent, new ByteRange(segment.Offset, segment.Length), sink, cancellationToken);
+        }
+    }
+
+    /// <summary>Copies a range of an extent's plain bytes.</summary>
+    public async Task CopyToAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
+    {
+        if (extent.SealedKey is null)
+        {
+            await CopyStoredAsync(extent, range, sink, cancellationToken);
+            return;
+        }
+
+        long first = range.Offset / FrameCipher.FrameBytes, last = (range.End - 1) / FrameCipher.FrameBytes;
+        long start = first * FrameCipher.SealedFrameBytes, end = Math.Min((last + 1) * FrameCipher.SealedFrameBytes, extent.Length);
+        long position = first * FrameCipher.FrameBytes;
+        using var cipher = FrameCipher.CreateDecryptor(options.Key, extent.SealedKey, first, frame =>
+        {
+            int from = (int)Math.Max(range.Offset - position, 0), to = (int)Math.Min(range.End - position, frame.Length);
+            position += frame.Length;
+            return sink(frame[from..to]);
+        });
+        await CopyStoredAsync(extent, new ByteRange(start, end - start), cipher.WriteAsync, cancellationToken);
+        await cipher.FlushAsync();
+    }
+
+    /// <summary>Copies bytes as they are stored.</summary>
+    public Task CopyStoredAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
+        extent.Location is { } location
+            ? network.ReadAsync(location, range, isWhole: range.Length == extent.Length, sink, cancellationToken)
+            : sink(extent.Data.AsMemory((int)range.Offset, (int)range.Length)).AsTask();
+}

@@ -1,0 +1,185 @@
+using System.Threading.RateLimiting;
+using Walrus.Core.Encoding;
+using Walrus.Grains.Time;
+using Walrus.Http;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.S3.Content;
+
+/// <summary>
+/// Takes in a body of any size. A small one goes into the database with its name. A medium one shares a quilt with others that arrive
+/// at the same time. A large one is cut into blobs, each stored while the next arrives.
+/// </summary>
+internal sealed class ContentStore(
+    S3Options options, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, QuiltBatcher quilts,
+    SpoolSpace space, NetworkClock clock)
+{
+    private const long MaxQuiltFileBytes = 16 << 20, MaxBodyBytes = 1L << 40;
+
+    // Later buffers wait for the store before them, which they can do on disk.
+    private const int FirstBufferMemory = 32 << 20;
+
+    private readonly ConcurrencyLimiter _uploads = Limiters.Create(options.Gateway.Limits.Uploads);
+
+    private DateTimeOffset Now => clock.GetUtcNow();
+
+    /// <summary>Starts to store a body of at most <paramref name="length"/> bytes.</summary>
+    public async Task<Upload> StartAsync(Bucket bucket, long length, CancellationToken cancellationToken)
+    {
+        if (length > MaxBodyBytes)
+            throw new S3Exception(400, "EntityTooLarge", "One request may store 1 TiB at most. Use a multipart upload.");
+        StoreBudget.Admission admission = await budget.AdmitAsync(length);
+        if (_uploads.TryEnter() is not { } slot)
+        {
+            admission.Dispose();
+            throw S3Exception.SlowDown("The server is receiving too many uploads.");
+        }
+
+        // Blobs of equal size are encoded in the same memory.
+        long blobs = (length - 1) / network.ExtentBytes + 1;
+        return new Upload(this, bucket, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
+    }
+
+    private ExtentBuffer CreateBuffer(Bucket bucket, int memoryBytes) => new(space, bucket.IsPublic ? null : options.Key, memoryBytes);
+
+    private async Task<NewExtent> StoreFullAsync(Bucket bucket, ExtentBuffer buffer, CancellationToken cancellationToken)
+    {
+        await using (buffer)
+        {
+            Extent extent = await buffer.CloseAsync();
+            NewExtent stored = new(extent, buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, cancellationToken));
+            await ProtectAsync(bucket, [stored], cancellationToken);
+            return stored;
+        }
+    }
+
+    private async Task<NewExtent> StoreLastAsync(Bucket bucket, ExtentBuffer buffer, bool isInline, CancellationToken cancellationToken)
+    {
+        Extent extent = await buffer.CloseAsync();
+        if (isInline)
+        {
+            byte[] data = new byte[extent.Length];
+            buffer.Bytes.Read(0, data);
+            return new NewExtent(extent with { Data = data }, buffer.Length, Placement: null);
+        }
+
+        return new NewExtent(extent, buffer.Length, buffer.Length <= MaxQuiltFileBytes
+            ? await quilts.StoreAsync(bucket.Id, buffer.Bytes)
+            : (await network.StoreAsync([buffer.Bytes], cancellationToken))[0]);
+    }
+
+    /// <summary>Tells maintenance that an upload still needs these blobs, which no object names yet.</summary>
+    private Task ProtectAsync(Bucket bucket, NewExtent[] extents, CancellationToken cancellationToken) => catalog.WriteAsync(
+        async db =>
+        {
+            foreach (NewExtent extent in extents)
+                await db.ClaimBlobAsync(bucket.Id, extent.Placement!, bytes: 0);
+        },
+        cancellationToken);
+
+    private void RequireHeld(NewExtent[] extents)
+    {
+        if (!extents.All(extent => account.Holds(extent.Placement!.Location.Object)))
+            throw S3Exception.SlowDown("The upload stalled for so long that its first bytes expired.");
+    }
+
+    /// <summary>
+    /// One body on its way. A full buffer is stored only when more bytes follow, so the last one, usually the only one, has been
+    /// verified by then.
+    /// </summary>
+    internal sealed class Upload(
+        ContentStore store, Bucket bucket, long blobBytes, StoreBudget.Admission admission, IDisposable slot,
+        CancellationToken cancellationToken) : IAsyncDisposable
+    {
+        private readonly List<Task<NewExtent>> _stores = [];
+        private ExtentBuffer _buffer = store.CreateBuffer(bucket, FirstBufferMemory);
+        private DateTimeOffset _protected = store.Now;
+
+        public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
+        {
+            for (int count; !bytes.IsEmpty; bytes = bytes[count..])
+            {
+                if (_buffer.Length == blobBytes)
+                {
+                    await (_stores.LastOrDefault() ?? Task.CompletedTask);
+                    _stores.Add(store.StoreFullAsync(bucket, _buffer, cancellationToken));
+                    _buffer = store.CreateBuffer(bucket, BlobSpool.DefaultMemoryThreshold);
+                }
+
+                count = (int)Math.Min(bytes.Length, blobBytes - _buffer.Length);
+                await _buffer.WriteAsync(bytes[..count]);
+            }
+
+            if (_stores.Count > 0 && store.Now - _protected > BlobNetwork.GracePeriod / 6)
+            {
+                _protected = store.Now;
+                await store.ProtectAsync(bucket, await Task.WhenAll(_stores), cancellationToken);
+            }
+        }
+
+        /// <summary>Stores the rest. The result is durable once a transaction has added it to the catalog.</summary>
+        public async Task<NewContent> FinishAsync()
+        {
+            NewExtent[] earlier = await Task.WhenAll(_stores);
+            if (_buffer.Length == 0)
+                return new NewContent(Stored: [], Shared: []);
+
+            NewExtent last = await store.StoreLastAsync(bucket, _buffer, admission.IsInline, cancellationToken);
+            store.RequireHeld(earlier);
+            admission.CountAsStored();
+            return new NewContent([.. earlier, last], Shared: []);
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            await _buffer.DisposeAsync();
+
+            // After a failure, the store in progress keeps its place among the uploads until it ends.
+            await Task.WhenAll((IEnumerable<Task>)_stores).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            admission.Dispose();
+            slot.Dispose();
+        }
+    }
+}
+
+/// <summary>Collects the bytes of a new extent in the spool. With a key, they are encrypted before they touch a disk.</summary>
+internal sealed class ExtentBuffer : IAsyncDisposable
+{
+    private readonly BlobSpool _spool;
+    private readonly FrameCipher? _cipher;
+    private readonly byte[]? _sealedKey;
+
+    public ExtentBuffer(SpoolSpace space, MasterKey? key, int memoryBytes = BlobSpool.DefaultMemoryThreshold)
+    {
+        _spool = new BlobSpool(space, memoryBytes);
+        if (key is not null)
+            (_cipher, _sealedKey) = FrameCipher.CreateEncryptor(key, bytes => _spool.WriteAsync(bytes));
+    }
+
+    /// <summary>The plain bytes written so far.</summary>
+    public long Length { get; private set; }
+
+    /// <summary>The bytes to store, once the buffer is closed.</summary>
+    public IBlobSource Bytes => _spool;
+
+    public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
+    {
+        Length += bytes.Length;
+        return _cipher is null ? _spool.WriteAsync(bytes) : _cipher.WriteAsync(bytes);
+    }
+
+    public async Task<Extent> CloseAsync()
+    {
+        if (_cipher is not null)
+            await _cipher.FlushAsync();
+        return new Extent(Id: 0, _spool.Length, _sealedKey, Data: null, Location: null);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _cipher?.Dispose();
+        return _spool.DisposeAsync();
+    }
+}

@@ -1,0 +1,122 @@
+using System.Threading.RateLimiting;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Publishing;
+using Walrus.Grains.Ledger;
+using Walrus.Http;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.S3.Content;
+
+/// <summary>
+/// Registers new blobs in the reservations that deleted ones have left. The ledger never takes capacity back, so this is what makes
+/// capacity and cost follow the bytes that are alive. Only the missing bytes and epochs are bought.
+/// </summary>
+/// <remarks>
+/// A transaction consumes every reservation that it touches. If another gateway takes one first, it aborts for free and is planned again.
+/// </remarks>
+internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
+{
+    // A piece takes up to five commands, and a transaction has 64.
+    private const int MaxPieces = 10, MaxConflicts = 20;
+
+    private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
+
+    public async Task<T> UseAsync<T>(ulong size, Func<TransactionBuilder, ObjectArgument, Task<T>> register)
+    {
+        if (account.ListSpareSpace().Count > 0)
+        {
+            using RateLimitLease turn = await _oneAtATime.AcquireAsync();
+            for (int conflicts = 0; conflicts < MaxConflicts && Choose(account.ListSpareSpace(), size) is { Count: > 0 } pieces;)
+            {
+                try
+                {
+                    // Many small pieces are joined first, in transactions of their own.
+                    if (pieces.Count > MaxPieces)
+                        await account.SubmitAsync(Assemble(pieces[..MaxPieces], SizeOf(pieces[..MaxPieces]), out _), CancellationToken.None);
+                    else
+                        return await register(Assemble(pieces, size, out ObjectArgument space), space);
+                }
+                catch (LedgerRefusedException stale) when (IsStalePlan(stale.Reason))
+                {
+                    conflicts++;
+                }
+            }
+        }
+
+        return await register(new TransactionBuilder().Add(new ReserveSpace(size, account.MaxEpochs), out ObjectArgument fresh), fresh);
+    }
+
+    /// <summary>The smallest piece that is large enough, or else the largest ones until they are.</summary>
+    private static List<StorageReservation> Choose(List<StorageReservation> spare, ulong size)
+    {
+        if (spare.Where(piece => piece.Size >= size).MinBy(static piece => piece.Size) is { } fitting)
+            return [fitting];
+
+        List<StorageReservation> pieces = [];
+        foreach (StorageReservation piece in spare.OrderByDescending(static piece => piece.Size))
+        {
+            if (SizeOf(pieces) < size)
+                pieces.Add(piece);
+        }
+
+        return pieces;
+    }
+
+    /// <summary>Commands that make one reservation of exactly this size, from now for the longest lifetime.</summary>
+    private TransactionBuilder Assemble(List<StorageReservation> pieces, ulong size, out ObjectArgument whole)
+    {
+        TransactionBuilder commands = new();
+        Epoch now = account.Epoch, end = now.Plus(account.MaxEpochs);
+        ulong available = SizeOf(pieces);
+        if (available > size)
+        {
+            // The rest stays spare, as a new reservation.
+            pieces[^1] = pieces[^1] with { Size = pieces[^1].Size - (available - size) };
+            commands.Add(new SplitBySize(pieces[^1].Id, Kept: pieces[^1].Size));
+        }
+
+        // Pieces that end together are extended together, because each purchase is rounded up to whole storage units.
+        List<ObjectArgument> parts = [];
+        foreach (IGrouping<Epoch, StorageReservation> group in pieces.GroupBy(static piece => piece.End))
+        {
+            parts.Add(Join(commands, [.. group.Select(piece => DropPast(commands, piece, now))]));
+            if (group.Key < end)
+                commands.Add(new ReserveSpaceFor(SizeOf(group), group.Key, end), out ObjectArgument later).Add(new FusePeriods(parts[^1], later));
+        }
+
+        if (available < size)
+        {
+            commands.Add(new ReserveSpaceFor(size - available, now, end), out ObjectArgument bought);
+            parts.Add(bought);
+        }
+
+        whole = Join(commands, parts);
+        return commands;
+    }
+
+    /// <summary>The ledger joins only reservations that start in the same epoch.</summary>
+    private static ObjectArgument DropPast(TransactionBuilder commands, StorageReservation piece, Epoch now)
+    {
+        if (piece.Start == now)
+            return piece.Id;
+        commands.Add(new SplitByEpoch(piece.Id, At: now), out ObjectArgument rest).Add(new DestroyReservation(piece.Id));
+        return rest;
+    }
+
+    private static ObjectArgument Join(TransactionBuilder commands, List<ObjectArgument> parts)
+    {
+        foreach (ObjectArgument part in parts.Skip(1))
+            commands.Add(new FuseAmount(parts[0], part));
+        return parts[0];
+    }
+
+    private static ulong SizeOf(IEnumerable<StorageReservation> pieces) => pieces.Aggregate(0UL, static (sum, piece) => sum + piece.Size);
+
+    /// <summary>A piece was taken by another gateway, or the epoch has changed.</summary>
+    private static bool IsStalePlan(string reason) => reason
+        is Reason.EObjectNotFound or Reason.EResourceSize or Reason.EResourceBounds or Reason.EIncompatibleAmount
+        or Reason.EIncompatibleEpochs or Reason.EInvalidEpoch or Reason.EInvalidEpochsAhead;
+}

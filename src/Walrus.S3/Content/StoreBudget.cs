@@ -1,0 +1,89 @@
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Content;
+
+/// <summary>
+/// Keeps new stores from starving what exists. They must leave enough WAL to pack the waiting files and to keep everything for
+/// 14 more days, and they must not fill the database. Usage is measured every few seconds; this process's stores are added at once.
+/// </summary>
+internal sealed class StoreBudget(S3Options options, CatalogDatabase catalog, BlobAccount account, BlobNetwork network)
+{
+    public static readonly TimeSpan Reserve = TimeSpan.FromDays(14);
+
+    // The rows and index entries of a small file.
+    private const long RowBytes = 256;
+
+    private readonly Lock _lock = new();
+    private BucketUsage? _usage;
+    private long _unitsInFlight;
+
+    public async Task<BucketUsage> MeasureAsync()
+    {
+        BucketUsage usage = BucketUsage.Sum((await catalog.QueryAsync(BlobTable.MeasureUsageAsync)).Values);
+        lock (_lock)
+            return _usage = usage;
+    }
+
+    /// <summary>The balance that is needed to finish the stores in progress, and then to keep everything for this long.</summary>
+    public ulong BalanceFor(TimeSpan time)
+    {
+        lock (_lock)
+        {
+            BucketUsage usage = _usage ?? new BucketUsage();
+            long packing = network.UnitsFor(usage.PendingBytes) + usage.PendingFiles / network.FilesPerQuilt * network.UnitsFor(0);
+            long unpaid = _unitsInFlight + packing;
+            double epochs = Math.Ceiling(time / account.EpochDuration);
+            return ulong.CreateSaturating(account.CostOfStoring(unpaid) + epochs * account.CostPerEpoch(usage.Units + unpaid));
+        }
+    }
+
+    /// <summary>Admits a body of this length, or refuses it. Dispose the result when the store has ended.</summary>
+    public async Task<Admission> AdmitAsync(long length)
+    {
+        if (_usage is null)
+            await MeasureAsync();
+
+        Admission admission = Add(length);
+        try
+        {
+            await account.RequireFundsAsync(BalanceFor(Reserve), $"a store must leave enough to keep all objects for {Reserve.Days} days");
+            return admission;
+        }
+        catch
+        {
+            admission.Dispose();
+            throw;
+        }
+    }
+
+    private Admission Add(long length)
+    {
+        lock (_lock)
+        {
+            bool hasRoom = _usage!.PendingBytes + _usage.PendingFiles * RowBytes < options.MaxPendingBytes;
+            bool isInline = hasRoom && length <= options.Settings.InlineBytes;
+            Admission admission = new(this, length, isInline, Units: isInline ? 0 : network.UnitsFor(length));
+            _unitsInFlight += admission.Units;
+            return admission;
+        }
+    }
+
+    /// <summary>A store in progress. <c>IsInline</c> says that its bytes may wait in the database.</summary>
+    internal sealed record Admission(StoreBudget Budget, long Length, bool IsInline, long Units) : IDisposable
+    {
+        public void CountAsStored()
+        {
+            lock (Budget._lock)
+            {
+                BucketUsage added = IsInline ? new(PendingFiles: Math.Min(Length, 1), PendingBytes: Length) : new(Units: Units);
+                Budget._usage = BucketUsage.Sum([Budget._usage!, added]);
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (Budget._lock)
+                Budget._unitsInFlight -= Units;
+        }
+    }
+}

@@ -1,0 +1,199 @@
+using System.Runtime.ExceptionServices;
+using System.Threading.RateLimiting;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Reading;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Http;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Transactions;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// The tasks that keep objects for as long as they have a name, although blobs end. Each handles one bounded batch and returns its
+/// size. Times are the network's.
+/// </summary>
+internal sealed partial class BlobMaintenance(
+    CatalogDatabase catalog, BlobAccount account, BlobNetwork network, ContentReader reader, SpoolSpace space, S3Metrics metrics,
+    ILogger<BlobMaintenance> logger)
+{
+    private const int QuiltsPerBatch = 10, BlobsPerBatch = TransactionLimits.MaxCommands;
+
+    // A file that is deleted within this time never reaches the network, and a quilt is left alone while its files are being deleted.
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxWaitForFullQuilt = TimeSpan.FromMinutes(5);
+
+    private readonly ConcurrencyLimiter _deleting = Limiters.Create(1, waiting: int.MaxValue);
+
+    private Epoch HalfLifeAhead => account.Epoch.Plus(account.MaxEpochs / 2);
+
+    public Task<List<long>> FindBusyBucketsAsync() =>
+        catalog.QueryAsync(db => db.FindBusyBucketsAsync(HalfLifeAhead, SettlingTime, BlobNetwork.GracePeriod));
+
+    /// <summary>Extends the blobs that have less than half of the longest lifetime left, those that end first before the others.</summary>
+    public async Task<int> ExtendAsync(long bucket, CancellationToken cancellationToken)
+    {
+        List<ObjectId> ending = await catalog.QueryAsync(db => db.FindEndingBlobsAsync(bucket, HalfLifeAhead, BlobsPerBatch));
+        if (ending.Count == 0)
+            return 0;
+
+        // When money is short, all blobs get a few epochs instead of a few blobs getting all.
+        await account.CatchUpAsync(cancellationToken);
+        long units = BucketUsage.Sum((await catalog.QueryAsync(BlobTable.MeasureUsageAsync)).Values).Units;
+        ulong affordable = Math.Max(account.EpochsCovered(units) / 2 ?? ulong.MaxValue, 1);
+        uint lastEnd = account.Epoch.Value + account.MaxEpochs;
+        IEnumerable<Command> extensions =
+            from blob in ending.Where(account.Holds).Select(account.Find).OfType<BlobObject>()
+            where blob.End <= HalfLifeAhead
+            select new ExtendBlob(blob.Id, (uint)Math.Min(affordable, lastEnd - blob.End.Value));
+        await account.SubmitAsync([.. extensions], cancellationToken);
+        await CopyFromLedgerAsync(ending, cancellationToken);
+        return ending.Count;
+    }
+
+    /// <summary>Makes the rows of these blobs say what the ledger says. The caller has let the replica catch up.</summary>
+    public Task CopyFromLedgerAsync(IReadOnlyList<ObjectId> blobs, CancellationToken cancellationToken) => catalog.WriteAsync(
+        async db =>
+        {
+            foreach (ObjectId id in blobs)
+            {
+                if (account.Holds(id))
+                    db.SetEndEpoch(id, account.Find(id)!.End);
+                else if (await db.MarkGoneAsync(id) > 0)
+                    ReportLoss(id);
+            }
+        },
+        cancellationToken);
+
+    /// <summary>Moves small files from the database into full quilts, and into a partial one when they have waited too long.</summary>
+    public async Task<int> PackAsync(long bucket, CancellationToken cancellationToken)
+    {
+        (List<ExtentSummary> files, DateTimeOffset now) = await catalog.QueryAsync(
+            async db => (await db.ListPendingAsync(bucket, db.Now - SettlingTime, QuiltsPerBatch * network.FilesPerQuilt), db.Now));
+        bool isOverdue = files is [var oldest, ..] && now - oldest.Created >= MaxWaitForFullQuilt;
+        int count = isOverdue ? files.Count : files.Count - files.Count % network.FilesPerQuilt;
+        await MoveAsync(bucket, files[..count], cancellationToken);
+        return count;
+    }
+
+    /// <summary>Moves the remaining files out of quilts that are mostly dead, or that are public and still show a deleted file.</summary>
+    public async Task<int> RewriteAsync(long bucket, CancellationToken cancellationToken)
+    {
+        List<ExtentSummary> files = await catalog.ReadAsync(
+            async db => await db.ListExtentsInAsync(await db.FindQuiltsToRewriteAsync(bucket, SettlingTime, QuiltsPerBatch)));
+        return await MoveAsync(bucket, files, cancellationToken);
+    }
+
+    /// <summary>Deletes blobs that nothing has named for the grace period, and that the last snapshot does not name either.</summary>
+    public Task<int> DeleteAsync(long bucket, CancellationToken cancellationToken) => DeleteAsync(
+        db => db.FindDeadBlobsAsync(bucket, BlobNetwork.GracePeriod, BlobsPerBatch), BlobNetwork.GracePeriod, cancellationToken);
+
+    /// <summary>Deletes the blobs of deleted objects without a grace period, because their space is needed now.</summary>
+    public Task<int> DeleteReleasedAsync(bool evenInSnapshot, CancellationToken cancellationToken) =>
+        DeleteAsync(db => db.FindReleasedBlobsAsync(evenInSnapshot, BlobsPerBatch), TimeSpan.Zero, cancellationToken);
+
+    /// <summary>A deleted blob leaves its reservation to the account, for the next store.</summary>
+    private async Task<int> DeleteAsync(Func<SqlSession, Task<List<long>>> find, TimeSpan grace, CancellationToken cancellationToken)
+    {
+        using RateLimitLease turn = await _deleting.AcquireAsync(1, cancellationToken);
+        if (await catalog.QueryAsync(find) is [])
+            return 0;
+
+        List<ObjectId> dead = await catalog.WriteAsync(
+            async db => await db.MarkDeletingAsync(await find(db), untouchedSince: db.Now - grace), cancellationToken);
+        await account.CatchUpAsync(cancellationToken);
+        await account.SubmitAsync([.. dead.Select(account.Find).OfType<BlobObject>().Select(Remove)], cancellationToken);
+        await catalog.WriteAsync(
+            async db =>
+            {
+                foreach (ObjectId id in dead)
+                    await db.MarkGoneAsync(id);
+            },
+            cancellationToken);
+        return dead.Count;
+
+        Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
+    }
+
+    /// <summary>Sorted by length, the files of a quilt fill their columns about equally. Returns how many were moved.</summary>
+    private async Task<int> MoveAsync(long bucket, List<ExtentSummary> files, CancellationToken cancellationToken)
+    {
+        int moved = 0;
+        Dictionary<BlobId, Exception> unreadable = [];
+        foreach (List<ExtentSummary> group in network.GroupIntoQuilts(files.OrderBy(static file => file.Length), static file => file.Length))
+        {
+            List<Extent> extents = await catalog.QueryAsync(db => db.FindExtentsAsync(group.Select(static file => file.Id)));
+            extents.RemoveAll(extent => extent.Location is { } location && network.IsBlocked(location.Blob));
+            List<(Extent Extent, Placement Placement)> copies = await StoreCopiesAsync(extents, unreadable, cancellationToken);
+            await catalog.WriteAsync(
+                async db =>
+                {
+                    foreach ((Extent extent, Placement placement) in copies)
+                        await db.MoveExtentAsync(bucket, extent, placement);
+                },
+                cancellationToken);
+            moved += copies.Count;
+        }
+
+        // A quilt that cannot be read holds up no other, but it is still a failure.
+        if (moved == 0 && unreadable.Count > 0)
+            ExceptionDispatchInfo.Throw(unreadable.Values.First());
+        return moved;
+    }
+
+    /// <summary>The bytes move as they are, still encrypted.</summary>
+    private async Task<List<(Extent, Placement)>> StoreCopiesAsync(
+        List<Extent> extents, Dictionary<BlobId, Exception> unreadable, CancellationToken cancellationToken)
+    {
+        List<(Extent Extent, IBlobSource Bytes)> copies = [];
+        List<BlobSpool> spools = [];
+        try
+        {
+            foreach (Extent extent in extents.Where(extent => extent.Location is null || !unreadable.ContainsKey(extent.Location.Blob)))
+            {
+                try
+                {
+                    copies.Add((extent, extent.Data is { } data ? new MemoryBlobSource(data) : await DownloadAsync(extent)));
+                }
+                catch (BlobUnavailableException failure)
+                {
+                    unreadable[extent.Location!.Blob] = failure;
+                }
+            }
+
+            if (copies.Count == 0)
+                return [];
+            Placement[] placements = await network.StoreAsync([.. copies.Select(static copy => copy.Bytes)], cancellationToken);
+            return [.. copies.Select(static copy => copy.Extent).Zip(placements)];
+        }
+        finally
+        {
+            foreach (BlobSpool spool in spools)
+                await spool.DisposeAsync();
+        }
+
+        async Task<IBlobSource> DownloadAsync(Extent extent)
+        {
+            BlobSpool spool = new(space);
+            spools.Add(spool);
+            ByteRange all = new(0, extent.Length);
+            await reader.CopyStoredAsync(extent, all, bytes => spool.WriteAsync(bytes, cancellationToken), cancellationToken);
+            return spool;
+        }
+    }
+
+    private void ReportLoss(ObjectId id)
+    {
+        metrics.CountTask(BucketGrain.Extend, "lost", 1);
+        LogLoss(id);
+    }
+
+    [LoggerMessage(1, LogLevel.Error, "The blob object {Blob} has expired or is missing from the ledger, so the S3 objects in it are lost.")]
+    private partial void LogLoss(ObjectId blob);
+}

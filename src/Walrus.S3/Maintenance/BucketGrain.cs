@@ -1,0 +1,91 @@
+using Microsoft.Extensions.Hosting;
+using Orleans.Placement;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>Maintains one bucket's blobs; the key is the bucket's id. Key 0 has the snapshots, and the blobs that no bucket claims.</summary>
+[Alias("walrus.bucket"), GrainInterfaceType("Walrus.S3.Keeping.IBucketGrain")]
+internal interface IBucketGrain : IGrainWithIntegerKey
+{
+    /// <summary>Does a bounded amount of each task that is due. Returns whether it got anything done; then more may be left.</summary>
+    [Alias("keep"), ResponseTimeout("00:10:00")]
+    Task<bool> KeepAsync();
+}
+
+/// <summary>
+/// Runs a bucket's tasks one at a time in the whole cluster, so that no quilt or extension is paid for twice. All state is in the
+/// catalog and on the ledger: a task may be cut short anywhere, and a second activation wastes money but loses nothing.
+/// </summary>
+/// <remarks>It activates at its caller, because only processes with the role s3 have the database and the key.</remarks>
+[PreferLocalPlacement]
+internal sealed class BucketGrain(
+    BlobMaintenance blobs, Reconciler reconciler, CatalogSnapshots snapshots, S3Health health, S3Metrics metrics, NetworkClock clock,
+    IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+{
+    /// <summary>The name of this task in metrics.</summary>
+    public const string Extend = "prolong";
+
+    // A store that finds no quorum has paid for its registration all the same. The pause doubles up to three times.
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
+
+    private readonly Dictionary<string, (int Count, DateTimeOffset RetryAt, string Cause)> _failures = [];
+
+    private long Bucket => this.GetPrimaryKeyLong();
+
+    public async Task<bool> KeepAsync()
+    {
+        long bucket = Bucket;
+        CancellationToken stopping = lifetime.ApplicationStopping;
+        int done = await RunAsync(Extend, () => blobs.ExtendAsync(bucket, stopping), TimeSpan.Zero);
+        if (bucket == BlobTable.NoBucket)
+        {
+            done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
+            return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
+        }
+
+        done += await RunAsync("pack", () => blobs.PackAsync(bucket, stopping), RetryPause);
+        done += await RunAsync("rewrite", () => blobs.RewriteAsync(bucket, stopping), RetryPause);
+        return done + await RunAsync("delete", () => blobs.DeleteAsync(bucket, stopping), TimeSpan.Zero) > 0;
+    }
+
+    /// <summary>The next activation may be in another process, which reports its own failures.</summary>
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    {
+        foreach (string task in _failures.Keys)
+            health.NoteTask(task, Bucket, failure: null);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>A task that fails does not hold up the others.</summary>
+    private async Task<int> RunAsync(string task, Func<Task<int>> run, TimeSpan retryPause)
+    {
+        (int failures, DateTimeOffset retryAt, string cause) = _failures.GetValueOrDefault(task);
+        if (clock.GetUtcNow() < retryAt)
+        {
+            health.NoteTask(task, Bucket, cause);
+            return 0;
+        }
+
+        try
+        {
+            int items = await Task.Run(async () =>
+            {
+                await snapshots.RequireCurrentAsync(lifetime.ApplicationStopping);
+                return await run();
+            });
+            metrics.CountTask(task, "done", items);
+            health.NoteTask(task, Bucket, failure: null);
+            _failures.Remove(task);
+            return items;
+        }
+        catch (Exception failure) when (!lifetime.ApplicationStopping.IsCancellationRequested)
+        {
+            metrics.CountTask(task, "failed", 1);
+            health.NoteTask(task, Bucket, failure.Message);
+            _failures[task] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)), failure.Message);
+            return 0;
+        }
+    }
+}

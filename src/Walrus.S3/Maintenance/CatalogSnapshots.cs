@@ -1,0 +1,242 @@
+using System.Security.Cryptography;
+using System.Threading.RateLimiting;
+using Walrus.Client.Reading;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
+using Walrus.Grains.Time;
+using Walrus.Http;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// Saves the catalog on the network, and brings it back. A snapshot has all rows, or the changes since the one before it. The newest
+/// snapshot also says which database speaks for the account: any other is refused.
+/// </summary>
+internal sealed class CatalogSnapshots(
+    S3Options options, CatalogDatabase catalog, SnapshotIndex index, BlobAccount account, BlobNetwork network, ContentReader reader,
+    SpoolSpace space, NetworkClock clock, HealthBoard health)
+{
+    /// <summary>A ledger from a backup knows only the snapshots of its time, so superseded ones stay this long.</summary>
+    public static readonly TimeSpan Retention = TimeSpan.FromDays(14);
+
+    // Each increment is a blob to pay for.
+    private const int MaxIncrements = 96;
+
+    // Half the grace period, so that the death of a blob is saved by the time it is due to be deleted.
+    private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;
+    private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
+
+    private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
+    private readonly Lock _lock = new();
+    private Task? _claim;
+    private volatile Approval? _approval;
+
+    private sealed record Approval(long Failures, ObjectId? Newest);
+
+    /// <summary>
+    /// Refuses a database that did not take the newest snapshot, such as the empty one on a new disk, or a second one with the same
+    /// key. Clients would take their objects for deleted, and maintenance would delete the blobs.
+    /// </summary>
+    public async ValueTask RequireCurrentAsync(CancellationToken cancellationToken)
+    {
+        SnapshotLink? newest = await index.FindNewestAsync(cancellationToken);
+        if (_approval != new Approval(catalog.Failures, newest?.Blob.Id))
+            await CheckAsync(newest);
+    }
+
+    /// <summary>Takes the first snapshot before the first store, so that two new databases cannot both accept objects.</summary>
+    public async ValueTask RequireClaimAsync(CancellationToken cancellationToken)
+    {
+        if (await index.FindNewestAsync(cancellationToken) is not null)
+            return;
+
+        Task claim;
+        lock (_lock)
+            claim = _claim = _claim is { IsCompleted: false } ? _claim : Task.Run(ClaimAsync, CancellationToken.None);
+        await claim.WaitAsync(cancellationToken);
+        await RequireCurrentAsync(cancellationToken);
+
+        Task<bool> ClaimAsync() => TakeIfAsync(state => index.Find(state.Head) is null, CancellationToken.None);
+    }
+
+    public Task TakeAsync(CancellationToken cancellationToken) => TakeIfAsync(static _ => true, cancellationToken);
+
+    public Task<bool> TakeIfChangedAsync(CancellationToken cancellationToken) => TakeIfAsync(IsBehind, cancellationToken);
+
+    public Task<bool> TakeIfDueAsync(CancellationToken cancellationToken) => TakeIfAsync(
+        state => IsMissing(state) || (state.HasChanges && (state.Taken is not { } taken || (clock.GetUtcNow() - taken).Duration() >= Period)),
+        cancellationToken);
+
+    /// <summary>Keeps the blobs of every snapshot that was the newest within this time, and releases the others.</summary>
+    public async Task KeepAsync(TimeSpan retention, CancellationToken cancellationToken)
+    {
+        List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
+        SnapshotState state = await CheckAsync(heads.LastOrDefault());
+        DateTimeOffset cutoff = clock.GetUtcNow() - retention;
+        int first = Math.Max(heads.FindLastIndex(head => head.Label.Taken <= cutoff), 0);
+
+        // The next increment builds on the recorded head, which is not the newest after a crash.
+        Dictionary<ObjectId, Placement> needed = [];
+        foreach (SnapshotLink? head in heads[first..].Append(index.Find(state.Head)))
+        {
+            for (SnapshotLink? link = head; link is not null && !needed.ContainsKey(link.Blob.Id); link = index.Find(link.Previous))
+                needed.Add(link.Blob.Id, BlobNetwork.Place(link.Blob, (long)link.Blob.Size));
+        }
+
+        await catalog.WriteAsync(db => db.KeepSnapshotsAsync(needed.Values), cancellationToken);
+    }
+
+    /// <summary>Replaces an outdated database with the newest snapshot, in one transaction.</summary>
+    public async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+        SnapshotLink newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault() ?? throw new S3Exception(
+            404, "NoSuchSnapshot", $"The account {account.Address} has no snapshot. Check that the server has the original buckets.key.");
+        RequireOutdated(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
+        await using FileStream file = CreateTemporaryFile();
+        await DownloadAsync(newest, file, cancellationToken);
+        await catalog.WriteAsync(
+            async db =>
+            {
+                RequireOutdated(await SnapshotState.ReadAsync(db), newest);
+                await SnapshotFormat.LoadAsync(db, file);
+                SnapshotState.RecordLoaded(db, newest.Label.Number, newest.Blob.Id, newest.Label.Taken);
+                foreach ((long, long) range in (await SnapshotState.ReadAsync(db)).ChangeRanges())
+                    SnapshotState.ForgetChanges(db, range, newest.Label.Number);
+            },
+            CancellationToken.None);
+        await CheckAsync(newest);
+    }
+
+    private bool IsBehind(SnapshotState state) => state.HasChanges || IsMissing(state);
+
+    /// <summary>After the ledger or the catalog has been restored, the network has no snapshot that fits.</summary>
+    private bool IsMissing(SnapshotState state) => state.IsRestored || (state.Head is { } head && !account.Holds(head));
+
+    /// <summary>The caller has read the ledger first: the database counts a snapshot before it is stored.</summary>
+    private async Task<SnapshotState> CheckAsync(SnapshotLink? newest)
+    {
+        long failures = catalog.Failures;
+        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
+        string? refusal = IsCurrent(state, newest) ? null
+            : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
+            + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
+        health.Report(Outdated, refusal);
+        _approval = refusal is null ? new Approval(failures, newest?.Blob.Id) : null;
+        return refusal is null ? state : throw S3Exception.ServiceUnavailable(refusal);
+    }
+
+    private bool IsCurrent(SnapshotState state, SnapshotLink? newest)
+    {
+        if (newest is null || state.IsRestored)
+            return true;
+        if (newest.Label.Number > state.Number)
+            return false;
+        if (newest.Label.Token is not { } token || token == state.Token)
+            return true;
+
+        // A head that this replica lacks is newer than all that it has: the replica lags, or the ledger was restored.
+        return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
+    }
+
+    private void RequireOutdated(SnapshotState state, SnapshotLink newest)
+    {
+        if (IsCurrent(state, newest))
+        {
+            throw new S3Exception(
+                409, "DatabaseIsCurrent", "The database is not older than the newest snapshot, so a restore could only lose names.");
+        }
+    }
+
+    private async Task<bool> TakeIfAsync(Func<SnapshotState, bool> isWanted, CancellationToken cancellationToken)
+    {
+        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+        if (!isWanted(await catalog.QueryAsync(SnapshotState.ReadAsync)))
+            return false;
+
+        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        await CheckAsync(newest);
+        (long number, string token) = await catalog.WriteAsync(
+            db => SnapshotState.StartAttemptAsync(db, newest?.Label.Number ?? 0, RandomNumberGenerator.GetHexString(16)), cancellationToken);
+        await using FileStream file = CreateTemporaryFile();
+        (SnapshotState saved, SnapshotLabel label) = await catalog.ReadAsync(db => WriteRowsAsync(db, file));
+        SnapshotLink head = await UploadAsync(file, label with { Number = number, Token = token }, cancellationToken);
+
+        await catalog.WriteAsync(db => SnapshotState.Record(db, number, head.Blob.Id, label.Taken), cancellationToken);
+        foreach ((long, long) range in saved.ChangeRanges())
+            await catalog.WriteAsync(db => SnapshotState.ForgetChanges(db, range, number), cancellationToken);
+        return true;
+    }
+
+    /// <summary>Writes only the changes if the last snapshot is whole and has budget left. Returns the state that it saved.</summary>
+    private async Task<(SnapshotState, SnapshotLabel)> WriteRowsAsync(SqlSession db, FileStream file)
+    {
+        SnapshotState state = await SnapshotState.ReadAsync(db);
+        SnapshotLabel label = new(Number: 0, db.Now, Increments: 0, Budget: 0, Previous: null, SealedKey: null, Length: 0, IsLast: false);
+        if (index.ChainOf(state.Head) is [.., (var blob, var last)] && last.Budget > state.Changes && last.Increments < MaxIncrements)
+        {
+            await SnapshotFormat.SaveAsync(db, file, onlyChanges: true);
+            long budget = last.Budget - state.Changes;
+            return (state, label with { Increments = last.Increments + 1, Budget = budget, Previous = BcsFormat.ToBytes(blob.Id) });
+        }
+
+        long rows = await SnapshotFormat.SaveAsync(db, file, onlyChanges: false);
+        return (state, label with { Budget = rows / 2 });
+    }
+
+    /// <summary>Stores the file in as many blobs as it needs, and returns the last.</summary>
+    private async Task<SnapshotLink> UploadAsync(FileStream file, SnapshotLabel label, CancellationToken cancellationToken)
+    {
+        file.Position = 0;
+        byte[] frame = new byte[FrameCipher.FrameBytes];
+        while (true)
+        {
+            await using ExtentBuffer buffer = new(space, options.Key);
+            while (buffer.Length < network.ExtentBytes && file.Position < file.Length)
+            {
+                int count = await file.ReadAtLeastAsync(frame, frame.Length, throwOnEndOfStream: false, cancellationToken);
+                await buffer.WriteAsync(frame.AsMemory(0, count));
+            }
+
+            Extent extent = await buffer.CloseAsync();
+            label = label with { SealedKey = extent.SealedKey, Length = buffer.Length, IsLast = file.Position == file.Length };
+            ObjectId blob = (await network.StoreSnapshotAsync(buffer.Bytes, cancellationToken)).Location.Object;
+
+            // Another database may have taken a snapshot during the upload.
+            await account.CatchUpAsync(cancellationToken);
+            await RequireCurrentAsync(cancellationToken);
+            SnapshotLink link = await index.AddAsync(blob, label, cancellationToken);
+            if (label.IsLast)
+                return link;
+            label = label with { Previous = BcsFormat.ToBytes(blob) };
+        }
+    }
+
+    private async Task DownloadAsync(SnapshotLink head, FileStream file, CancellationToken cancellationToken)
+    {
+        if (index.ChainOf(head.Blob.Id) is not { Count: > 0 } chain)
+            throw new S3Exception(404, "NoSuchSnapshot", "A part of the newest snapshot has expired or was deleted.");
+
+        ByteSink append = bytes => file.WriteAsync(bytes, cancellationToken);
+        foreach ((var blob, SnapshotLabel label) in chain)
+        {
+            Extent extent = new(Id: 0, (long)blob.Size, label.SealedKey, Data: null, BlobNetwork.Place(blob, bytes: 0).Location);
+            await reader.CopyToAsync(extent, new ByteRange(0, label.Length), append, cancellationToken);
+        }
+
+        file.Position = 0;
+    }
+
+    private FileStream CreateTemporaryFile()
+    {
+        FileStreamOptions settings = new() { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose };
+        if (!OperatingSystem.IsWindows())
+            settings.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        return new FileStream(Path.Combine(Directory.CreateDirectory(space.Folder).FullName, Path.GetRandomFileName()), settings);
+    }
+}

@@ -1,0 +1,102 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// Wakes the buckets that have work: every few seconds, and after each step of the development clock. It also takes a last snapshot
+/// when the process stops. Every S3 process runs one.
+/// </summary>
+internal sealed partial class MaintenanceDriver(
+    IServiceProvider services, S3Options options, ISqlEngine engine, BlobAccount account, IGrainFactory grains, LedgerReplica replica,
+    NetworkClock clock, ILogger<MaintenanceDriver> logger) : BackgroundService
+{
+    private const string TaskName = "start";
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(10);
+
+    // A server on which S3 is never used creates neither the database nor the services below.
+    private bool IsInUse => engine.MayExist || account.WasUsed;
+
+    private CatalogSnapshots Snapshots => services.GetRequiredService<CatalogSnapshots>();
+
+    private S3Health Health => services.GetRequiredService<S3Health>();
+
+    /// <summary>Returns when no task can do any more at the present time.</summary>
+    public async Task SettleAsync(CancellationToken cancellationToken)
+    {
+        if (!IsInUse)
+            return;
+
+        try
+        {
+            await Snapshots.RequireCurrentAsync(cancellationToken);
+            while (await RunRoundAsync(cancellationToken))
+                cancellationToken.ThrowIfCancellationRequested();
+            Health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            services.GetRequiredService<S3Metrics>().CountTask(TaskName, "failed", 1);
+
+            // The catalog reports its own failures.
+            Health.NoteTask(TaskName, BlobTable.NoBucket, failure is S3Exception ? null : failure.Message);
+        }
+    }
+
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        services.GetRequiredService<ClockDriver>().AfterStep = SettleAsync;
+        return base.StartAsync(cancellationToken);
+    }
+
+    /// <summary>S3's listener has closed by now, and the nodes of this process are still up.</summary>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken);
+        if (!options.SavesAtStop || !engine.MayExist || replica.Position == 0)
+            return;
+
+        try
+        {
+            await Snapshots.TakeIfChangedAsync(cancellationToken).WaitAsync(StopTimeout, clock.Underlying, cancellationToken);
+        }
+        catch (Exception failure)
+        {
+            LogUnsaved(failure.Message);
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await replica.WaitForPositionAsync(1, stoppingToken);
+
+        // A lost database shows in /health at once, although maintenance leaves the start of the process alone.
+        if (account.WasUsed)
+            await Snapshots.RequireCurrentAsync(stoppingToken).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        using PeriodicTimer timer = new(account.EpochDuration < Period ? account.EpochDuration : Period, clock.Underlying);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+            await SettleAsync(stoppingToken).WaitAsync(stoppingToken);
+    }
+
+    /// <summary>The snapshot comes last, so that it has the work of the others.</summary>
+    private async Task<bool> RunRoundAsync(CancellationToken cancellationToken)
+    {
+        List<long> busy = await services.GetRequiredService<BlobMaintenance>().FindBusyBucketsAsync();
+        long[] buckets = [.. busy.Union([BlobTable.NoBucket]).OrderDescending()];
+        Health.ForgetTasksExcept(buckets);
+        bool hasWorked = false;
+        foreach (long bucket in buckets)
+            hasWorked |= await grains.GetGrain<IBucketGrain>(bucket).KeepAsync().WaitAsync(cancellationToken);
+        await Health.MeasureAsync();
+        return hasWorked;
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "S3 stops without a last snapshot, so only its database has the latest changes: {Cause}")]
+    private partial void LogUnsaved(string cause);
+}

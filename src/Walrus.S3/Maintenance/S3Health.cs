@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using Walrus.Grains.Health;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>Measures the state of the buckets for metrics and for <c>/health</c>.</summary>
+internal sealed class S3Health(
+    CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, S3Metrics metrics, NetworkClock clock,
+    HealthBoard board)
+{
+    private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
+    private static readonly Problem Failing = new("s3_maintenance_failing");
+
+    // The warning comes two weeks before stores are refused.
+    private static readonly TimeSpan FundsWarning = 2 * StoreBudget.Reserve;
+
+    private readonly ConcurrentDictionary<(string Task, long Bucket), string> _failures = [];
+
+    /// <summary>Notes the result of a task; <paramref name="failure"/> is null if it succeeded.</summary>
+    public void NoteTask(string task, long bucket, string? failure)
+    {
+        if (failure is null)
+            _failures.TryRemove((task, bucket), out _);
+        else
+            _failures[(task, bucket)] = failure;
+        ReportFailures();
+    }
+
+    /// <summary>A bucket without work has no failing task.</summary>
+    public void ForgetTasksExcept(IReadOnlyCollection<long> busyBuckets)
+    {
+        foreach ((string Task, long Bucket) stale in _failures.Keys.Where(key => !busyBuckets.Contains(key.Bucket)))
+            NoteTask(stale.Task, stale.Bucket, failure: null);
+    }
+
+    public async Task MeasureAsync()
+    {
+        BucketUsage usage = await budget.MeasureAsync();
+        (SnapshotState state, TimeSpan unsaved) = await catalog.ReadAsync(MeasureUnsavedAsync);
+        bool isInUse = state.HasChanges || state.Head is not null;
+        ulong wanted = budget.BalanceFor(FundsWarning);
+        bool lacksFunds = isInUse && !await account.TopUpAsync(wanted);
+
+        double funded = account.EpochsCovered(usage.Units) ?? double.PositiveInfinity;
+        metrics.RecordAccount(funded, account.EpochDuration, unsaved, usage.PendingFiles);
+        board.Report(Lost, usage.LostBlobs == 0 ? null
+            : $"The ledger lacks {usage.LostBlobs} of the blobs that S3 objects need. 'walrus s3 verify' lists their keys.");
+        board.Report(LowFunds, !lacksFunds ? null
+            : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at {StoreBudget.Reserve.Days}. "
+            + $"Fund it: {account.FundingCommand}");
+        board.Report(Full, !await IsOutOfSpaceAsync() ? null
+            : "The network had no free space for an S3 store. Delete objects, add nodes, or let the nodes vote for more capacity.");
+    }
+
+    private async Task<bool> IsOutOfSpaceAsync() =>
+        network.LacksSpace && await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [];
+
+    private void ReportFailures() => board.Report(
+        Failing, _failures.Select(static failure => $"The S3 task '{failure.Key.Task}' failed and will be retried: {failure.Value}").FirstOrDefault());
+
+    private async Task<(SnapshotState, TimeSpan)> MeasureUnsavedAsync(SqlSession db)
+    {
+        SnapshotState state = await SnapshotState.ReadAsync(db);
+        if (!state.HasChanges)
+            return (state, TimeSpan.Zero);
+        if (state.Taken is { } taken)
+            return (state, db.Now - taken);
+
+        // No snapshot has succeeded yet. Buckets carry the machine's time, not the network's.
+        DateTimeOffset now = clock.Underlying.GetUtcNow();
+        return (state, (await db.ListBucketsAsync()).Select(bucket => now - bucket.Created).DefaultIfEmpty().Max());
+    }
+}

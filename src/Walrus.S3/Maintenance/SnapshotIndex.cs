@@ -1,0 +1,123 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Objects;
+using Walrus.S3.Content;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>The sealed attribute of a snapshot's blob.</summary>
+/// <param name="Number">The snapshot's number; the highest is the newest.</param>
+/// <param name="Taken">The network's time when the rows were read.</param>
+/// <param name="Increments">The snapshots since the last one that had all rows.</param>
+/// <param name="Budget">The number of further changes after which a snapshot has all rows again.</param>
+/// <param name="Previous">The blob object before this one in the chain.</param>
+/// <param name="SealedKey">The key of this blob's bytes.</param>
+/// <param name="Length">Their plain length.</param>
+/// <param name="IsLast">Whether the snapshot ends with this blob.</param>
+/// <param name="Token">The token of the database that took it; null from releases that had none.</param>
+internal sealed record SnapshotLabel(
+    long Number, DateTimeOffset Taken, int Increments, long Budget, byte[]? Previous, byte[]? SealedKey, long Length, bool IsLast,
+    string? Token = null);
+
+internal sealed record SnapshotLink(BlobObject Blob, SnapshotLabel Label)
+{
+    /// <summary>Two databases can give out the same number. Every process must then pick the same winner.</summary>
+    public (long, ObjectId) Rank => (Label.Number, Blob.Id);
+
+    public ObjectId? Previous => Label.Previous is { } previous ? BcsFormat.FromBytes<ObjectId>(previous) : null;
+}
+
+/// <summary>
+/// Finds the snapshots on the ledger. Their blobs form chains: each has a sealed label with its key and its predecessor, so
+/// <c>buckets.key</c> and the ledger are enough to restore.
+/// </summary>
+internal sealed class SnapshotIndex(S3Options options, BlobAccount account)
+{
+    private const string LabelAttribute = "s3-snapshot", SuccessorAttribute = "s3-successor";
+
+    private volatile Sighting? _last;
+
+    private sealed record Sighting(SnapshotLink? Newest, ulong Nonce);
+
+    /// <summary>The last blob of every snapshot, oldest first. This reads all objects of the account.</summary>
+    public async Task<List<SnapshotLink>> ListHeadsAsync(CancellationToken cancellationToken)
+    {
+        await account.CatchUpAsync(cancellationToken);
+        ulong nonce = account.Nonce;
+        IEnumerable<SnapshotLink> links = account.ListBlobs().SelectMany(static page => page).Select(Read).OfType<SnapshotLink>();
+        List<SnapshotLink> heads = [.. links.Where(static link => link.Label.IsLast).OrderBy(static link => link.Rank)];
+        _last = new Sighting(heads.LastOrDefault(), nonce);
+        return heads;
+    }
+
+    /// <summary>The newest snapshot that this replica knows. Each names its successor, so this is cheap enough for every request.</summary>
+    public async ValueTask<SnapshotLink?> FindNewestAsync(CancellationToken cancellationToken)
+    {
+        Sighting? last = _last;
+        if (last is { Newest: null } && last.Nonce == account.Nonce)
+            return null;
+
+        for (SnapshotLink? link = last?.Newest; link is not null && account.FindHeld(link.Blob.Id) is { } blob;)
+        {
+            if (blob.Attributes?.Find(SuccessorAttribute) is not { } successor)
+            {
+                _last = ReferenceEquals(link, last!.Newest) ? last : last with { Newest = link };
+                return link;
+            }
+
+            link = Find(ObjectId.Parse(successor));
+        }
+
+        return (await ListHeadsAsync(cancellationToken)).LastOrDefault();
+    }
+
+    public SnapshotLink? Find(ObjectId? id) => id is { } known ? Read(account.Find(known)) : null;
+
+    /// <summary>The links up to a head, oldest first; none if one is missing.</summary>
+    public List<SnapshotLink> ChainOf(ObjectId? head)
+    {
+        Stack<SnapshotLink> chain = [];
+        for (; head is not null; head = chain.Peek().Previous)
+        {
+            if (Find(head) is not { } link)
+                return [];
+            chain.Push(link);
+        }
+
+        return [.. chain];
+    }
+
+    /// <summary>Labels a blob. The last one of a snapshot also becomes the successor of the newest, in the same transaction.</summary>
+    public async Task<SnapshotLink> AddAsync(ObjectId blob, SnapshotLabel label, CancellationToken cancellationToken)
+    {
+        string value = Convert.ToBase64String(options.Key.Seal(PurposeOf(blob), JsonSerializer.SerializeToUtf8Bytes(label)));
+        SnapshotLink link = new(account.Find(blob)!, label);
+        List<Command> commands = [new SetAttribute(blob, LabelAttribute, value)];
+        if (label.IsLast && await FindNewestAsync(cancellationToken) is { } newest && newest.Rank.CompareTo(link.Rank) < 0)
+            commands.Add(new SetAttribute(newest.Blob.Id, SuccessorAttribute, blob.ToString()));
+        await account.SubmitAsync(commands, cancellationToken);
+        return link;
+    }
+
+    private SnapshotLink? Read(BlobObject? blob)
+    {
+        if (blob?.Attributes?.Find(LabelAttribute) is not { } value || !account.Holds(blob.Id))
+            return null;
+
+        try
+        {
+            byte[] label = options.Key.Open(PurposeOf(blob.Id), Convert.FromBase64String(value));
+            return new SnapshotLink(blob, JsonSerializer.Deserialize<SnapshotLabel>(label)!);
+        }
+        catch (Exception forged) when (forged is CryptographicException or FormatException)
+        {
+            // Any account can send this one a blob object with any attributes.
+            return null;
+        }
+    }
+
+    private static string PurposeOf(ObjectId blob) => $"snapshot {blob}";
+}

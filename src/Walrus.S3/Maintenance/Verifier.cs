@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.S3;
+using Walrus.Core.Identifiers;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>Follows every key from the catalog to the ledger and the nodes. It reads no content and changes nothing.</summary>
+internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalog)
+{
+    private const int KeysPerPage = 500, BlobsAtOnce = 8;
+
+    private static readonly BlobTrouble NoExtent = new(IsLost: true, "the database does not say where its bytes are");
+
+    /// <summary>The extents of some objects, or of some open uploads. A missing extent is null.</summary>
+    private sealed record Entry(string Key, string? Upload, Extent?[] Extents);
+
+    /// <summary>Yields one batch for each page of keys, so that a long run shows progress.</summary>
+    public async IAsyncEnumerable<S3VerifiedBody> VerifyAsync(string? onlyBucket, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        ContentAudit audit = ActivatorUtilities.CreateInstance<ContentAudit>(services);
+        ConcurrentDictionary<ObjectId, BlobTrouble?> verdicts = [];
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = BlobsAtOnce, CancellationToken = cancellationToken };
+        List<Bucket> buckets = await catalog.QueryAsync(async db => onlyBucket is null ? await db.ListBucketsAsync() : [await db.GetBucketAsync(onlyBucket)]);
+        foreach (Bucket bucket in buckets)
+        {
+            await foreach (List<Entry> page in ReadPagesAsync(bucket))
+            {
+                IEnumerable<BlobLocation> unseen = page.SelectMany(static entry => entry.Extents).Select(static extent => extent?.Location)
+                    .OfType<BlobLocation>().DistinctBy(static blob => blob.Object).Where(blob => !verdicts.ContainsKey(blob.Object));
+                await Parallel.ForEachAsync(unseen, parallel, async (blob, stop) => verdicts[blob.Object] = await audit.CheckAsync(blob, stop));
+                S3FindingBody[] findings = [.. page.Select(entry => Judge(bucket, entry, verdicts)).OfType<S3FindingBody>()];
+                yield return new S3VerifiedBody(page.Count, findings);
+            }
+        }
+    }
+
+    /// <summary>The worst trouble of any extent. A file that still waits in the database is safe.</summary>
+    private static S3FindingBody? Judge(Bucket bucket, Entry entry, ConcurrentDictionary<ObjectId, BlobTrouble?> verdicts)
+    {
+        IEnumerable<S3FindingBody> findings =
+            from extent in entry.Extents
+            let trouble = extent is null ? NoExtent : extent.Location is { } blob ? verdicts[blob.Object] : null
+            where trouble is not null
+            select new S3FindingBody(bucket.Name, entry.Key, entry.Upload, trouble.IsLost, extent?.Location?.Blob.ToString(), trouble.Reason);
+        return findings.MaxBy(static finding => finding.IsLost);
+    }
+
+    private async IAsyncEnumerable<List<Entry>> ReadPagesAsync(Bucket bucket)
+    {
+        string after = "";
+        while (await catalog.ReadAsync(db => ReadObjectsAsync(db, bucket, after)) is [.., var last] objects)
+        {
+            yield return objects;
+            after = last.Key;
+        }
+
+        (string key, string token) = ("", "");
+        while (await catalog.ReadAsync(db => ReadUploadsAsync(db, bucket, key, token)) is [.., var last] uploads)
+        {
+            yield return uploads;
+            (key, token) = (last.Key, last.Upload!);
+        }
+    }
+
+    private static async Task<List<Entry>> ReadObjectsAsync(SqlSession db, Bucket bucket, string after)
+    {
+        List<StoredObject> objects = await db.ScanObjectsAsync(bucket, after, KeysPerPage);
+        Dictionary<long, Extent> extents = await FindExtentsAsync(db, objects.SelectMany(static stored => stored.Segments));
+        return [.. objects.Select(stored => new Entry(stored.Summary.Key, Upload: null, Select(extents, stored.Segments)))];
+    }
+
+    private static async Task<List<Entry>> ReadUploadsAsync(SqlSession db, Bucket bucket, string key, string token)
+    {
+        List<Entry> entries = [];
+        foreach (MultipartUpload upload in await new KeyRange(bucket, prefix: "", delimiter: "").ListUploadsAsync(db, key, token, limit: 20))
+        {
+            Segment[] segments = [.. (await db.ListPartsAsync(upload.Id)).SelectMany(static uploaded => uploaded.Part.Segments)];
+            entries.Add(new Entry(upload.Key, upload.Token, Select(await FindExtentsAsync(db, segments), segments)));
+        }
+
+        return entries;
+    }
+
+    private static async Task<Dictionary<long, Extent>> FindExtentsAsync(SqlSession db, IEnumerable<Segment> segments) =>
+        (await db.FindExtentsAsync(segments.Select(static segment => segment.Extent))).ToDictionary(static extent => extent.Id);
+
+    private static Extent?[] Select(Dictionary<long, Extent> extents, IEnumerable<Segment> segments) =>
+        [.. segments.Select(segment => extents.GetValueOrDefault(segment.Extent))];
+}

@@ -1,0 +1,46 @@
+using System.Security.Cryptography;
+using System.Text;
+using Walrus.Ledger.Accounts;
+
+namespace Walrus.S3.Model;
+
+/// <summary>
+/// The secret in <c>buckets.key</c>. It is the key of the S3 account, and it seals all other keys. Because one secret does both, a process
+/// with the wrong file cannot delete blobs that it cannot read.
+/// </summary>
+internal sealed class MasterKey(byte[] secret)
+{
+    private const int SaltBytes = 24, TagBytes = 16;
+
+    // Every value has a key of its own, derived from a random salt.
+    private static readonly byte[] ZeroNonce = new byte[12];
+
+    public Ed25519Account Account { get; } = Ed25519Account.FromSeed(secret);
+
+    public S3Credentials DeriveRootKey() => S3Credentials.FromRandom(Derive("root key", salt: []));
+
+    /// <summary>Encrypts a value, which then opens only for the same purpose.</summary>
+    public byte[] Seal(string purpose, ReadOnlySpan<byte> value)
+    {
+        byte[] box = new byte[SaltBytes + TagBytes + value.Length];
+        RandomNumberGenerator.Fill(box.AsSpan(0, SaltBytes));
+        using AesGcm cipher = new(Derive(purpose, box.AsSpan(0, SaltBytes)), TagBytes);
+        cipher.Encrypt(ZeroNonce, value, box.AsSpan(SaltBytes + TagBytes), box.AsSpan(SaltBytes, TagBytes));
+        return box;
+    }
+
+    /// <exception cref="CryptographicException">The value was changed, or sealed with another key or purpose.</exception>
+    public byte[] Open(string purpose, ReadOnlySpan<byte> box)
+    {
+        if (box.Length < SaltBytes + TagBytes)
+            throw new CryptographicException("The sealed value is too short.");
+
+        byte[] value = new byte[box.Length - SaltBytes - TagBytes];
+        using AesGcm cipher = new(Derive(purpose, box[..SaltBytes]), TagBytes);
+        cipher.Decrypt(ZeroNonce, box[(SaltBytes + TagBytes)..], box.Slice(SaltBytes, TagBytes), value);
+        return value;
+    }
+
+    private byte[] Derive(string purpose, ReadOnlySpan<byte> salt) =>
+        HMACSHA256.HashData(secret.AsSpan(), [.. Encoding.UTF8.GetBytes($"walrus s3 {purpose}\0"), .. salt]);
+}

@@ -1,0 +1,128 @@
+using Walrus.Client.Reading;
+
+namespace Walrus.S3.Model;
+
+/// <summary>The columns of an object that a listing shows. The checksum is base64; a composite one ends in the number of parts.</summary>
+internal sealed record ObjectSummary(
+    string Key, DateTimeOffset Modified, long Size, string ETag, ChecksumAlgorithm Algorithm, string Checksum)
+{
+    /// <summary>The time as HTTP headers carry it.</summary>
+    public DateTimeOffset ModifiedSecond => DateTimeOffset.FromUnixTimeSeconds(Modified.ToUnixTimeSeconds());
+
+    public bool IsMultipart => ETag.Contains('-', StringComparison.Ordinal);
+
+    public string ChecksumType => TypeName(Checksum.Contains('-', StringComparison.Ordinal));
+
+    public static string TypeName(bool isComposite) => isComposite ? "COMPOSITE" : "FULL_OBJECT";
+}
+
+/// <summary>An object. One from a single request has one part; <c>Upload</c> is the id of the multipart upload that made it.</summary>
+internal sealed record StoredObject(
+    ObjectSummary Summary, Dictionary<string, string> Headers, IReadOnlyList<Part> Parts, string? Upload = null)
+{
+    public IEnumerable<Segment> Segments => Parts.SelectMany(static part => part.Segments);
+
+    /// <summary>An object of a single part.</summary>
+    public static StoredObject Of(
+        string key, DateTimeOffset modified, Part part, ChecksumAlgorithm algorithm, Dictionary<string, string> headers)
+    {
+        string checksum = Convert.ToBase64String(part.Checksums[algorithm]);
+        return new(new ObjectSummary(key, modified, part.Size, part.ETag, algorithm, checksum), headers, [part]);
+    }
+
+    /// <summary>Each part with its position in the object.</summary>
+    public IEnumerable<(Part Part, ByteRange Range)> LocateParts()
+    {
+        long offset = 0;
+        foreach (Part part in Parts)
+        {
+            yield return (part, new ByteRange(offset, part.Size));
+            offset += part.Size;
+        }
+    }
+
+    /// <summary>The segments that hold a range, cut to fit.</summary>
+    public List<Segment> Slice(ByteRange range)
+    {
+        List<Segment> slice = [];
+        long offset = 0;
+        foreach (Segment segment in Segments)
+        {
+            long start = Math.Max(range.Offset, offset), end = Math.Min(range.End, offset + segment.Length);
+            if (start < end)
+                slice.Add(new Segment(segment.Extent, segment.Offset + start - offset, end - start));
+            offset += segment.Length;
+        }
+
+        return slice;
+    }
+}
+
+/// <summary>The bytes of one request: their checksums, which include the MD5, and where they are.</summary>
+internal sealed record Part(int Number, Dictionary<ChecksumAlgorithm, byte[]> Checksums, IReadOnlyList<Segment> Segments)
+{
+    public const int MaxNumber = 10_000;
+
+    public long Size => Segments.Sum(static segment => segment.Length);
+
+    public string ETag => $"\"{Convert.ToHexStringLower(Checksums[ChecksumAlgorithm.Md5])}\"";
+
+    public static byte[] Encode(IEnumerable<Part> parts)
+    {
+        using MemoryStream bytes = new();
+        using BinaryWriter writer = new(bytes);
+        foreach (Part part in parts)
+        {
+            WriteNumbers(part.Number, part.Checksums.Count, part.Segments.Count);
+            foreach ((ChecksumAlgorithm algorithm, byte[] value) in part.Checksums)
+            {
+                writer.Write(algorithm.Name);
+                writer.Write([(byte)value.Length, .. value]);
+            }
+
+            foreach (Segment segment in part.Segments)
+                WriteNumbers(segment.Extent, segment.Offset, segment.Length);
+        }
+
+        return bytes.ToArray();
+
+        void WriteNumbers(params long[] numbers) => Array.ForEach(numbers, writer.Write7BitEncodedInt64);
+    }
+
+    public static List<Part> Decode(byte[] bytes)
+    {
+        using BinaryReader reader = new(new MemoryStream(bytes));
+        List<Part> parts = [];
+        while (reader.BaseStream.Position < bytes.Length)
+        {
+            (long number, long checksums, Segment[] segments) = (ReadNumber(), ReadNumber(), new Segment[ReadNumber()]);
+            parts.Add(new Part((int)number, [], segments));
+            for (int index = 0; index < checksums; index++)
+                parts[^1].Checksums.Add(ChecksumAlgorithm.Parse(reader.ReadString()), reader.ReadBytes(reader.ReadByte()));
+            for (int index = 0; index < segments.Length; index++)
+                segments[index] = new Segment(ReadNumber(), ReadNumber(), ReadNumber());
+        }
+
+        return parts;
+
+        long ReadNumber() => reader.Read7BitEncodedInt64();
+    }
+}
+
+/// <summary>A multipart upload in progress. <c>Token</c> is its id for clients; tokens sort by the time of their creation.</summary>
+internal sealed record MultipartUpload(
+    long Id, string Key, string Token, DateTimeOffset Created, ChecksumAlgorithm? Algorithm, bool IsComposite,
+    Dictionary<string, string> Headers)
+{
+    public string? ChecksumType => Algorithm is null ? null : ObjectSummary.TypeName(IsComposite);
+}
+
+/// <summary>The stored form of an object's headers: one line each.</summary>
+internal static class StoredHeaders
+{
+    public static string Encode(Dictionary<string, string> headers) =>
+        string.Join('\n', headers.Select(static header => $"{header.Key}:{header.Value}"));
+
+    public static Dictionary<string, string> Decode(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        .Select(static line => line.Split(':', 2)).ToDictionary(static field => field[0], static field => field[1]);
+}

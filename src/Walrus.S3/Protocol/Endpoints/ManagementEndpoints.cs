@@ -1,0 +1,119 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Walrus.Client.S3;
+using Walrus.Client.Text;
+using Walrus.Grains.Time;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Maintenance;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>The calls behind <c>walrus s3</c> and the dashboard. They are signed like any other, and answer JSON.</summary>
+internal sealed class ManagementEndpoints(
+    CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, Verifier verifier, NetworkClock clock)
+{
+    /// <summary>The first segment of their paths. No bucket can have this name.</summary>
+    public const string Prefix = "_walrus";
+
+    private static readonly string[] KeyParameters = ["user", "bucket", "read-only"];
+
+    /// <summary>Fails like any other request if the catalog does. The host adds the problems of the process.</summary>
+    public async Task CheckHealthAsync(S3Request request)
+    {
+        await catalog.QueryAsync(SnapshotState.ReadAsync);
+        await (request.Http.Features.Get<HealthAnswer>()?.Invoke(request.Http) ?? request.Response.WriteAsync("Healthy"));
+    }
+
+    public async Task GetStatusAsync(S3Request request)
+    {
+        (List<Bucket> all, Dictionary<long, BucketUsage> usage, SnapshotState saved) = await catalog.ReadAsync(
+            static async db => (await db.ListBucketsAsync(), await db.MeasureUsageAsync(), await SnapshotState.ReadAsync(db)));
+        IEnumerable<S3BucketBody> buckets =
+            from bucket in all.Where(request.Caller.Reaches)
+            let used = usage.GetValueOrDefault(bucket.Id) ?? new BucketUsage()
+            let cost = account.CostPerEpoch(used.Units)
+            select new S3BucketBody(bucket.Name, bucket.Owner, bucket.IsPublic, bucket.Created, used.Blobs, cost, used.PendingFiles);
+        long units = BucketUsage.Sum(usage.Values).Units;
+        S3StatusBody status = new(
+            request.Caller.Key!, account.Address.ToString(), account.Balance, account.CostPerEpoch(units), account.EpochsCovered(units),
+            saved.Taken, [.. buckets]);
+        await request.Response.WriteAsJsonAsync(status, S3Json.Default.S3StatusBody);
+    }
+
+    public async Task ListKeysAsync(S3Request request)
+    {
+        S3KeyBody[] all = [keys.Root, .. (await catalog.QueryAsync(AccessKeyTable.ListKeysAsync)).Select(AccessKeys.Describe)];
+        await request.Response.WriteAsJsonAsync(all, S3Json.Default.S3KeyBodyArray);
+    }
+
+    /// <summary>A key for one bucket belongs to that bucket's owner, unless the request names a user.</summary>
+    public async Task CreateKeyAsync(S3Request request)
+    {
+        // A misspelt restriction must not create a key without it.
+        if (request.Query.Keys.Except(KeyParameters).FirstOrDefault(static name => !S3Request.IsAmazonHeader(name)) is { } unknown)
+            throw S3Exception.InvalidArgument($"Unknown parameter '{unknown}'. A key takes user, bucket and read-only.");
+        if (!bool.TryParse(request.Parameter("read-only") ?? "false", out bool readOnly))
+            throw S3Exception.InvalidValue("read-only", request.Parameter("read-only"), "true or false");
+
+        string? bucket = request.Parameter("bucket") is { } name ? Bucket.RequireValidName(name) : null;
+        string? owner = bucket is null ? null : (await catalog.QueryAsync(db => db.FindBucketAsync(bucket)))?.Owner;
+        string user = request.Parameter("user") ?? owner ?? AccessKeys.RootUser;
+        if (user.Length is 0 or > 128 || user.Visible() != user || user.Trim() != user)
+            throw S3Exception.InvalidValue("user", user, "1 to 128 visible characters");
+        if ((owner ?? user) != user)
+            throw S3Exception.InvalidArgument($"The bucket '{bucket}' belongs to '{owner}', so a key of '{user}' could not use it.");
+
+        (StoredKey key, string secret) = keys.Generate(user, bucket, readOnly, clock.Underlying.GetUtcNow());
+        await catalog.WriteAsync(db => db.InsertKeyAsync(key), request.Aborted);
+        await request.Response.WriteAsJsonAsync(AccessKeys.Describe(key) with { SecretKey = secret }, S3Json.Default.S3KeyBody);
+    }
+
+    public async Task DeleteKeyAsync(S3Request request, string id)
+    {
+        if (id == keys.Root.AccessKey)
+            throw S3Exception.InvalidRequest("The root key cannot be deleted. Replace it with Walrus__S3AccessKey and Walrus__S3SecretKey.");
+        await catalog.WriteAsync(db => db.DeleteKeyAsync(id), request.Aborted);
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    public async Task TakeSnapshotAsync(S3Request request)
+    {
+        await snapshots.TakeAsync(request.Aborted);
+        await DescribeSnapshotAsync(request);
+    }
+
+    public async Task RestoreAsync(S3Request request)
+    {
+        await snapshots.RestoreAsync(request.Aborted);
+        await DescribeSnapshotAsync(request);
+    }
+
+    /// <summary>Answers one line of JSON for each page of keys. Only the last has <c>isComplete</c>, so a broken run cannot pass.</summary>
+    public async Task VerifyAsync(S3Request request)
+    {
+        request.Response.ContentType = "application/x-ndjson";
+        await foreach (S3VerifiedBody page in verifier.VerifyAsync(request.Parameter("bucket"), request.Aborted))
+            await WriteAsync(page);
+        await WriteAsync(new S3VerifiedBody(Keys: 0, Findings: [], IsComplete: true));
+
+        async Task WriteAsync(S3VerifiedBody line)
+        {
+            byte[] json = [.. JsonSerializer.SerializeToUtf8Bytes(line, S3Json.Default.S3VerifiedBody), (byte)'\n'];
+            await request.Response.BodyWriter.WriteAsync(json, request.Aborted);
+        }
+    }
+
+    private async Task DescribeSnapshotAsync(S3Request request)
+    {
+        S3SnapshotBody snapshot = await catalog.ReadAsync(static async db => new S3SnapshotBody(
+            (await SnapshotState.ReadAsync(db)).Taken ?? db.Now, (await db.ListBucketsAsync()).Count, await db.CountObjectsAsync()));
+        await request.Response.WriteAsJsonAsync(snapshot, S3Json.Default.S3SnapshotBody);
+    }
+}
+
+/// <summary>A feature of the request, with which the host answers <c>/_walrus/health</c> for its whole process.</summary>
+internal delegate Task HealthAnswer(HttpContext http);

@@ -1,0 +1,153 @@
+using System.Xml.Linq;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
+using Walrus.Client.Reading;
+using Walrus.Client.S3;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Requests;
+using static Walrus.S3.Protocol.Requests.S3Xml;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>Multipart uploads. Each part is stored when it arrives, at any gateway; completing only moves rows.</summary>
+internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver receiver, NetworkClock clock)
+{
+    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+
+    public async Task CreateAsync(S3Request request)
+    {
+        ChecksumAlgorithm? algorithm = ChecksumAlgorithm.Parse(request.Header("x-amz-checksum-algorithm"));
+        bool canBeComposite = algorithm is not null && algorithm != ChecksumAlgorithm.Default;
+        bool isComposite = request.Header("x-amz-checksum-type")?.ToUpperInvariant() switch
+        {
+            null => canBeComposite,
+            "COMPOSITE" when canBeComposite => true,
+            "FULL_OBJECT" when algorithm?.IsCrc != false => false,
+            string type => throw S3Exception.InvalidRequest(
+                $"The checksum type {type} does not work with {(algorithm ?? ChecksumAlgorithm.Default).Name}."),
+        };
+
+        string token = Guid.CreateVersion7(Now).ToString("N");
+        MultipartUpload upload = new(Id: 0, request.Key, token, Now, algorithm, isComposite, ObjectHeaders.Read(request));
+        await catalog.WriteAsync(db => db.InsertUploadAsync(request.Bucket, upload), request.Aborted);
+        request.Response.Headers["x-amz-checksum-algorithm"] = algorithm?.Name;
+        request.Response.Headers["x-amz-checksum-type"] = upload.ChecksumType;
+        await request.AnswerAsync(
+            "InitiateMultipartUploadResult", Field("Bucket", request.BucketName), Field("Key", request.Key), Field("UploadId", token));
+    }
+
+    public async Task PutPartAsync(S3Request request)
+    {
+        (MultipartUpload upload, int number) = await StartPartAsync(request);
+        Part part = await CommitPartAsync(request, number, await receiver.ReceiveAsync(request, upload.Algorithm ?? ChecksumAlgorithm.Default));
+        request.Response.Headers.ETag = part.ETag;
+        foreach (ChecksumAlgorithm algorithm in new[] { upload.Algorithm, request.Body.Algorithm }.OfType<ChecksumAlgorithm>())
+            request.Response.Headers[algorithm.Header] = Convert.ToBase64String(part.Checksums[algorithm]);
+    }
+
+    public async Task CopyPartAsync(S3Request request)
+    {
+        (MultipartUpload upload, int number) = await StartPartAsync(request);
+        CopySource source = await receiver.FindSourceAsync(request);
+        ByteRange range = ReadSourceRange(request, source.Object.Summary.Size);
+        NewPart copy = await receiver.CopyAsync(request, source, range, upload.Algorithm ?? ChecksumAlgorithm.Default);
+        Part part = await CommitPartAsync(request, number, copy);
+        await request.AnswerAsync("CopyPartResult", Field("LastModified", Now), Field("ETag", part.ETag), ChecksumOf(upload, part));
+    }
+
+    public async Task ListPartsAsync(S3Request request)
+    {
+        (long marker, int limit) = (request.Number("part-number-marker") ?? 0, request.PageSize("max-parts"));
+        (MultipartUpload upload, List<UploadedPart> parts) = await catalog.ReadAsync(async db =>
+        {
+            MultipartUpload found = await GetUploadAsync(db, request);
+            return (found, await db.ListPartsAsync(found.Id, marker, limit + 1));
+        });
+        await request.AnswerAsync(
+            "ListPartsResult",
+            Field("Bucket", request.BucketName), Field("Key", request.Key), Describe(upload, request.Bucket),
+            Field("PartNumberMarker", marker), Field("NextPartNumberMarker", parts.Take(limit).LastOrDefault()?.Part.Number ?? marker),
+            Field("MaxParts", limit), Field("IsTruncated", limit > 0 && parts.Count > limit),
+            parts.Take(limit).Select(entry => Element(
+                "Part",
+                Field("PartNumber", entry.Part.Number), Field("LastModified", entry.Modified), Field("ETag", entry.Part.ETag),
+                Field("Size", entry.Part.Size), ChecksumOf(upload, entry.Part))));
+    }
+
+    public async Task CompleteAsync(S3Request request)
+    {
+        PartList list = new(Parse(await request.Body.ReadDocumentAsync(checksumCoversBody: false), "CompleteMultipartUpload"));
+        ObjectSummary stored = await catalog.WriteAsync(db => CompleteAsync(db, request, list), request.Aborted);
+        string scheme = request.Header("X-Forwarded-Proto") == "https" || request.Http.Request.IsHttps ? "https" : "http";
+        await request.AnswerAsync(
+            "CompleteMultipartUploadResult",
+            Field("Location", $"{scheme}://{request.Header("Host")}{SignatureV4.EncodePath(request.Path)}"),
+            Field("Bucket", request.BucketName), Field("Key", request.Key), Field("ETag", stored.ETag),
+            Field(stored.Algorithm.Element, stored.Checksum), Field("ChecksumType", stored.ChecksumType));
+    }
+
+    public async Task AbortAsync(S3Request request)
+    {
+        await catalog.WriteAsync(async db => await db.DeleteUploadAsync((await GetUploadAsync(db, request)).Id), request.Aborted);
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    /// <summary>The fields that ListParts and ListMultipartUploads share.</summary>
+    public static XElement?[] Describe(MultipartUpload upload, Bucket bucket) =>
+    [
+        Field("UploadId", upload.Token), User("Initiator", bucket.Owner), User("Owner", bucket.Owner), Field("StorageClass", "STANDARD"),
+        Field("ChecksumAlgorithm", upload.Algorithm?.Name), Field("ChecksumType", upload.ChecksumType),
+    ];
+
+    private static Task<MultipartUpload> GetUploadAsync(SqlSession db, S3Request request) =>
+        db.GetUploadAsync(request.Bucket, request.Key, request.Query["uploadId"]);
+
+    private async Task<ObjectSummary> CompleteAsync(SqlSession db, S3Request request, PartList list)
+    {
+        // A client whose answer was lost repeats the request.
+        StoredObject? current = await db.FindObjectAsync(request.Bucket, request.Key);
+        if (current?.Upload == request.Query["uploadId"] && list.Select(current.Parts).Count == current.Parts.Count)
+            return current.Summary;
+
+        MultipartUpload upload = await GetUploadAsync(db, request);
+        List<UploadedPart> uploaded = await db.ListPartsAsync(upload.Id);
+        StoredObject assembled = list.Assemble(request, upload, uploaded.Select(static entry => entry.Part), Now);
+        Conditions.RequireForWrite(request, current?.Summary);
+        await db.DeleteUploadAsync(upload.Id, kept: assembled.Parts);
+        return await db.PutObjectAsync(request.Bucket, assembled, current);
+    }
+
+    private async Task<(MultipartUpload, int)> StartPartAsync(S3Request request)
+    {
+        ObjectHeaders.RefuseMissingFeatures(request);
+        long number = request.Number("partNumber", 1, Part.MaxNumber) ?? throw S3Exception.InvalidArgument("The query has no partNumber.");
+        return (await catalog.QueryAsync(db => GetUploadAsync(db, request)), (int)number);
+    }
+
+    private Task<Part> CommitPartAsync(S3Request request, int number, NewPart received) => catalog.WriteAsync(
+        async db =>
+        {
+            MultipartUpload upload = await GetUploadAsync(db, request);
+            Part part = await received.AddAsync(db, request.Bucket, number);
+            await db.PutPartAsync(upload.Id, part, Now);
+            return part;
+        },
+        request.Aborted);
+
+    private static XElement? ChecksumOf(MultipartUpload upload, Part part) =>
+        upload.Algorithm is { } algorithm ? Field(algorithm.Element, part.Checksums[algorithm]) : null;
+
+    private static ByteRange ReadSourceRange(S3Request request, long size)
+    {
+        const string Header = $"{S3Request.CopySourceHeader}-range";
+        if (request.Header(Header) is not { } text)
+            return new ByteRange(0, size);
+
+        RangeItemHeaderValue[] ranges = RangeHeaderValue.TryParse(text, out RangeHeaderValue? all) && all.Unit == "bytes" ? [.. all.Ranges] : [];
+        return ranges is [{ From: { } first, To: { } last }] && last < size
+            ? new ByteRange(first, last - first + 1)
+            : throw S3Exception.InvalidValue(Header, text, $"bytes=first-last within the source's {size} bytes");
+    }
+}

@@ -1,0 +1,208 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Xml.Linq;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
+using Walrus.Client.Reading;
+using Walrus.Client.S3;
+using Walrus.Core.Quilts;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Requests;
+using static Walrus.S3.Protocol.Requests.S3Xml;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>GetObject, HeadObject, and the other questions about one object.</summary>
+internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reader)
+{
+    private const int FlushBytes = 256 << 10;
+
+    private static readonly string[] Attributes = ["ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize"];
+
+    public async Task GetAsync(S3Request request)
+    {
+        ObjectHeaders.RefuseMissingFeatures(request);
+        bool hasBody = HttpMethods.IsGet(request.Http.Request.Method);
+
+        List<(Segment Segment, Extent Extent)> content = await SelectContentAsync(request, hasBody ? int.MaxValue : 1);
+        if (content is [(_, { Location: { } first }), ..])
+        {
+            request.Response.Headers["x-walrus-blob-id"] = first.Blob.ToString();
+            request.Response.Headers["x-walrus-end-epoch"] = $"{first.EndEpoch}";
+            if (first.Columns is { } columns)
+                request.Response.Headers["x-walrus-quilt-patch-id"] = new QuiltPatchId(first.Blob, columns).ToString();
+        }
+
+        if (!hasBody)
+            return;
+
+        // Kestrel does not flush the end of an answer whose length is known.
+        await reader.CopyToAsync(content, bytes => SendAsync(request, bytes), request.Aborted);
+        await request.Response.BodyWriter.FlushAsync(request.Aborted);
+    }
+
+    public static async Task GetAttributesAsync(S3Request request)
+    {
+        const string Header = "x-amz-object-attributes";
+        string[] wanted = (request.Header(Header) ?? "").Split(',', StringSplitOptions.TrimEntries);
+        if (wanted.Except(Attributes).Any())
+            throw S3Exception.InvalidValue(Header, request.Header(Header), $"a list of {string.Join(", ", Attributes)}");
+
+        StoredObject found = Find(request);
+        ObjectSummary summary = found.Summary;
+        if (!SetValidators(request, summary))
+            return;
+
+        XElement? checksum = Field(summary.Algorithm.Element, summary.Checksum.Split('-')[0]);
+        XElement?[] all =
+        [
+            Field("ETag", summary.ETag.Trim('"')),
+            Element("Checksum", checksum, Field("ChecksumType", summary.ChecksumType)),
+            summary.IsMultipart ? DescribeParts(request, found) : null,
+            Field("StorageClass", "STANDARD"),
+            Field("ObjectSize", summary.Size),
+        ];
+        await request.AnswerAsync("GetObjectAttributesResponse", all.Where(attribute => wanted.Contains(attribute?.Name.LocalName)));
+    }
+
+    public static Task GetAclAsync(S3Request request)
+    {
+        Find(request);
+        return BucketEndpoints.AnswerAclAsync(request);
+    }
+
+    /// <summary>Objects have no tags, but aws-cli asks before it copies a large one.</summary>
+    public static Task GetTagsAsync(S3Request request)
+    {
+        Find(request);
+        return request.AnswerAsync("Tagging", Element("TagSet"));
+    }
+
+    public async Task GetPlacementAsync(S3Request request)
+    {
+        List<(Segment Segment, Extent Extent)> content = await catalog.ReadAsync(
+            async db => await db.LocateAsync([.. (await db.GetObjectAsync(request.Bucket, request.Key)).Segments]));
+        BlobLocation[] stored = [.. content.Select(static piece => piece.Extent.Location).OfType<BlobLocation>()];
+        string[] blobs = [.. stored.Select(static location => location.Blob.ToString()).Distinct()];
+        S3PlacementBody placement = new(blobs, stored.Min(static location => (long?)location.EndEpoch), stored.Length < content.Count);
+        await request.Response.WriteAsJsonAsync(placement, S3Json.Default.S3PlacementBody);
+    }
+
+    private static StoredObject Find(S3Request request) => request.Found.Object ?? throw S3Exception.NoSuchKey(request.Key);
+
+    /// <summary>Sets status and headers, and finds the first segments of the bytes to send. Most objects need no further query.</summary>
+    private async Task<List<(Segment, Extent)>> SelectContentAsync(S3Request request, int maxSegments)
+    {
+        Extent? first = request.Found.FirstExtent;
+        StoredObject found = Find(request);
+        if (found.Segments.All(segment => segment.Extent == first?.Id))
+            return [.. Select(found).Select(segment => (segment, first!))];
+
+        // One transaction finds the object and its bytes, so an overwrite cannot come between them.
+        return await catalog.ReadAsync(async db => await db.LocateAsync(Select(await db.GetObjectAsync(request.Bucket, request.Key))));
+
+        List<Segment> Select(StoredObject stored) => Announce(request, stored) is { } range ? [.. stored.Slice(range).Take(maxSegments)] : [];
+    }
+
+    /// <summary>The first bytes start the answer. Later frames go several at a time: each flush wakes the socket's thread.</summary>
+    private static async ValueTask SendAsync(S3Request request, ReadOnlyMemory<byte> bytes)
+    {
+        PipeWriter writer = request.Response.BodyWriter;
+        if (request.Response.HasStarted && writer.CanGetUnflushedBytes && writer.UnflushedBytes + bytes.Length < FlushBytes)
+            writer.Write(bytes.Span);
+        else
+            await writer.WriteAsync(bytes, request.Aborted);
+    }
+
+    /// <summary>Sets status and headers. Returns the bytes to send; null for "not modified".</summary>
+    private static ByteRange? Announce(S3Request request, StoredObject found)
+    {
+        (ObjectSummary summary, IHeaderDictionary headers) = (found.Summary, request.Response.Headers);
+        ObjectHeaders.Write(request, found.Headers);
+        if (!SetValidators(request, summary))
+            return null;
+
+        (Part Part, ByteRange Range)? part = SelectPart(request, found);
+        ByteRange? selected = part?.Range ?? SelectRange(request, summary);
+        ByteRange range = selected ?? new ByteRange(0, summary.Size);
+        (headers.AcceptRanges, headers.ContentLength) = ("bytes", range.Length);
+        if (selected?.Length > 0)
+        {
+            request.Response.StatusCode = StatusCodes.Status206PartialContent;
+            headers.ContentRange = $"bytes {range.Offset}-{range.End - 1}/{summary.Size}";
+        }
+
+        if (part is not null && summary.IsMultipart)
+            headers["x-amz-mp-parts-count"] = $"{found.Parts.Count}";
+
+        // Clients compare the checksum with the bytes that they get, so an arbitrary range has none.
+        bool wantsChecksum = "ENABLED".Equals(request.Header("x-amz-checksum-mode"), StringComparison.OrdinalIgnoreCase);
+        if (wantsChecksum && (part is not null || range.Length == summary.Size))
+        {
+            byte[]? ofPart = part?.Part.Checksums[summary.Algorithm];
+            headers[summary.Algorithm.Header] = ofPart is null ? summary.Checksum : Convert.ToBase64String(ofPart);
+            headers["x-amz-checksum-type"] = summary.ChecksumType;
+        }
+
+        return range;
+    }
+
+    /// <summary>Returns false if the answer is 304.</summary>
+    private static bool SetValidators(S3Request request, ObjectSummary summary)
+    {
+        (request.Response.Headers.ETag, request.Response.Headers.LastModified) = (summary.ETag, HeaderUtilities.FormatDate(summary.Modified));
+        if (Conditions.IsModified(request, summary))
+            return true;
+        request.Response.StatusCode = StatusCodes.Status304NotModified;
+        return false;
+    }
+
+    private static (Part, ByteRange)? SelectPart(S3Request request, StoredObject found) => PartNumberOf(request) switch
+    {
+        null => null,
+        _ when request.Header("Range") is not null =>
+            throw S3Exception.InvalidRequest("A request cannot have both a Range header and a partNumber."),
+        long number when number <= found.Parts.Count => found.LocateParts().ElementAt((int)number - 1),
+        long number => throw new S3Exception(416, "InvalidPartNumber", $"There is no part {number}: the object has {found.Parts.Count}."),
+    };
+
+    private static long? PartNumberOf(S3Request request) => request.Number("partNumber", 1, Part.MaxNumber);
+
+    /// <summary>A malformed header, or one with several ranges, is ignored.</summary>
+    private static ByteRange? SelectRange(S3Request request, ObjectSummary summary)
+    {
+        bool isValid = RangeHeaderValue.TryParse(request.Header("Range"), out RangeHeaderValue? header)
+            && header.Unit.Equals("bytes", StringComparison.OrdinalIgnoreCase);
+        if (!isValid || header!.Ranges.ToArray() is not [var range] || !Conditions.AllowsRange(request, summary))
+            return null;
+
+        long size = summary.Size;
+        long first = range.From ?? Math.Max(size - range.To!.Value, 0);
+        long last = range.From is null ? size - 1 : Math.Min(range.To ?? size, size - 1);
+        if (first <= last)
+            return new ByteRange(first, last - first + 1);
+        throw new S3Exception(416, "InvalidRange", $"The range {range} lies outside the object's {size} bytes.")
+        {
+            Header = ("Content-Range", $"bytes */{size}"),
+        };
+    }
+
+    private static XElement DescribeParts(S3Request request, StoredObject found)
+    {
+        long marker = request.HeaderNumber("x-amz-part-number-marker") ?? 0;
+        int limit = (int)Math.Min(request.HeaderNumber("x-amz-max-parts") ?? S3Request.MaxPageSize, S3Request.MaxPageSize);
+        Part[] rest = [.. found.Parts.Where(part => part.Number > marker)];
+        ChecksumAlgorithm algorithm = found.Summary.Algorithm;
+        return Element(
+            "ObjectParts",
+            Field("PartsCount", found.Parts.Count),
+            Field("PartNumberMarker", marker),
+            Field("NextPartNumberMarker", rest.Take(limit).LastOrDefault()?.Number),
+            Field("MaxParts", limit),
+            Field("IsTruncated", rest.Length > limit),
+            rest.Take(limit).Select(part => Element(
+                "Part", Field("PartNumber", part.Number), Field("Size", part.Size), Field(algorithm.Element, part.Checksums[algorithm]))));
+    }
+}

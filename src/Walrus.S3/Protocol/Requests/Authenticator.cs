@@ -1,0 +1,164 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Microsoft.Net.Http.Headers;
+using Walrus.Client.S3;
+using Walrus.Grains.Time;
+using Walrus.S3.Access;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Protocol.Requests;
+
+/// <summary>Verifies a request's signature, from its <c>Authorization</c> header or from the query of a presigned link.</summary>
+internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
+{
+    public const string SignatureParameter = "X-Amz-Signature";
+
+    private const int MaxLinkSeconds = 7 * 24 * 3600;
+    private const string HeaderError = "AuthorizationHeaderMalformed", QueryError = "AuthorizationQueryParametersError";
+    private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
+
+    /// <summary>A signature that is not verified yet.</summary>
+    internal sealed record Claim(
+        string Credential, string SignedHeaders, string Signature, DateTimeOffset Time, string Payload, string ErrorCode)
+    {
+        public (string AccessKey, string Region) Scope => Credential.Split('/') is [string id, _, string region, "s3", "aws4_request"]
+            ? (id, region)
+            : throw new S3Exception(400, ErrorCode, "The credential must have the form <access key>/<date>/<region>/s3/aws4_request.");
+    }
+
+    // The machine's clock: tests move the network's.
+    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+
+    /// <summary>Returns null if the request is not signed.</summary>
+    public Claim? ReadClaim(S3Request request)
+    {
+        string? inQuery = request.Parameter("X-Amz-Algorithm") ?? request.Parameter(SignatureParameter) ?? request.Parameter("AWSAccessKeyId");
+        return (request.Header("Authorization"), inQuery) switch
+        {
+            (null, null) => null,
+            ({ } header, null) => ReadHeader(request, header),
+            (null, SignatureV4.Algorithm) => ReadQuery(request),
+            (null, _) => throw UnsupportedAlgorithm(),
+            _ => throw S3Exception.InvalidArgument("The request has both an Authorization header and a signed query. Send only one."),
+        };
+    }
+
+    /// <summary>Returns the caller, and the chain that verifies the chunks of the body.</summary>
+    public (Caller, SignatureChain) Verify(S3Request request, Claim claim, StoredKey? stored)
+    {
+        (string id, string region) = claim.Scope;
+        (S3KeyBody key, string secret) = keys.Open(id, stored);
+        SignatureV4 signer = new(secret, claim.Time, region);
+        if (claim.Credential != $"{id}/{signer.Scope}")
+            throw new S3Exception(400, claim.ErrorCode, $"The credential's date is not that of the request, {signer.Time[..8]}.");
+
+        IEnumerable<KeyValuePair<string, string>> query = request.Query.Where(static pair => pair.Key != SignatureParameter);
+        string expected = signer.SignRequest(request.Http.Request.Method, request.Path, query, ReadSignedHeaders(request, claim), claim.Payload);
+        SignatureChain.Require(
+            expected, claim.Signature, "The signature is wrong. Check the secret key, and that no proxy changes the path or the Host header.");
+        CopyQueryToHeaders(request);
+        return (new Caller(key), new SignatureChain(signer, expected));
+    }
+
+    private Claim ReadHeader(S3Request request, string header)
+    {
+        if (header.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) is not [SignatureV4.Algorithm, .. string[] fields])
+            throw UnsupportedAlgorithm();
+
+        DateTimeOffset time = ParseTime(request.Header("x-amz-date") ?? request.Header("Date"))
+            ?? throw S3Exception.AccessDenied("A signed request needs a valid x-amz-date or Date header.");
+        if ((Now - time).Duration() > MaxSkew)
+        {
+            throw new S3Exception(
+                403, "RequestTimeTooSkewed", $"The request is dated {time:u}, but it is {Now:u}. They may differ by 15 minutes.");
+        }
+
+        string payload = request.Header(RequestBody.PayloadHeader) ?? throw S3Exception.InvalidRequest(
+            $"The header {RequestBody.PayloadHeader} is missing. Send the body's SHA-256 or {SignatureV4.UnsignedPayload}.");
+        return new Claim(Field("Credential"), Field("SignedHeaders"), Field("Signature"), time, payload, HeaderError);
+
+        string Field(string name) =>
+            fields.FirstOrDefault(text => text.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..]
+            ?? throw new S3Exception(400, HeaderError, $"The Authorization header has no {name}.");
+    }
+
+    private Claim ReadQuery(S3Request request)
+    {
+        DateTimeOffset time = ParseTime(Field("X-Amz-Date"))
+            ?? throw new S3Exception(400, QueryError, "X-Amz-Date must have the form 20260131T235959Z.");
+        bool isNumber = int.TryParse(Field("X-Amz-Expires"), NumberStyles.None, CultureInfo.InvariantCulture, out int seconds);
+        if (!isNumber || seconds is < 1 or > MaxLinkSeconds)
+            throw new S3Exception(400, QueryError, $"X-Amz-Expires must be from 1 to {MaxLinkSeconds} seconds.");
+        if (Now - time > TimeSpan.FromSeconds(seconds))
+            throw S3Exception.AccessDenied("Request has expired");
+        if (time - Now > MaxSkew)
+            throw S3Exception.AccessDenied("Request is not valid yet");
+
+        string payload = request.Header(RequestBody.PayloadHeader) ?? request.Parameter("X-Amz-Content-Sha256") ?? SignatureV4.UnsignedPayload;
+        return new Claim(Field("X-Amz-Credential"), Field("X-Amz-SignedHeaders"), Field(SignatureParameter), time, payload, QueryError);
+
+        string Field(string name) =>
+            request.Parameter(name) ?? throw new S3Exception(400, QueryError, $"The presigned link has no {name}.");
+    }
+
+    private static KeyValuePair<string, string>[] ReadSignedHeaders(S3Request request, Claim claim)
+    {
+        string[] signed = claim.SignedHeaders.Split(';');
+
+        // The payload's hash is signed in any case.
+        string? unsigned = request.Http.Request.Headers.Keys.Where(S3Request.IsAmazonHeader).Append("host")
+            .Except([.. signed, RequestBody.PayloadHeader], StringComparer.OrdinalIgnoreCase).FirstOrDefault();
+        if (unsigned is not null)
+            throw S3Exception.AccessDenied($"The header {unsigned} must be signed.");
+
+        // A proxy answers Expect itself and does not pass it on.
+        return [.. signed.Distinct(StringComparer.OrdinalIgnoreCase)
+            .Select(name => KeyValuePair.Create(name, request.Header(name) ?? (name == "expect" ? "100-continue" : "")))];
+    }
+
+    /// <summary>Some SDKs move the x-amz headers of a presigned request into its query.</summary>
+    private static void CopyQueryToHeaders(S3Request request)
+    {
+        foreach ((string name, string value) in request.Query.Where(static pair => S3Request.IsAmazonHeader(pair.Key)))
+        {
+            if (name.Equals(S3Request.CopySourceHeader, StringComparison.OrdinalIgnoreCase) && request.Header(name) is null)
+                throw S3Exception.InvalidRequest($"Send {S3Request.CopySourceHeader} as a header, not in the query.");
+
+            // The JavaScript SDK presigns before there is a body, and adds the checksum of an empty one.
+            if ((name, value) is not ("x-amz-checksum-crc32", "AAAAAA=="))
+                request.Http.Request.Headers.TryAdd(name, value);
+        }
+    }
+
+    private static DateTimeOffset? ParseTime(string? text)
+    {
+        bool isAmazonTime = DateTimeOffset.TryParseExact(
+            text, SignatureV4.TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time);
+        return isAmazonTime || HeaderUtilities.TryParseDate(text, out time) ? time : null;
+    }
+
+    private static S3Exception UnsupportedAlgorithm() => S3Exception.InvalidRequest(
+        $"This kind of signature is not supported. Please use {SignatureV4.Algorithm}; in boto3 and aws-cli 1, set signature_version to s3v4.");
+}
+
+/// <summary>Verifies the chunks of a body. Each signature covers the one before it, so no chunk can be dropped or moved.</summary>
+internal sealed class SignatureChain(SignatureV4 signer, string requestSignature)
+{
+    private string _previous = requestSignature;
+
+    public void VerifyChunk(byte[] hash, string? signature)
+    {
+        _previous = signer.SignChunk(_previous, Convert.ToHexStringLower(hash));
+        Require(_previous, signature, "The signature of a chunk of the body is wrong.");
+    }
+
+    public void VerifyTrailer(string trailer, string? signature) =>
+        Require(signer.SignTrailer(_previous, trailer), signature, "The signature of the body's trailer is wrong.");
+
+    public static void Require(string expected, string? actual, string message)
+    {
+        if (!CryptographicOperations.FixedTimeEquals(MemoryMarshal.AsBytes(expected.AsSpan()), MemoryMarshal.AsBytes(actual.AsSpan())))
+            throw new S3Exception(403, "SignatureDoesNotMatch", message);
+    }
+}

@@ -1,0 +1,148 @@
+using System.Diagnostics;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Buffers;
+using Walrus.Client.Reading;
+using Walrus.Client.Writing;
+using Walrus.Grains.Challenges;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
+using Walrus.Grains.Time;
+using Walrus.Http;
+using Walrus.Ledger.Errors;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
+using Walrus.S3.Protocol.Requests;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.S3.Protocol;
+
+/// <summary>The way of every S3 request: parse it, check its signature and rights, run it, and answer any failure in S3's terms.</summary>
+internal sealed partial class S3Api(
+    S3Options options, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Metrics metrics,
+    NetworkClock clock, ILogger<S3Api> logger)
+{
+    public async Task HandleAsync(HttpContext http)
+    {
+        long start = Stopwatch.GetTimestamp();
+        http.TraceIdentifier = (Activity.Current?.TraceId ?? ActivityTraceId.CreateRandom()).ToHexString();
+        (string name, int status) = ("Unknown", 0);
+        try
+        {
+            SetCommonHeaders(http);
+            S3Request request = new(http, options.Settings.Domains);
+            S3Operation operation = routes.Find(request);
+            name = operation.Name;
+            await RunAsync(request, operation);
+            status = http.Response.StatusCode;
+        }
+        catch (Exception gone) when (http.RequestAborted.IsCancellationRequested || gone is ConnectionResetException)
+        {
+            status = StatusCodes.Status499ClientClosedRequest;
+            http.Abort();
+        }
+        catch (Exception failure)
+        {
+            status = await RefuseAsync(http, name, failure);
+        }
+
+        metrics.CountRequest(name, status, Stopwatch.GetElapsedTime(start));
+    }
+
+    /// <summary>All that can refuse the request comes before its body, so that <c>Expect: 100-continue</c> saves the transfer.</summary>
+    private async Task RunAsync(S3Request request, S3Operation operation)
+    {
+        if (operation.NeedsCatalog)
+            await snapshots.RequireCurrentAsync(request.Aborted);
+        if (operation.Action is { } action)
+            await AdmitAsync(request, action);
+
+        // Kestrel sends no 100 Continue for an empty body.
+        if (request.Http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false)
+            CloseIfExpecting(request.Http);
+        await operation.RunAsync(request);
+    }
+
+    /// <summary>One query finds the caller's key, the bucket and the object of a read, since the database may be far away.</summary>
+    private async Task AdmitAsync(S3Request request, S3Action action)
+    {
+        Authenticator.Claim? claim = authenticator.ReadClaim(request);
+        string accessKey = claim?.Scope.AccessKey ?? "", key = action == S3Action.GetObject ? request.Key : "";
+        if (action.NeedsBucket() || accessKey != options.RootKey.AccessKey)
+            request.Found = await catalog.QueryAsync(db => db.LookUpAsync(accessKey, request.BucketName, key));
+
+        SignatureChain? signatures = null;
+        if (claim is not null)
+            (request.Caller, signatures) = authenticator.Verify(request, claim, request.Found.Key);
+        AccessRules.Authorize(request.Caller, action, action.NeedsBucket() ? request.Bucket : request.Found.Bucket);
+        request.Body = new RequestBody(request, signatures, options.Gateway.Limits.UploadSilence, clock.Underlying);
+    }
+
+    /// <summary>
+    /// Ends the connection after an answer that skips <c>100 Continue</c>. Older releases of boto3 and aws-cli would reuse its status
+    /// for their next request, and hang. After a refusal, that request could also be taken for the body that was never sent.
+    /// </summary>
+    private static void CloseIfExpecting(HttpContext http)
+    {
+        if (http.Request.Headers.Expect.Count > 0)
+            http.Response.Headers.Connection = "close";
+    }
+
+    private static void SetCommonHeaders(HttpContext http)
+    {
+        http.Response.Headers["x-amz-request-id"] = http.TraceIdentifier;
+
+        // A presigned link is its own credential, so any page that has one may use it.
+        if (http.Request.Headers.Origin.Count > 0 && http.Request.Query.ContainsKey(Authenticator.SignatureParameter))
+            (http.Response.Headers.AccessControlAllowOrigin, http.Response.Headers.AccessControlExposeHeaders) = ("*", "*");
+    }
+
+    private async Task<int> RefuseAsync(HttpContext http, string operation, Exception failure)
+    {
+        S3Exception? error = Translate(failure);
+        if (error is null || http.Response.HasStarted)
+            LogFailure(operation, http.TraceIdentifier, failure);
+        if (http.Response.HasStarted)
+        {
+            // Only a broken connection tells the client that the rest is missing.
+            http.Abort();
+            return StatusCodes.Status500InternalServerError;
+        }
+
+        error ??= new S3Exception(500, "InternalError", "The request failed. The server's log has the cause under this request id.");
+        http.Response.Clear();
+        SetCommonHeaders(http);
+        http.Response.StatusCode = error.Status;
+        if (error.Header is var (header, value))
+            http.Response.Headers[header] = value;
+        if (error.Status == StatusCodes.Status503ServiceUnavailable)
+            http.Response.Headers.RetryAfter = $"{(long)options.Gateway.Limits.RetryAfter.TotalSeconds}";
+
+        CloseIfExpecting(http);
+        if (!HttpMethods.IsHead(http.Request.Method))
+            await S3Xml.WriteErrorAsync(http, error);
+        return error.Status;
+    }
+
+    /// <summary>The layers below know nothing of S3: this is what their failures mean to a client.</summary>
+    private static S3Exception? Translate(Exception failure) => failure switch
+    {
+        S3Exception error => error,
+        BadHttpRequestException => new(400, "IncompleteBody", failure.Message),
+        RefusalException { StatusCode: 451 } or LedgerRefusedException { Reason: Reason.EBlobDenied } =>
+            S3Exception.AccessDenied("This object's blob is blocked."),
+        RefusalException { StatusCode: 404 } => S3Exception.ServiceUnavailable($"The network does not hold this object: {failure.Message}."),
+        BlobUnavailableException => S3Exception.ServiceUnavailable($"Too few storage nodes answer. {failure.Message}"),
+        SpoolFullException => S3Exception.SlowDown($"The server has no room for this upload: {failure.Message}."),
+        InsufficientConfirmationsException => S3Exception.SlowDown("Too few storage nodes have confirmed the upload."),
+        RefusalException or MemoryBudgetException or ReadsPausedException or LedgerRefusedException or LedgerSilentException
+            or LedgerBehindException => S3Exception.SlowDown($"{failure.Message.TrimEnd('.')}."),
+        _ => LostActor.IsLost(failure) ? S3Exception.SlowDown("A part of the cluster does not answer.") : null,
+    };
+
+    [LoggerMessage(1, LogLevel.Error, "S3 {Operation} failed ({RequestId}).")]
+    private partial void LogFailure(string operation, string requestId, Exception failure);
+}

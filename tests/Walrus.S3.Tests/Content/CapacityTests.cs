@@ -1,0 +1,132 @@
+using Walrus.Ledger.Commands;
+using Walrus.S3.Content;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Content;
+
+/// <summary>Networks with little space and accounts with little money.</summary>
+public sealed class CapacityTests(Networks networks)
+{
+    // The network then holds about 5 MB, and a file of 300 KB takes 1.2 MB of that.
+    private const long NodeCapacity = 1_500_000;
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Storing_and_deleting_never_fills_the_network_and_pays_only_for_writing(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        BlobAccount account = bucket.Service<BlobAccount>();
+        long writeFee = bucket.Service<BlobNetwork>().UnitsFor(300_000) * (long)network.Ledger.Read(static machine => machine.Prices.Write);
+        for (int round = 0; round < 20; round++)
+        {
+            ulong before = account.Balance;
+            await bucket.PutAsync("key", TestBucket.Bytes(300_000, round));
+            await bucket.AssertHoldsAsync("key", TestBucket.Bytes(300_000, round));
+            await bucket.DeleteAsync("key");
+            if (round >= 5)
+                Assert.Equal(writeFee, (long)(before - account.Balance));
+        }
+
+        await network.AssertConservedAsync();
+    }
+
+    [Fact]
+    public async Task A_full_network_says_so_and_takes_stores_again_after_a_delete()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        int stored = 0;
+        while ((await bucket.SendAsync($"PUT {stored}", TestBucket.Bytes(300_000, stored))).Status == 200)
+            Assert.InRange(++stored, 1, 5);
+        await bucket.WaitAsync(minutes: 15);
+
+        // Not even a snapshot fits any more, and the last one names every blob.
+        await network.Holder.SubmitAsync(new ReserveSpace(network.Ledger.Read(static machine => machine.TotalCapacity - machine.UsedCapacity), 9));
+        (await bucket.SendAsync("PUT more", TestBucket.Bytes(300_000))).Is("403 QuotaExceeded");
+        await bucket.WaitAsync(minutes: 1);
+        Assert.Equal(["s3_network_full"], bucket.Problems());
+
+        await bucket.DeleteAsync("0");
+        await bucket.PutAsync("more", TestBucket.Bytes(250_000));
+
+        await bucket.WaitAsync(minutes: 1);
+        Assert.Empty(bucket.Problems());
+        Assert.Empty(await bucket.VerifyAsync());
+    }
+
+    [Fact]
+    public async Task Small_reservations_of_many_epochs_make_room_for_one_large_blob()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, TimeSpan.FromDays(1));
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        for (int file = 0; file < 14; file++)
+        {
+            await bucket.PutAsync($"{file}", TestBucket.Bytes(70_000 + 1000 * file));
+            if (file % 4 == 0)
+                await network.Clock.AdvanceEpochsAsync(1);
+        }
+
+        foreach (string key in await bucket.ListAsync())
+            await bucket.DeleteAsync(key);
+        await bucket.WaitAsync(minutes: 50);
+        ulong used = network.Ledger.Read(static machine => machine.UsedCapacity);
+
+        await bucket.PutAsync("large", TestBucket.Bytes(1_000_000));
+
+        Assert.Equal(used, network.Ledger.Read(static machine => machine.UsedCapacity));
+        Assert.Equal(bucket.Service<BlobAccount>().Epoch.Value + 53, (await bucket.LocateAsync("large")).EndEpoch);
+        await bucket.AssertHoldsAsync("large", TestBucket.Bytes(1_000_000));
+        await network.AssertConservedAsync();
+    }
+
+    [Fact]
+    public async Task Stores_stop_while_the_account_can_still_keep_everything_for_14_days()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, TimeSpan.FromHours(1));
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        BlobAccount account = bucket.Service<BlobAccount>();
+        await network.Holder.SubmitAsync(new TransferWal(account.Address, 400_000), new BurnWal(network.Holder.Balance - 400_000));
+
+        int stored = 0;
+        while ((await bucket.SendAsync($"PUT {stored}", TestBucket.Bytes(70_000, stored))).Status == 200)
+            Assert.InRange(++stored, 1, 20);
+
+        Assert.Contains("14 days", (await bucket.SendAsync("PUT more", TestBucket.Bytes(70_000))).Is("403 QuotaExceeded").Text, StringComparison.Ordinal);
+        Assert.InRange(account.EpochsCovered(stored)!.Value, 14 * 24UL, 20 * 24UL);
+        await bucket.WaitAsync(minutes: 1);
+        Assert.Equal(["s3_funds_low"], bucket.Problems());
+    }
+
+    [Fact]
+    public async Task A_dead_blob_is_not_extended()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, TimeSpan.FromMinutes(1));
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("dead", TestBucket.Bytes(70_000));
+        await bucket.PutAsync("alive", TestBucket.Bytes(70_001));
+        await bucket.DeleteAsync("dead");
+
+        await network.Clock.AdvanceEpochsAsync(28);
+
+        Assert.Equal([54u, 81u], bucket.OwnedBlobs().Select(static blob => blob.End.Value).Order());
+    }
+
+    [Fact]
+    public async Task Small_files_go_straight_to_the_network_once_the_database_holds_too_many()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        bucket.Service<S3Options>().MaxPendingBytes = 100_000;
+        List<bool> waiting = [];
+        for (int file = 0; file < 3; file++)
+        {
+            await bucket.PutAsync($"{file}", TestBucket.Bytes(60_000, file));
+            waiting.Add((await bucket.LocateAsync($"{file}")).IsWaiting);
+        }
+
+        await bucket.WaitAsync(minutes: 5);
+        await bucket.PutAsync("later", [1]);
+
+        Assert.Equal([true, true, false, true], waiting.Append((await bucket.LocateAsync("later")).IsWaiting));
+    }
+}

@@ -1,0 +1,202 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.S3;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Objects;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Maintenance;
+using Walrus.S3.Model;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+public sealed class SnapshotTests(Networks networks)
+{
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_lost_database_comes_back_from_a_snapshot_and_its_increments(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network), reader = await bucket.WithNewKeyAsync("read-only=true");
+        await bucket.WaitAsync(minutes: 1);
+        Dictionary<string, byte[]> objects = [];
+        for (int file = 0; file < 40; file++)
+            await PutAsync($"é{file}", 60_000 + file);
+        await PutAsync("large", 100_000);
+        Assert.Equal(2, (await SnapshotAsync(bucket)).Length);
+
+        await PutAsync("é0", 10);
+        await SnapshotAsync(bucket);
+        await bucket.DeleteAsync("é1");
+        objects.Remove("é1");
+        Assert.InRange(Assert.Single(await SnapshotAsync(bucket)).Size, 1UL, 2000UL);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("409 DatabaseIsCurrent");
+        await bucket.DeleteAsync("large");
+        await bucket.PutAsync("too late", TestBucket.Bytes(70_000));
+
+        await LoseDatabaseAsync(bucket);
+        Assert.Contains("walrus s3 restore", (await bucket.SendAsync("GET /")).Is("503 ServiceUnavailable").Text, StringComparison.Ordinal);
+        Assert.Equal(["s3_database_outdated"], bucket.Problems());
+        await bucket.WaitAsync(minutes: 90);
+        S3SnapshotBody restored = (await bucket.SendAsync("POST /_walrus/restore")).Is("200").Json(S3Json.Default.S3SnapshotBody);
+
+        Assert.Equal((1, objects.Count), (restored.Buckets, restored.Objects));
+        Assert.Empty(bucket.Problems());
+        await PutAsync("afterwards", 20);
+        await bucket.WaitAsync(minutes: 60);
+        Assert.False((await bucket.LocateAsync("é2")).IsWaiting);
+        Assert.Equal(objects.Keys.Order(StringComparer.Ordinal), await reader.ListAsync());
+        foreach ((string key, byte[] bytes) in objects)
+            await reader.AssertHoldsAsync(key, bytes);
+
+        Task PutAsync(string key, int size) => bucket.PutAsync(key, objects[key] = TestBucket.Bytes(size));
+    }
+
+    [Fact]
+    public async Task A_snapshot_of_SQLite_loads_into_PostgreSQL_and_a_wrong_key_or_version_is_refused()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.PutAsync("key", [1], "x-amz-meta-a: é");
+        using MemoryStream snapshot = new();
+        await bucket.Service<CatalogDatabase>().ReadAsync(db => SnapshotFormat.SaveAsync(db, snapshot, onlyChanges: false));
+        using PostgresEngine engine = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
+        S3Options right = bucket.Service<S3Options>(), wrong = new() { Key = new MasterKey(new byte[32]), Folder = "", SpoolFolder = "" };
+
+        await Open(right).WriteAsync(db => SnapshotFormat.LoadAsync(db, new MemoryStream(snapshot.ToArray())), CancellationToken.None);
+
+        Assert.Equal("é", (await FindAsync(right)).Headers["x-amz-meta-a"]);
+        Assert.Contains("buckets.key", (await Assert.ThrowsAsync<S3Exception>(() => FindAsync(wrong))).Message, StringComparison.Ordinal);
+        await Open(right).WriteAsync(static db => db.Execute("INSERT INTO migration VALUES (99)"), CancellationToken.None);
+        Assert.Contains("version 99", (await Assert.ThrowsAsync<S3Exception>(() => FindAsync(right))).Message, StringComparison.Ordinal);
+
+        CatalogDatabase Open(S3Options options) => ActivatorUtilities.CreateInstance<CatalogDatabase>(bucket.Network.Services(0), engine, options);
+
+        Task<StoredObject> FindAsync(S3Options options) => Open(options).ReadAsync(async db => await db.GetObjectAsync(await db.GetBucketAsync(bucket.Name), "key"));
+    }
+
+    [Fact]
+    public async Task A_label_that_another_account_has_copied_is_ignored()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        BlobAccount account = bucket.Service<BlobAccount>();
+        await bucket.WaitAsync(minutes: 1);
+        BlobObject real = Assert.Single(bucket.OwnedBlobs(snapshots: true));
+        ObjectId fake = (await network.Client.StoreAsync("fake".ToUtf8(), owner: network.Holder.Address)).Object!.Value;
+
+        await network.Holder.SubmitAsync(new ReplaceAttributes(fake, real.Attributes!), new TransferObject(fake, account.Address));
+        await account.SubmitAsync([new DeleteBlob(real.Id)], CancellationToken.None);
+
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("404 NoSuchSnapshot");
+        await bucket.WaitAsync(minutes: 60);
+        Assert.NotEqual(fake, Assert.Single(bucket.OwnedBlobs(snapshots: true)).Id);
+    }
+
+    [Fact]
+    public async Task A_superseded_snapshot_stays_for_14_days()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        BlobObject first = Assert.Single(await SnapshotAsync(bucket));
+        await network.Clock.AdvanceAsync(TimeSpan.FromDays(10));
+        await bucket.PutAsync("key", []);
+        BlobObject second = Assert.Single(await SnapshotAsync(bucket));
+
+        await network.Clock.AdvanceAsync(TimeSpan.FromDays(13.9));
+        await bucket.WaitAsync(minutes: 40);
+        await network.AssertAvailableAsync(first.BlobId);
+
+        await network.Clock.AdvanceAsync(TimeSpan.FromDays(0.1));
+        await bucket.WaitAsync(minutes: 40);
+        Assert.Equal(second.Id, Assert.Single(bucket.OwnedBlobs(snapshots: true)).Id);
+    }
+
+    [Fact]
+    public async Task A_second_new_database_is_refused_from_the_first_store_on()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        using PostgresEngine engine = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
+        CatalogSnapshots other = OpenSecondProcess(network, engine).Snapshots;
+        await other.RequireCurrentAsync(CancellationToken.None);
+
+        await bucket.PutAsync("key", [1]);
+
+        S3Exception refusal = await Assert.ThrowsAsync<S3Exception>(() => other.RequireCurrentAsync(CancellationToken.None).AsTask());
+        Assert.Contains("another process", refusal.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<S3Exception>(() => other.TakeAsync(CancellationToken.None));
+        await bucket.PutAsync("key", [2]);
+    }
+
+    [Fact]
+    public async Task A_copy_of_the_database_is_refused_after_the_next_snapshot_even_if_it_has_counted_further()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("key", [1]);
+        using PostgresEngine engine = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
+        (CatalogDatabase copy, CatalogSnapshots other) = OpenSecondProcess(network, engine);
+        await other.RestoreAsync(CancellationToken.None);
+        for (int failed = 0; failed < 3; failed++)
+            await copy.WriteAsync(static db => SnapshotState.StartAttemptAsync(db, newest: 0, "other"), CancellationToken.None);
+        await other.RequireCurrentAsync(CancellationToken.None);
+
+        await SnapshotAsync(bucket);
+
+        await Assert.ThrowsAsync<S3Exception>(() => other.RequireCurrentAsync(CancellationToken.None).AsTask());
+        await bucket.PutAsync("key", [2]);
+    }
+
+    [Theory]
+    [InlineData("INSERT INTO migration VALUES (99)", "version 99")]
+    [InlineData("UPDATE state SET owner = 'another network'", "belongs to another network")]
+    [InlineData("UPDATE state SET snapshot_number = 0", "empty or outdated")]
+    public async Task A_database_that_changes_under_a_running_process_takes_no_further_write(string change, string reason)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("key", [1]);
+        await bucket.Service<CatalogDatabase>().WriteAsync(db => db.Execute(change), CancellationToken.None);
+
+        Assert.Equal(503, (await bucket.SendAsync("DELETE key")).Status);
+
+        Assert.Contains(reason, (await bucket.SendAsync("DELETE key")).Is("503 ServiceUnavailable").Text, StringComparison.Ordinal);
+        Assert.NotEmpty(bucket.Problems());
+        await using SqlSession direct = await bucket.Service<ISqlEngine>().BeginAsync(SessionKind.Read);
+        Assert.Equal(1, await direct.CountObjectsAsync());
+    }
+
+    /// <summary>The parts of a process that has the same key and another database.</summary>
+    private static (CatalogDatabase Catalog, CatalogSnapshots Snapshots) OpenSecondProcess(WalrusNetwork network, ISqlEngine engine)
+    {
+        IServiceProvider services = network.Services(0);
+        CatalogDatabase catalog = ActivatorUtilities.CreateInstance<CatalogDatabase>(services, engine);
+        SnapshotIndex index = ActivatorUtilities.CreateInstance<SnapshotIndex>(services);
+        return (catalog, ActivatorUtilities.CreateInstance<CatalogSnapshots>(services, catalog, index));
+    }
+
+    /// <summary>Takes a snapshot, and returns its blobs.</summary>
+    private static async Task<BlobObject[]> SnapshotAsync(TestBucket bucket)
+    {
+        BlobObject[] before = bucket.OwnedBlobs(snapshots: true);
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+        return [.. bucket.OwnedBlobs(snapshots: true).ExceptBy(before.Select(static blob => blob.Id), static blob => blob.Id)];
+    }
+
+    /// <summary>The process that has a SQLite file restarts. PostgreSQL is replaced under a running one.</summary>
+    private static async Task LoseDatabaseAsync(TestBucket bucket)
+    {
+        S3Options options = bucket.Service<S3Options>();
+        if (options.PostgresConnection is null)
+        {
+            await bucket.Network.KillSiloAsync(0);
+            Directory.Delete(options.Folder, recursive: true);
+            await bucket.Network.RestartSiloAsync(0);
+            return;
+        }
+
+        await using SqlSession db = await bucket.Service<ISqlEngine>().BeginAsync(SessionKind.Write);
+        await db.RunScriptAsync("DROP SCHEMA walrus_s3 CASCADE; COMMIT");
+        Assert.Equal(503, (await bucket.SendAsync("GET /")).Status);
+    }
+}
