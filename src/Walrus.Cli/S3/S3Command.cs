@@ -20,6 +20,7 @@ internal static class S3Command
         new Command("snapshot", "Saves all names and keys on the network now.")
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.TakeSnapshotAsync(cancellationToken))),
         Restore(console),
+        Verify(console),
     };
 
     private static Command Env(CommandConsole console)
@@ -94,6 +95,21 @@ internal static class S3Command
                 await console.Error.WriteLineAsync("Reading the snapshot from the storage nodes. With many objects this takes a while.");
             return Describe(await s3.RestoreAsync(cancellationToken));
         });
+
+    private static Command Verify(CommandConsole console)
+    {
+        Option<string> bucket = new("--bucket") { Description = "Check only this bucket.", HelpName = "NAME" };
+        Command command = new("verify", "Lists the keys that are lost or at risk, and exits with 1 if there are any.") { bucket };
+        return command.Calls(console, async (s3, parsed, cancellationToken) =>
+        {
+            VerifyReport report = new();
+            await s3.VerifyAsync(parsed.GetValue(bucket), report.Add, cancellationToken);
+            if (report.Failure is not { } failure)
+                return report;
+            console.Write(report, parsed.Has(SharedOptions.Json));
+            throw failure;
+        });
+    }
 
     private static Report Describe(S3StatusBody status) => new(
         new FieldReport()

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using System.Xml;
@@ -24,6 +25,9 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
+    // Checking a page of keys may wait for several nodes that do not answer.
+    private static readonly TimeSpan PageTimeout = TimeSpan.FromMinutes(5);
+
     private const int MaxAnswerBytes = 16 << 20;
     private static readonly XNamespace Xml = "http://s3.amazonaws.com/doc/2006-03-01/";
 
@@ -47,6 +51,29 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     public Task<S3SnapshotBody> TakeSnapshotAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/snapshot", cancellationToken);
 
     public Task<S3SnapshotBody> RestoreAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/restore", cancellationToken);
+
+    /// <summary>Checks every key of one bucket or of all, and passes on the results as they arrive.</summary>
+    public async Task VerifyAsync(string? bucket, Action<S3VerifiedBody> found, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> query = bucket is null ? [] : new() { ["bucket"] = bucket };
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, "/_walrus/verify", query);
+        await ExchangeAsync(request, PageTimeout, ReadPagesAsync, cancellationToken);
+
+        async Task<bool> ReadPagesAsync(HttpContent content, Action arrived, CancellationToken stop)
+        {
+            using StreamReader lines = new(await content.ReadAsStreamAsync(stop));
+            while (await lines.ReadLineAsync(stop) is { } line)
+            {
+                arrived();
+                S3VerifiedBody page = ReadJson(Encoding.UTF8.GetBytes(line), S3Json.Default.S3VerifiedBody, static page => page.Findings is not null);
+                found(page);
+                if (page.IsComplete)
+                    return true;
+            }
+
+            throw Foreign("a check that ends early");
+        }
+    }
 
     public async Task CreateBucketAsync(string bucket, bool isPublic, CancellationToken cancellationToken)
     {
@@ -128,17 +155,30 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return await SendAsync(request, RequestTimeout, cancellationToken);
     }
 
-    private async Task<byte[]> SendAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellationToken)
+    private Task<byte[]> SendAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellationToken) =>
+        ExchangeAsync(request, timeout, static (content, _, stop) => ReadAllAsync(content, stop), cancellationToken);
+
+    private static async Task<byte[]> ReadAllAsync(HttpContent content, CancellationToken cancellationToken)
+    {
+        await content.LoadIntoBufferAsync(MaxAnswerBytes, cancellationToken);
+        return await content.ReadAsByteArrayAsync(cancellationToken);
+    }
+
+    /// <summary><paramref name="read"/> gets the body of a success, and an action that restarts the timeout.</summary>
+    private async Task<T> ExchangeAsync<T>(
+        HttpRequestMessage request, TimeSpan timeout, Func<HttpContent, Action, CancellationToken, Task<T>> read,
+        CancellationToken cancellationToken)
     {
         RequireKeyId(accessKey);
-        using HttpClient http = new(network, disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxAnswerBytes };
-        using CancellationTokenSource limit = new(timeout, time), either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using HttpClient http = new(network, disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan };
+        using CancellationTokenSource limit = new(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            using HttpResponseMessage answer = await http.SendAsync(request, either.Token);
-            byte[] body = await answer.Content.ReadAsByteArrayAsync(either.Token);
+            using HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             if (answer.IsSuccessStatusCode)
-                return body;
+                return await read(answer.Content, () => limit.CancelAfter(timeout), either.Token);
+            byte[] body = await ReadAllAsync(answer.Content, either.Token);
             throw ReadXml(body, "Error") is { } error && error.Element("Code") is { } code
                 ? new S3ClientException(code.Value, error.Element("Message")?.Value ?? "The request was refused.")
                 : Foreign($"HTTP {(int)answer.StatusCode}");

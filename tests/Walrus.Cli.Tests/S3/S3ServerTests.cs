@@ -40,6 +40,9 @@ public sealed class S3ServerTests : IDisposable
                 (await _http.SendAsync(signer.CreateRequest(HttpMethod.Put, path, body: bytes))).EnsureSuccessStatusCode();
             Assert.Equal(2, (await RunAsync("snapshot --json")).Json().GetProperty("objects").GetInt32());
             (await RunAsync("restore")).AssertFails(1, "DatabaseIsCurrent: ");
+
+            // Only the snapshot of a clean stop has this one.
+            (await _http.SendAsync(signer.CreateRequest(HttpMethod.Put, "/photos/last", body: objects["/photos/last"] = [4]))).EnsureSuccessStatusCode();
             Assert.Equal(0, await server.TerminateAsync());
         }
 
@@ -49,10 +52,22 @@ public sealed class S3ServerTests : IDisposable
         (await RunAsync("status")).AssertFails(1, "ServiceUnavailable: ", "walrus s3 restore");
 
         JsonElement restored = (await RunAsync("restore --json")).Json();
-        Assert.Equal((2, 2), (restored.GetProperty("buckets").GetInt32(), restored.GetProperty("objects").GetInt32()));
+        Assert.Equal((2, 3), (restored.GetProperty("buckets").GetInt32(), restored.GetProperty("objects").GetInt32()));
         foreach ((string path, byte[] bytes) in objects)
             Assert.Equal(bytes, await _http.GetByteArrayAsync(signer.Presign(HttpMethod.Get, path, TimeSpan.FromMinutes(5))));
         Assert.Matches(@"epochs covered +\d+\nlast snapshot +\d{4}-", (await RunAsync("status")).Out);
+        await VerifyAsync(again);
+    }
+
+    private async Task VerifyAsync(ServerProcessHandle server)
+    {
+        Assert.Matches(@"^keys +3\nlost +0\nat risk +0\n$", (await RunAsync("verify")).Out);
+        (await RunAsync("verify --bucket unknown")).AssertFails(1, "NoSuchBucket: ");
+
+        (await server.Gateway.PostAsync("/dev/v1/nodes/0/stop", content: null)).EnsureSuccessStatusCode();
+        CliRun run = await RunAsync("verify --bucket photos");
+        Assert.Equal(1, run.ExitCode);
+        Assert.Matches("at risk +photos/large +only 0 of 10 shards have the blob, and 10 do not answer", run.Out);
     }
 
     private async Task FindServerAsync(ServerProcessHandle server)
@@ -87,5 +102,5 @@ public sealed class S3ServerTests : IDisposable
     private Task<CliRun> RunAsync(string arguments) => S3Run.OfAsync([.. arguments.Split(' '), "--data", _folder.Of("data")]);
 
     private Task<ServerProcessHandle> StartAsync() =>
-        ServerProcessHandle.StartAsync(_ports, _folder.Of("data"), "--roles", "node,gateway,s3", "--nodes", "1", "--shards", "10", "--s3-port", $"{_port}");
+        ServerProcessHandle.StartAsync(_ports, _folder.Of("data"), "--roles", "node,gateway,s3", "--dev", "true", "--nodes", "1", "--shards", "10", "--s3-port", $"{_port}");
 }
