@@ -2,6 +2,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Configuration;
 using Npgsql;
 using Walrus.Hosting.Options;
+using Walrus.Storage;
 
 namespace Walrus.Hosting;
 
@@ -75,7 +76,8 @@ public static class OrleansDefaults
             }
             catch (NpgsqlException unreachable)
             {
-                throw new IOException($"The database of Orleans cannot be used: {unreachable.Message}", unreachable);
+                using PostgresPool pool = PostgresPool.Acquire(database);
+                throw new IOException($"The database of Orleans cannot be used: {pool.Explain(unreachable)}", unreachable);
             }
             catch (ArgumentException)
             {

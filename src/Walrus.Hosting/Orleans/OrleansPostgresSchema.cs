@@ -1,5 +1,6 @@
 using System.Globalization;
 using Npgsql;
+using Walrus.Storage;
 
 namespace Walrus.Hosting;
 
@@ -45,8 +46,8 @@ public static class OrleansPostgresSchema
     public static void Apply(string connectionString)
     {
         ArgumentException.ThrowIfNullOrEmpty(connectionString);
-        using NpgsqlConnection connection = new(connectionString);
-        connection.Open();
+        using PostgresPool pool = PostgresPool.Acquire(connectionString, prepares: false);
+        using NpgsqlConnection connection = pool.Source.OpenConnection();
         using NpgsqlTransaction transaction = connection.BeginTransaction();
         Execute(connection, string.Create(CultureInfo.InvariantCulture, $"SELECT pg_advisory_xact_lock({LockKey})"));
         Execute(connection, MakeRoom);

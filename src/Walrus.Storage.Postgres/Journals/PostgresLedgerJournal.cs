@@ -10,9 +10,6 @@ namespace Walrus.Storage.Journals;
 /// </summary>
 public sealed class PostgresLedgerJournal : ILedgerJournal
 {
-    // One session listens; a few read at once.
-    private const int Readers = 8;
-
     // The first page is small, for readers of a few records; later ones are larger.
     private const int FirstPageBytes = 64 << 10;
     private const int PageBytesMax = 4 << 20;
@@ -20,7 +17,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
 
     private readonly PostgresJournalOptions _options;
     private readonly PostgresSchema _schema;
-    private readonly NpgsqlDataSource _readers;
+    private readonly PostgresPool _pool;
     private readonly NpgsqlDataSource _writers;
     private readonly string _location;
     private readonly AppendSignal _appended = new();
@@ -44,12 +41,11 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         _options = options ?? new PostgresJournalOptions();
         _schema = new PostgresSchema(_options.Schema);
         _location = _schema.Describe(connectionString);
-        _readers = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(connectionString) { MaxPoolSize = Readers, MinPoolSize = 0 });
-        _notices = new PostgresNotices(_readers, _schema.Listen, _appended, _options);
+        _pool = PostgresPool.Acquire(connectionString);
+        _notices = new PostgresNotices(_pool.CreateSessions(), _schema.Listen, _appended, _options);
         // The lock lives as long as its session: it must not go back to a pool.
         int keepAlive = Math.Max(1, (int)_options.SilenceLimit.TotalSeconds / 3);
-        _writers = NpgsqlDataSource.Create(
-            new NpgsqlConnectionStringBuilder(connectionString) { Pooling = false, KeepAlive = keepAlive, CancellationTimeout = -1 });
+        _writers = _pool.CreateSessions(session => (session.KeepAlive, session.CancellationTimeout) = (keepAlive, -1));
     }
 
     /// <summary>Finds out whether the connection string leads to sessions that can hold the writer's lock, before anything depends on it.</summary>
@@ -146,7 +142,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
             await CloseSessionAsync();
             await _notices.DisposeAsync();
             await _writers.DisposeAsync();
-            await _readers.DisposeAsync();
+            _pool.Dispose();
         }
         finally
         {
@@ -189,19 +185,16 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         long head = Volatile.Read(ref _head);
         if (head >= 0)
             return head;
-        await using NpgsqlConnection connection = await ConnectAsync(cancellationToken);
         try
         {
-            return await ReadHeadAsync(connection, cancellationToken);
+            TimeSpan limit = 2 * _options.AnswerPatience;
+            return await AskAsync(connection => ReadHeadAsync(connection, CancellationToken.None), limit, cancellationToken);
         }
-        catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
+        catch (IOException error) when (error.InnerException is PostgresException missing
+            && missing.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
         {
             // No writer has been here yet.
             return 0;
-        }
-        catch (NpgsqlException error)
-        {
-            throw Unreachable(error);
         }
     }
 
@@ -257,7 +250,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
     }
 
     private async Task<PostgresWriter> BeginSessionAsync(CancellationToken cancellationToken) =>
-        await PostgresWriter.BeginAsync(_writers, _readers, _options, _location, cancellationToken);
+        await PostgresWriter.BeginAsync(_writers, _pool, _options, _location, cancellationToken);
 
     private async Task<PostgresWriter> OpenSessionAsync(CancellationToken cancellationToken)
     {
@@ -327,17 +320,17 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         _appended.Set();
     }
 
-    private IOException Unreachable(Exception error) => new($"The ledger journal in {_location} cannot be reached: {error.Message.TrimEnd('.')}.", error);
+    private IOException Unreachable(Exception error) => new($"The ledger journal in {_location} cannot be reached: {_pool.Explain(error)}", error);
 
     /// <summary>
     /// Records from a position on, as many as fit into so many bytes but at least one. All of them are here before the caller works on the
     /// first, so that no connection waits for the caller.
     /// </summary>
-    private async Task<(List<JournalRecord> Records, uint Chain)> ReadPageAsync(long from, long end, int bytes, CancellationToken cancellationToken)
-    {
-        await using NpgsqlConnection connection = await ConnectAsync(cancellationToken);
-        return await AskAsync(() => ReadPageAsync(connection, from, Math.Min(end, from + PageRowsMax), bytes, cancellationToken));
-    }
+    private Task<(List<JournalRecord> Records, uint Chain)> ReadPageAsync(long from, long end, int bytes, CancellationToken cancellationToken) =>
+        AskAsync(
+            connection => ReadPageAsync(connection, from, Math.Min(end, from + PageRowsMax), bytes, CancellationToken.None),
+            Timeout.InfiniteTimeSpan,
+            cancellationToken);
 
     private async Task<(List<JournalRecord> Records, uint Chain)> ReadPageAsync(
         NpgsqlConnection connection, long from, long end, long bytes, CancellationToken cancellationToken)
@@ -370,14 +363,11 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         return (long)(await command.ExecuteScalarAsync(cancellationToken))!;
     }
 
-    private Task<NpgsqlConnection> ConnectAsync(CancellationToken cancellationToken) =>
-        AskAsync(() => _readers.OpenConnectionAsync(cancellationToken).AsTask());
-
-    private async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    private async Task<T> AskAsync<T>(Func<NpgsqlConnection, Task<T>> ask, TimeSpan limit, CancellationToken cancellationToken)
     {
         try
         {
-            return await ask();
+            return await _pool.QueryAsync(ask, limit, _options.Time, cancellationToken);
         }
         catch (NpgsqlException error)
         {

@@ -4,7 +4,7 @@ namespace Walrus.Storage.Journals;
 
 /// <summary>
 /// A session that the database tells of every append, from the first time that a reader waits for one. While it is broken, or a
-/// notice is lost with it, those who wait look by themselves now and then.
+/// notice is lost with it, those who wait look by themselves now and then. It owns its source of sessions.
 /// </summary>
 internal sealed class PostgresNotices : IAsyncDisposable
 {
@@ -57,6 +57,7 @@ internal sealed class PostgresNotices : IAsyncDisposable
         if (_listening.IsValueCreated)
             await _listening.Value;
         _stopping.Dispose();
+        await _source.DisposeAsync();
     }
 
     private async Task ListenAsync()

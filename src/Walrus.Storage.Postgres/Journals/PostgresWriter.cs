@@ -10,12 +10,15 @@ namespace Walrus.Storage.Journals;
 internal sealed class PostgresWriter : IAsyncDisposable
 {
     private readonly NpgsqlConnection _session;
-    private readonly NpgsqlDataSource _others;
+    private readonly PostgresPool _others;
     private readonly PostgresJournalOptions _options;
     private readonly string _location;
     private string? _warning;
 
-    private PostgresWriter(NpgsqlConnection session, NpgsqlDataSource others, PostgresJournalOptions options, string location)
+    // A statement that the database never answered. The session closes when it has ended, which takes Npgsql a while.
+    private Task? _abandoned;
+
+    private PostgresWriter(NpgsqlConnection session, PostgresPool others, PostgresJournalOptions options, string location)
     {
         (_session, _others, _options, _location) = (session, others, options, location);
         session.Notice += (_, notice) => Hear(notice.Notice);
@@ -29,7 +32,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="SharedSessionException">The connection has no session of its own.</exception>
     public static async Task<PostgresWriter> BeginAsync(
-        NpgsqlDataSource source, NpgsqlDataSource others, PostgresJournalOptions options, string location, CancellationToken cancellationToken)
+        NpgsqlDataSource source, PostgresPool others, PostgresJournalOptions options, string location, CancellationToken cancellationToken)
     {
         PostgresWriter writer = new(await source.OpenConnectionAsync(cancellationToken), others, options, location);
         try
@@ -58,11 +61,16 @@ internal sealed class PostgresWriter : IAsyncDisposable
     public async Task<object?> WriteAsync(string text, object[] values, CancellationToken cancellationToken)
     {
         _warning = null;
-        await using NpgsqlCommand command = PostgresSchema.Command(_session, text, values);
-        command.CommandTimeout = 0;
-        using var givingUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<object?> answer = command.ExecuteScalarAsync(givingUp.Token);
-        await WatchAsync(answer, givingUp);
+        var givingUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        // Npgsql blocks a new statement while its keepalive waits for an answer.
+        Task<object?> answer = Task.Run(() => ExecuteAsync(text, values, givingUp.Token), CancellationToken.None);
+        if (!await IsAnsweredAsync(answer))
+        {
+            _abandoned = AbandonAsync(answer, givingUp);
+            throw new NpgsqlException("the database does not answer");
+        }
+
+        givingUp.Dispose();
         try
         {
             object? result = await answer;
@@ -71,10 +79,6 @@ internal sealed class PostgresWriter : IAsyncDisposable
         catch (InvalidOperationException broken) when (_session.State != ConnectionState.Open)
         {
             throw new NpgsqlException("the connection is broken", broken);
-        }
-        catch (OperationCanceledException silent) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new NpgsqlException("the database does not answer", silent);
         }
     }
 
@@ -87,7 +91,25 @@ internal sealed class PostgresWriter : IAsyncDisposable
             throw new SharedSessionException(_location);
     }
 
-    public ValueTask DisposeAsync() => _session.DisposeAsync();
+    public ValueTask DisposeAsync() => _abandoned is null ? _session.DisposeAsync() : ValueTask.CompletedTask;
+
+    private async Task<object?> ExecuteAsync(string text, object[] values, CancellationToken cancellationToken)
+    {
+        await using NpgsqlCommand command = PostgresSchema.Command(_session, text, values);
+        command.CommandTimeout = 0;
+        return await command.ExecuteScalarAsync(cancellationToken);
+    }
+
+    private async Task AbandonAsync(Task statement, CancellationTokenSource givingUp)
+    {
+        using (givingUp)
+        {
+            await givingUp.CancelAsync();
+            await statement.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await _session.DisposeAsync();
+    }
 
     /// <summary>A pooler that gives away sessions by the statement gives the one that was free last to the next who asks.</summary>
     private async Task RequireOwnSessionAsync(NpgsqlConnection second, CancellationToken cancellationToken)
@@ -104,30 +126,29 @@ internal sealed class PostgresWriter : IAsyncDisposable
     }
 
     /// <summary>A statement that takes long may wait for a standby, or its answer may never come: the database says which, or nothing.</summary>
-    private async Task WatchAsync(Task answer, CancellationTokenSource givingUp)
+    private async Task<bool> IsAnsweredAsync(Task answer)
     {
-        while (!answer.IsCompleted)
-        {
-            await Task.WhenAny(answer, Task.Delay(_options.AnswerPatience, _options.Time, CancellationToken.None));
-            if (answer.IsCompleted || await IsAtWorkAsync())
-                continue;
-            await givingUp.CancelAsync();
-            return;
-        }
+        do
+            await answer.WaitAsync(_options.AnswerPatience, _options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!answer.IsCompleted && await IsAtWorkAsync());
+        return answer.IsCompleted;
     }
 
     private async Task<bool> IsAtWorkAsync()
     {
-        using CancellationTokenSource limit = new(_options.AnswerPatience, _options.Time);
         try
         {
-            await using NpgsqlConnection other = await _others.OpenConnectionAsync(limit.Token);
-            await using NpgsqlCommand ask = PostgresSchema.Command(other, PostgresSchema.IsAtWork, Process);
-            return await ask.ExecuteScalarAsync(limit.Token) is true;
+            return await _others.QueryAsync(AskAsync, _options.AnswerPatience, _options.Time, CancellationToken.None);
         }
-        catch (Exception silent) when (silent is NpgsqlException or OperationCanceledException)
+        catch (NpgsqlException)
         {
             return false;
+        }
+
+        async Task<bool> AskAsync(NpgsqlConnection other)
+        {
+            await using NpgsqlCommand ask = PostgresSchema.Command(other, PostgresSchema.IsAtWork, Process);
+            return await ask.ExecuteScalarAsync() is true;
         }
     }
 

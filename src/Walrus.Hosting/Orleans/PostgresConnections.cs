@@ -1,0 +1,87 @@
+using System.Data.Common;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Npgsql;
+using Orleans.Configuration;
+using Walrus.Grains.Health;
+using Walrus.Hosting.Options;
+using Walrus.Storage;
+
+namespace Walrus.Hosting;
+
+/// <summary>Puts Orleans' providers on the process's PostgreSQL pool, and reports a server that its clients could exhaust.</summary>
+internal sealed class PostgresConnections(ServerOptions options) : IDisposable
+{
+    private readonly Dictionary<string, PostgresPool> _pools = [];
+
+    public static void AddTo(IServiceCollection services, ServerOptions options)
+    {
+        services.AddSingleton(_ => new PostgresConnections(options));
+        services.AddOptions<AdoNetClusteringSiloOptions>().PostConfigure<PostgresConnections>(static (table, pools) =>
+            (table.ConnectionString, table.DataSource) = pools.Share(table.Invariant, table.ConnectionString, table.DataSource));
+        services.AddOptions<AdoNetReminderTableOptions>().PostConfigure<PostgresConnections>(static (table, pools) =>
+            (table.ConnectionString, table.DataSource) = pools.Share(table.Invariant, table.ConnectionString, table.DataSource));
+        services.AddOptions<AdoNetGrainStorageOptions>("Default").PostConfigure<PostgresConnections>(static (table, pools) =>
+            (table.ConnectionString, table.DataSource) = pools.Share(table.Invariant, table.ConnectionString, table.DataSource));
+        services.AddHostedService<ConnectionBudget>();
+    }
+
+    /// <summary>The pools of the journal and of Orleans.</summary>
+    public PostgresPool[] List()
+    {
+        if (options is { Journal: StorageKind.Postgres, Ledger: null, PostgresConnection: { } journal })
+            Acquire(journal);
+        lock (_pools)
+            return [.. _pools.Values];
+    }
+
+    public void Dispose()
+    {
+        foreach (PostgresPool pool in _pools.Values)
+            pool.Dispose();
+    }
+
+    /// <summary>A provider takes either a connection string or a data source.</summary>
+    private (string?, DbDataSource?) Share(string? invariant, string? connectionString, DbDataSource? source) =>
+        invariant == "Npgsql" && !string.IsNullOrEmpty(connectionString) ? (null, Acquire(connectionString).Source) : (connectionString, source);
+
+    private PostgresPool Acquire(string connectionString)
+    {
+        // Orleans alone gains little from prepared statements, and works behind any pooler without them.
+        bool prepares = connectionString == (options.S3Connection ?? options.PostgresConnection) && options.Roles.HasFlag(ServerRoles.S3);
+        lock (_pools)
+        {
+            if (!_pools.TryGetValue(connectionString, out PostgresPool? pool))
+                _pools.Add(connectionString, pool = PostgresPool.Acquire(connectionString, prepares));
+            return pool;
+        }
+    }
+}
+
+/// <summary>Checks at the start, and then twice a minute, that all processes fit into PostgreSQL's connections.</summary>
+internal sealed class ConnectionBudget(PostgresConnections connections, HealthBoard health, TimeProvider time) : BackgroundService
+{
+    private static readonly Problem Shortage = new("database_connections");
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        PostgresPool[] pools = connections.List();
+        if (pools.Length == 0)
+            return;
+        using PeriodicTimer tick = new(Period, time);
+        do
+        {
+            try
+            {
+                string?[] shortages = await Task.WhenAll(pools.Select(static pool => pool.FindShortageAsync())).WaitAsync(stoppingToken);
+                health.Report(Shortage, shortages.FirstOrDefault(static shortage => shortage is not null));
+            }
+            catch (NpgsqlException)
+            {
+                // The ledger and the membership report an outage. The last result stands until it ends.
+            }
+        }
+        while (await tick.WaitForNextTickAsync(stoppingToken));
+    }
+}

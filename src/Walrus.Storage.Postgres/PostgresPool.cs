@@ -1,0 +1,166 @@
+using Npgsql;
+
+namespace Walrus.Storage;
+
+/// <summary>
+/// A share in this process's connections to one database. The journal, Orleans and S3 all draw from one pool, and
+/// <c>Maximum Pool Size</c> limits the whole process. Both ends drop a connection whose peer has been silent for 15 seconds.
+/// </summary>
+internal sealed class PostgresPool : IDisposable
+{
+    /// <summary>The journal keeps two sessions outside the pool: one listens for blocks, and one writes them while this process orders.</summary>
+    private const int JournalSessions = 2;
+
+    private const int MinLimit = JournalSessions + 2;
+
+    // Later keywords win, so the connection string overrides these. A reset would undo EndWhenSilent.
+    private const string Defaults =
+        "Maximum Pool Size=10;Timeout=10;Command Timeout=20;No Reset On Close=true;Tcp Keepalive Time=6;Tcp Keepalive Interval=1";
+
+    // By default, PostgreSQL keeps the session of a vanished machine for two hours.
+    private const string EndWhenSilent =
+        "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 1; SET tcp_keepalives_count = 5; SET tcp_user_timeout = 15000";
+
+    // Every process declares its limit in its application name. All other clients count with the sessions that they have now.
+    private const string Demand = """
+        SELECT coalesce(sum(greatest(sessions, substring(name FROM '^walrus max=(\d{1,6}) ')::int - 1)), 0)::int,
+            count(*) FILTER (WHERE name LIKE 'walrus max=%')::int,
+            current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+                - coalesce(current_setting('reserved_connections', true)::int, 0)
+        FROM (SELECT application_name, count(*) FROM pg_stat_activity WHERE datid <> 0 AND usesysid <> 0 GROUP BY 1) AS client (name, sessions)
+        """;
+
+    private static readonly Dictionary<string, Shared> Pools = [];
+
+    private readonly Shared _shared;
+    private bool _isDisposed;
+
+    private PostgresPool(Shared shared) => _shared = shared;
+
+    /// <summary>Opens pooled connections. Do not dispose it.</summary>
+    public NpgsqlDataSource Source => _shared.Source;
+
+    /// <summary>The most connections that this process opens.</summary>
+    public int Limit => _shared.Settings.MaxPoolSize;
+
+    /// <summary>Host and port, for messages.</summary>
+    public string Server => $"{_shared.Settings.Host}:{_shared.Settings.Port}";
+
+    /// <summary>Returns a share in the pool for this connection string. The pool closes with its last share. Connects to nothing yet.</summary>
+    /// <param name="connectionString">The database.</param>
+    /// <param name="prepares">Whether a new pool prepares frequent statements, which a pooler in transaction mode may not support.</param>
+    /// <exception cref="ArgumentException">The connection string is invalid.</exception>
+    public static PostgresPool Acquire(string connectionString, bool prepares = true)
+    {
+        lock (Pools)
+        {
+            if (!Pools.TryGetValue(connectionString, out Shared? shared))
+                Pools.Add(connectionString, shared = new Shared(connectionString, ReadSettings(connectionString, prepares)));
+            shared.Shares++;
+            return new PostgresPool(shared);
+        }
+    }
+
+    /// <summary>Creates a source of sessions that never return to the pool, for a lock or a subscription.</summary>
+    public NpgsqlDataSource CreateSessions(Action<NpgsqlConnectionStringBuilder>? configure = null)
+    {
+        NpgsqlConnectionStringBuilder settings = new(_shared.Settings.ConnectionString) { Pooling = false, MaxAutoPrepare = 0 };
+        configure?.Invoke(settings);
+        return Build(settings);
+    }
+
+    /// <summary>
+    /// Runs a query that must not be cancelled, and stops waiting for it at the limit or on cancellation. Npgsql cancels a query over a new
+    /// connection, and blocks the cancelling thread until a silent server lets that time out.
+    /// </summary>
+    /// <exception cref="NpgsqlException">The query failed, or reached the limit.</exception>
+    public async Task<T> QueryAsync<T>(Func<NpgsqlConnection, Task<T>> query, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RunAsync().WaitAsync(limit, time, cancellationToken);
+        }
+        catch (TimeoutException silence)
+        {
+            throw new NpgsqlException($"the database did not answer within {limit.TotalSeconds:0} s", silence);
+        }
+
+        async Task<T> RunAsync()
+        {
+            await using NpgsqlConnection connection = await Source.OpenConnectionAsync(cancellationToken);
+            return await query(connection);
+        }
+    }
+
+    /// <summary>Says why the server's clients would not fit if each used its whole limit; null if they would.</summary>
+    /// <exception cref="NpgsqlException">The server cannot be asked.</exception>
+    public async Task<string?> FindShortageAsync()
+    {
+        await using NpgsqlCommand ask = Source.CreateCommand(Demand);
+        await using NpgsqlDataReader row = await ask.ExecuteReaderAsync();
+        await row.ReadAsync();
+        // Only one process writes, and only one at a time tries to take over.
+        (int needed, int processes, int allowed) = (row.GetInt32(0) + JournalSessions, row.GetInt32(1), row.GetInt32(2));
+        return needed <= allowed
+            ? null
+            : $"PostgreSQL at {Server} allows {allowed} connections, but its {processes} Walrus processes and other clients may need "
+                + $"{needed}. {Remedy}";
+    }
+
+    /// <summary>The message of a failure, with the remedy if the server is full.</summary>
+    public string Explain(Exception failure) => failure is PostgresException { SqlState: PostgresErrorCodes.TooManyConnections } full
+        ? $"PostgreSQL at {Server} has no connection left ({full.MessageText}), and this process needs up to {Limit}. {Remedy}"
+        : $"{failure.Message.TrimEnd('.')}.";
+
+    public void Dispose()
+    {
+        lock (Pools)
+        {
+            if (_isDisposed)
+                return;
+            _isDisposed = true;
+            if (--_shared.Shares > 0)
+                return;
+            Pools.Remove(_shared.Key);
+        }
+
+        Source.Dispose();
+    }
+
+    private static string Remedy => "Raise max_connections, or lower Maximum Pool Size in the connection strings.";
+
+    private static NpgsqlConnectionStringBuilder ReadSettings(string connectionString, bool prepares)
+    {
+        NpgsqlConnectionStringBuilder settings = new($"{Defaults};Max Auto Prepare={(prepares ? 100 : 0)};{connectionString}");
+        settings.MaxPoolSize = Math.Max(settings.MaxPoolSize, MinLimit);
+        settings.MinPoolSize = Math.Min(settings.MinPoolSize, settings.MaxPoolSize - JournalSessions);
+        settings.ApplicationName ??= $"walrus max={settings.MaxPoolSize} pid={Environment.ProcessId} {Environment.MachineName}";
+        return settings;
+    }
+
+    private static NpgsqlDataSource Build(NpgsqlConnectionStringBuilder settings) => new NpgsqlDataSourceBuilder(settings.ConnectionString)
+        .UsePhysicalConnectionInitializer(
+            static connection =>
+            {
+                using NpgsqlCommand set = new(EndWhenSilent, connection);
+                set.ExecuteNonQuery();
+            },
+            static async connection =>
+            {
+                await using NpgsqlCommand set = new(EndWhenSilent, connection);
+                await set.ExecuteNonQueryAsync();
+            })
+        .Build();
+
+    private sealed class Shared(string key, NpgsqlConnectionStringBuilder settings)
+    {
+        public string Key => key;
+
+        public NpgsqlConnectionStringBuilder Settings => settings;
+
+        public NpgsqlDataSource Source { get; } =
+            Build(new NpgsqlConnectionStringBuilder(settings.ConnectionString) { MaxPoolSize = settings.MaxPoolSize - JournalSessions });
+
+        public int Shares { get; set; }
+    }
+}

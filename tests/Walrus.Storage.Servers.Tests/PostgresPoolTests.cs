@@ -1,0 +1,121 @@
+using Npgsql;
+using Walrus.Servers;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Tests;
+
+namespace Walrus.Storage.Servers.Tests;
+
+/// <summary>These tests count and exhaust connections, so they have a server of their own.</summary>
+public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : IClassFixture<PostgresPoolTests.OwnServer>
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task All_parts_of_a_process_together_keep_within_its_pool_size()
+    {
+        string database = await server.CreateDatabaseAsync() + ";Maximum Pool Size=5";
+        await using PostgresLedgerJournal journal = new(database);
+        using PostgresPool orleans = PostgresPool.Acquire(database), s3 = PostgresPool.Acquire(database);
+        Task following = journal.WaitForAppendAsync(0, Cancel).AsTask();
+        await journal.AcquireWriterAsync(Cancel);
+        await journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
+        await following;
+
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(async i =>
+        {
+            await journal.FindAsync(0, Cancel);
+            await AskAsync<object>((i % 2 == 0 ? orleans : s3).Source, "SELECT pg_sleep(0.02)");
+        }));
+
+        long sessions = await AskAsync<long>(s3.Source, "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND usesysid <> 0");
+        Assert.InRange(sessions, 3, 5);
+    }
+
+    [Fact]
+    public async Task The_pool_outlives_all_but_its_last_share()
+    {
+        string database = await server.CreateDatabaseAsync();
+        PostgresPool first = PostgresPool.Acquire(database), last = PostgresPool.Acquire(database);
+        first.Dispose();
+        first.Dispose();
+        Assert.Equal(1, await AskAsync<int>(last.Source, "SELECT 1"));
+        last.Dispose();
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => AskAsync<int>(last.Source, "SELECT 1"));
+    }
+
+    [Fact]
+    public async Task The_server_ends_every_session_of_a_vanished_machine_within_15_s()
+    {
+        const string Seconds = """
+            SELECT greatest(
+                current_setting('tcp_keepalives_idle')::int
+                    + current_setting('tcp_keepalives_interval')::int * current_setting('tcp_keepalives_count')::int,
+                current_setting('tcp_user_timeout')::int / 1000)
+            """;
+        using PostgresPool pool = PostgresPool.Acquire(await server.CreateDatabaseAsync());
+        await using NpgsqlDataSource unpooled = pool.CreateSessions();
+        // The second query gets a connection that has been back in the pool.
+        foreach (NpgsqlDataSource source in new[] { pool.Source, pool.Source, unpooled })
+            Assert.InRange(await AskAsync<int>(source, Seconds), 1, 15);
+    }
+
+    [Fact]
+    public async Task A_process_that_would_not_fit_is_named_before_the_server_is_full()
+    {
+        string database = await server.CreateDatabaseAsync();
+        using PostgresPool running = PostgresPool.Acquire(database + ";Maximum Pool Size=200");
+        Assert.Null(await running.FindShortageAsync());
+
+        using PostgresPool starting = PostgresPool.Acquire(database + ";Maximum Pool Size=100");
+        string? shortage = await starting.FindShortageAsync();
+        Assert.Matches(@"allows 297 connections, but .* may need 3\d\d\. Raise max_connections", shortage);
+    }
+
+    [Fact]
+    public async Task A_full_server_is_named_with_the_remedy()
+    {
+        string database = await server.CreateDatabaseAsync();
+        using (PostgresPool owner = PostgresPool.Acquire(database))
+            await AskAsync<object>(owner.Source, "CREATE ROLE limited LOGIN CONNECTION LIMIT 0");
+        await using PostgresLedgerJournal journal = new(database + ";Username=limited");
+        IOException full = await Assert.ThrowsAsync<IOException>(() => journal.CheckConnectionAsync(Cancel));
+        Assert.Matches("has no connection left .* needs up to 10. Raise max_connections", full.Message);
+    }
+
+    /// <summary>Npgsql's own cancellation would wait for the server, so this test would hang.</summary>
+    [Fact]
+    public async Task A_silent_server_holds_up_neither_a_reader_nor_the_writer()
+    {
+        NpgsqlConnectionStringBuilder database = new(await server.CreateDatabaseAsync());
+        await using TestLink link = new(database.Port);
+        database.Port = link.Port;
+        await using PostgresLedgerJournal reader = new(database.ConnectionString);
+        await using PostgresLedgerJournal writer = new(database.ConnectionString, new() { AnswerPatience = TimeSpan.FromSeconds(1) });
+        await writer.AcquireWriterAsync(Cancel);
+        await reader.GetHeadAsync(Cancel);
+
+        link.State = LinkState.Silent;
+        using CancellationTokenSource impatient = new(TimeSpan.FromMilliseconds(100));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await reader.GetHeadAsync(impatient.Token));
+        await Assert.ThrowsAsync<JournalUnknownOutcomeException>(async () => await writer.AppendAsync(0, [Bytes.Of("a")], Cancel));
+        await writer.ReleaseWriterAsync();
+        IOException silence = await Assert.ThrowsAsync<IOException>(async () => await writer.GetHeadAsync(Cancel));
+        Assert.Contains("did not answer within 2 s", silence.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<T> AskAsync<T>(NpgsqlDataSource source, string sql)
+    {
+        await using NpgsqlConnection connection = await source.OpenConnectionAsync(Cancel);
+        await using NpgsqlCommand command = PostgresSchema.Command(connection, sql);
+        return (T)(await command.ExecuteScalarAsync(Cancel))!;
+    }
+
+    public sealed class OwnServer : IAsyncDisposable
+    {
+        private readonly PostgresServer _server = new();
+
+        public Task<string> CreateDatabaseAsync() => _server.CreateDatabaseAsync($"pool_{Guid.NewGuid():N}");
+
+        public ValueTask DisposeAsync() => _server.DisposeAsync();
+    }
+}
