@@ -17,6 +17,7 @@ public sealed class ReadsPausedException() : Exception("reads are paused for a s
 public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);
 
     // Nothing is paused before this time, whatever the ledger says until then.
     private ulong _quietUntilMs;
@@ -44,17 +45,16 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
 
     private async Task WaitWhileAsync(Func<bool> isHeld, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(MaxWait, clock.Underlying);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        try
+        const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
+        TimeProvider time = clock.Underlying;
+        long started = time.GetTimestamp();
+        for (Task moved = replica.NextMove(); isHeld(); moved = replica.NextMove())
         {
-            // While a round runs there is a block every second.
-            for (Task moved = replica.NextMove(); isHeld(); moved = replica.NextMove())
-                await moved.WaitAsync(either.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new ReadsPausedException();
+            if (time.GetElapsedTime(started) >= MaxWait)
+                throw new ReadsPausedException();
+            // A block ends the pause, or the clock does if none comes.
+            await moved.WaitAsync(Recheck, time, cancellationToken).ConfigureAwait(Quietly);
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
@@ -70,16 +70,21 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
 
     private static (ChallengeRound? Round, ulong QuietUntilMs) Lookup(LedgerMachine machine, ulong nowMs)
     {
-        if (machine.RunningRound is { } running)
-            return (running, 0);
         if (machine.ChallengeSchedule is not { } schedule)
             return (null, 0);
-        // Until the ledger has the block that is due at the pause, this clock decides.
-        if (machine.ChallengeBlockDueMs <= nowMs && schedule.RoundAt(nowMs) is { } started && nowMs < schedule.ForgottenMs(started))
-            return (new ChallengeRound((byte)started), 0);
+        // A silent ledger pauses reads once: for the round that ran at its last block, or else for the first that became due after it.
+        if ((machine.RunningRound ?? FindDueRound(machine, schedule, nowMs)) is { } round)
+            return (nowMs < LatestEndMs(round, schedule) ? round : null, 0);
         int next = schedule.RoundAt(nowMs) + 1 ?? 0;
         return (null, next < schedule.Rounds ? schedule.PauseMs(next) : schedule.EndMs);
     }
+
+    private static ChallengeRound? FindDueRound(LedgerMachine machine, ChallengeSchedule schedule, ulong nowMs) =>
+        machine.ChallengeBlockDueMs is { } due && due <= nowMs && schedule.RoundAt(due) is { } number ? new ChallengeRound((byte)number) : null;
+
+    /// <summary>The time by which the round, as it stands, is over on every correct clock.</summary>
+    private static ulong LatestEndMs(ChallengeRound round, ChallengeSchedule schedule) =>
+        (round.Opening?.CommitByMs ?? schedule.OpenUntilMs(round.Number)) + 2 * schedule.Settings.SkewMs;
 
     /// <summary>The blobs that a round asks for, looked up once.</summary>
     private FrozenSet<BlobId> BlobsOf(ChallengeRound round, ChallengeOpening opening)
