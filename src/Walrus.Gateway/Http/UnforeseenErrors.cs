@@ -16,10 +16,11 @@ public static partial class UnforeseenErrors
     {
         ArgumentNullException.ThrowIfNull(app);
         ILogger logger = app.ApplicationServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(UnforeseenErrors).FullName!);
-        return app.Use(next => http => GuardAsync(http, next, logger));
+        LogThrottle outages = new(TimeProvider.System);
+        return app.Use(next => http => GuardAsync(http, next, logger, outages));
     }
 
-    internal static async Task GuardAsync(HttpContext http, RequestDelegate next, ILogger logger)
+    internal static async Task GuardAsync(HttpContext http, RequestDelegate next, ILogger logger, LogThrottle? outages = null)
     {
         try
         {
@@ -43,7 +44,8 @@ public static partial class UnforeseenErrors
         }
         catch (Exception lost) when (!http.Response.HasStarted && (LostActor.IsLost(lost) || lost is LedgerSilentException))
         {
-            Log.Lost(logger, http.Request.Method, http.Request.Path, lost);
+            if (outages?.IsDue() != false)
+                Log.Lost(logger, http.Request.Method, http.Request.Path, lost.Message);
             http.Response.Clear();
             await http.ErrorAsync(ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE", "a part of the service does not answer at the moment; please try again");
         }
@@ -63,8 +65,8 @@ public static partial class UnforeseenErrors
 
     private static partial class Log
     {
-        [LoggerMessage(2, LogLevel.Warning, "{Method} {Path} found no answer in the cluster.")]
-        public static partial void Lost(ILogger logger, string method, PathString path, Exception failure);
+        [LoggerMessage(2, LogLevel.Warning, "Requests get 503 because a part of the cluster does not answer. {Method} {Path}: {Reason}")]
+        public static partial void Lost(ILogger logger, string method, PathString path, string reason);
 
         [LoggerMessage(1, LogLevel.Error, "{Method} {Path} failed ({TraceId}).")]
         public static partial void Failed(ILogger logger, string method, PathString path, string traceId, Exception failure);

@@ -51,4 +51,9 @@ public sealed record PaymentFence([property: Id(0)] BlobId Blob, [property: Id(1
 public sealed record SubmissionReply(
     [property: Id(0)] string? Refusal,
     [property: Id(1)] byte[]? Effects,
-    [property: Id(2)] long Head);
+    [property: Id(2)] long Head)
+{
+    /// <summary>The name and address of the orderer's host, for messages. Null from other clusters and older releases.</summary>
+    [Id(3)]
+    public string? Orderer { get; init; }
+}

@@ -50,6 +50,8 @@ public sealed class AccountSubmitter
 
     private ulong LedgerNonce => _replica.Read(machine => machine.FindAccount(Address)?.Nonce ?? 0);
 
+    private string Orderer => _ledger.Host is { } host ? $"its orderer, last seen on {host}," : "its orderer";
+
     /// <summary>The account.</summary>
     public Address Address => _account.Address;
 
@@ -92,13 +94,29 @@ public sealed class AccountSubmitter
         {
             SubmissionReply reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellationToken);
             // A nonce is free again when the replica knows whether it was used.
-            await _replica.WaitForPositionAsync(reply.Head, cancellationToken);
+            await WaitForReplicaAsync(reply.Head, cancellationToken);
             return reply;
         }
         finally
         {
             await ReleaseAsync(signed);
         }
+    }
+
+    /// <summary>A replica that is catching up is waited for. One that is cut off from the journal is not.</summary>
+    private async Task WaitForReplicaAsync(long position, CancellationToken cancellationToken)
+    {
+        const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
+        Task applied = _replica.WaitForPositionAsync(position, cancellationToken);
+        long started = _time.GetTimestamp();
+        while (!applied.IsCompleted)
+        {
+            if (_replica.Following.Trouble is { } trouble && _time.GetElapsedTime(started) > Limit)
+                throw new LedgerSilentException(new IOException(trouble));
+            await applied.WaitAsync(NormalPause, _time, CancellationToken.None).ConfigureAwait(Quietly);
+        }
+
+        await applied;
     }
 
     private async Task<SignedTransaction> SignAsync(TransactionBuilder commands)
@@ -155,6 +173,7 @@ public sealed class AccountSubmitter
         LedgerSubmission submission, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellationToken)
     {
         long started = _time.GetTimestamp();
+        (long Position, long Since) still = (_replica.Position, started);
         while (true)
         {
             try
@@ -165,10 +184,12 @@ public sealed class AccountSubmitter
             }
             catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
-                TimeSpan waited = _time.GetElapsedTime(started);
-                if (waited > NormalPause)
-                    _replica.NoteSilence(unknown is JournalLockedException ? unknown : new TimeoutException("the process that orders it does not answer."));
-                if (waited > Limit)
+                // A call to a former orderer may fail long after its successor has begun.
+                if (_replica.Position != still.Position)
+                    still = (_replica.Position, _time.GetTimestamp());
+                if (_time.GetElapsedTime(still.Since) > NormalPause)
+                    _replica.NoteSilence(unknown is JournalLockedException ? unknown : new TimeoutException($"{Orderer} does not answer."));
+                if (_time.GetElapsedTime(started) > Limit)
                     throw new LedgerSilentException(unknown);
             }
 

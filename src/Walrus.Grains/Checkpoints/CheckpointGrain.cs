@@ -2,6 +2,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Checkpoints;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Storage.Checkpoints;
@@ -22,6 +23,7 @@ internal sealed class CheckpointGrain(CheckpointGatherer gatherer, LedgerReplica
 
     public Task<byte[]?> CertifyAsync(ulong height)
     {
+        this.MoveIfCutOff(replica);
         if (_newest is { } newest && newest.Height == height)
             return Task.FromResult<byte[]?>(newest.Bytes);
         if (_gathering.TryGetValue(height, out Task<byte[]?>? running))
@@ -34,6 +36,7 @@ internal sealed class CheckpointGrain(CheckpointGatherer gatherer, LedgerReplica
 
     public Task<byte[]?> LatestAsync()
     {
+        this.MoveIfCutOff(replica);
         ulong head = replica.Read(static machine => machine.Head.Height);
         bool isFresh = _newest is { } newest && (newest.Height >= head || clock.GetElapsedTime(newest.Gathered) < Fresh);
         return isFresh ? Task.FromResult<byte[]?>(_newest!.Value.Bytes) : CertifyAsync(head);

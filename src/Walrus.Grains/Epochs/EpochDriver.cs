@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Epochs;
@@ -13,7 +14,11 @@ internal sealed partial class EpochDriver(LedgerReplica replica, IGrainFactory g
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
-    private bool _isFailing;
+    // The grain of a process that died or was cut off starts elsewhere within this time.
+    private static readonly TimeSpan NormalOutage = TimeSpan.FromSeconds(30);
+
+    private long? _failingSince;
+    private bool _isLogged;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -34,16 +39,20 @@ internal sealed partial class EpochDriver(LedgerReplica replica, IGrainFactory g
         try
         {
             EpochReport report = await grains.GetGrain<IEpochGrain>(current.Value).WakeAsync();
-            _isFailing = false;
+            (_failingSince, _isLogged) = (null, false);
             TimeSpan wait = report.Due is { } due ? due - clock.GetUtcNow() : MaxWait;
             // A step that is due and was not taken has been refused, as by a full disk.
             return wait <= TimeSpan.Zero ? PauseAfterFailure : TimeSpan.FromTicks(Math.Clamp(wait.Ticks, TimeSpan.TicksPerMillisecond, MaxWait.Ticks));
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {
-            if (!_isFailing)
+            _failingSince ??= clock.GetTimestamp();
+            if (!_isLogged && (!LostActor.IsLost(failure) || clock.GetElapsedTime(_failingSince.Value) > NormalOutage))
+            {
                 Log.NotWoken(logger, current, failure.Message);
-            _isFailing = true;
+                _isLogged = true;
+            }
+
             return PauseAfterFailure;
         }
     }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Epochs;
@@ -20,6 +21,7 @@ internal sealed partial class EpochGrain(LedgerReplica replica, AccountSubmitter
 
     public async Task<EpochReport> WakeAsync()
     {
+        this.MoveIfCutOff(replica);
         EpochReport report = Inspect();
         if (report.Due is not { } due || due > clock.GetUtcNow())
             return report;

@@ -14,15 +14,16 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 [KeepAlive, Immovable]
 internal sealed class LedgerGrain(
-    ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options, ILogger<LedgerGrain> logger)
-    : Grain, ILedgerGrain
+    ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options,
+    ILocalSiloDetails self, ILogger<LedgerGrain> logger, JournalProbe? probe = null) : Grain, ILedgerGrain
 {
+    private readonly string _host = $"{self.DnsHostName} ({self.SiloAddress.Endpoint})";
     private LedgerOrdering _ordering = null!;
 
     /// <summary>The actor is there at once: an activation has a time limit, and catching up with a long journal has none.</summary>
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        _ordering = LedgerOrdering.Start(journal, founding, replica, clock, options, logger);
+        _ordering = LedgerOrdering.Start(journal, founding, replica, clock, options, logger, probe);
         LeaveWhenOverAsync().Ignore();
         return Task.CompletedTask;
     }
@@ -33,7 +34,8 @@ internal sealed class LedgerGrain(
     public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("order transaction");
-        return await (await _ordering.GetAsync()).SubmitAsync(submission.SignedTransaction, submission.Fence);
+        LedgerSequencer sequencer = await _ordering.GetAsync();
+        return await sequencer.SubmitAsync(submission.SignedTransaction, submission.Fence) with { Orderer = _host };
     }
 
     public Task<long> GetHeadAsync() => _ordering.GetHeadAsync();

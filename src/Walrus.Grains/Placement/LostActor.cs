@@ -1,3 +1,4 @@
+using Walrus.Grains.Ledger;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Placement;
@@ -16,6 +17,16 @@ public static class LostActor
     /// </summary>
     public static bool IsLost(Exception failure) => failure is OrleansException or TimeoutException or OperationCanceledException or JournalLockedException;
 
+    /// <summary>
+    /// Ends an actor that serves the whole cluster after this call, if its process cannot follow the ledger. It would answer from stale
+    /// state for as long as it was called. A later call starts it elsewhere.
+    /// </summary>
+    internal static void MoveIfCutOff(this IGrainBase grain, LedgerReplica replica)
+    {
+        if (replica.Following.Trouble is not null)
+            grain.DeactivateOnIdle();
+    }
+
     /// <summary>Calls until there is an answer, for half a minute; only for what may be done twice.</summary>
     public static async Task<T> RepeatAsync<T>(Func<Task<T>> call, TimeProvider time, CancellationToken cancellation)
     {
@@ -32,6 +43,26 @@ public static class LostActor
             {
                 await Task.Delay(Pause, time, cancellation);
             }
+        }
+    }
+}
+
+/// <summary>Lets one log line a minute through. During an outage, every request fails for the same reason.</summary>
+internal sealed class LogThrottle(TimeProvider time)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _lock = new();
+    private long? _last;
+
+    public bool IsDue()
+    {
+        lock (_lock)
+        {
+            if (_last is { } last && time.GetElapsedTime(last) < Period)
+                return false;
+            _last = time.GetTimestamp();
+            return true;
         }
     }
 }

@@ -1,8 +1,12 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Http;
+using Walrus.Client.Json;
+using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Nodes;
@@ -34,6 +38,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
     private readonly TimeProvider _time = services.GetRequiredService<NetworkClock>().Underlying;
     private readonly SemaphoreSlim _switch = new(1, 1);
     private WebApplication? _application;
+    private volatile bool _waitsToJoin;
 
     public HostedNode Hosted => hosted;
 
@@ -43,7 +48,19 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await services.GetRequiredService<LedgerReplica>().WaitForPositionAsync(1, cancellationToken);
+        _waitsToJoin = false;
         await OpenAsync(cancellationToken);
+    }
+
+    /// <summary>Serves what the node holds while its process cannot join the cluster. Reads need the ledger, but no actor.</summary>
+    public async Task ServeReadsAsync(CancellationToken cancellationToken)
+    {
+        LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
+        await replica.StartAsync(CancellationToken.None);
+        await replica.WaitForPositionAsync(1, cancellationToken);
+        await replica.WaitUntilCaughtUpAsync(cancellationToken);
+        _waitsToJoin = true;
+        await ListenAsync(cancellationToken);
     }
 
     public async Task StopAsync(CancellationToken cancellationToken) => await CloseAsync();
@@ -51,22 +68,28 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
     /// <summary>Listens, follows the ledger again and heals. Nothing happens when it runs already.</summary>
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
+        if (await ListenAsync(cancellationToken))
+            services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name).WakeAsync().Ignore();
+    }
+
+    /// <summary>Returns false if it is listening already.</summary>
+    private async Task<bool> ListenAsync(CancellationToken cancellationToken)
+    {
         await _switch.WaitAsync(cancellationToken);
         try
         {
             if (_application is not null)
-                return;
+                return false;
             _application = Build();
             await _application.StartAsync(cancellationToken);
             hosted.Node.Stopped = false;
             _transport.Opened(hosted, _application.Services);
+            return true;
         }
         finally
         {
             _switch.Release();
         }
-
-        services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name).WakeAsync().Ignore();
     }
 
     /// <summary>Refuses connections and signs nothing from now on. Nothing happens when it is stopped already.</summary>
@@ -105,6 +128,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         _transport.Configure(builder.WebHost, hosted);
         WebApplication application = builder.Build();
         application.UseWalrusHttpConventions(HttpSurface.StorageNode);
+        application.Use(next => http => _waitsToJoin && NeedsCluster(http.Request) ? RefuseUntilJoinedAsync(http) : next(http));
         application.Use(Faults.InvokeAsync);
         application.MapDefaultEndpoints();
         application.MapStorageNodeApi(CreateService());
@@ -112,6 +136,22 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         application.MapChallengeApi(CreateDesk());
         application.MapApiPage(NodeDocument.Create);
         return application;
+    }
+
+    private static bool NeedsCluster(HttpRequest request)
+    {
+        if (!request.Path.StartsWithSegments("/v1/blobs", out PathString rest))
+            return request.Path.StartsWithSegments("/v1") && !request.Path.StartsWithSegments("/v1/migrate");
+        bool isRead = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
+        return !isRead || $"{rest}".Contains("/confirmation/", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static Task RefuseUntilJoinedAsync(HttpContext http)
+    {
+        const string Message = "this node cannot reach its cluster, so it serves only reads; please try again later";
+        ErrorEnvelope refusal = new(ErrorStatus.Unavailable, StorageNodeReason.Unavailable.WireName(), ErrorDomains.Storage, Message);
+        http.Response.Headers.RetryAfter = "5";
+        return Results.Text(refusal.ToJsonUtf8(), WalrusJson.MediaType, refusal.HttpCode).ExecuteAsync(http);
     }
 
     private ChallengeDesk CreateDesk() => new(

@@ -3,6 +3,8 @@ using System.Net;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 
@@ -50,6 +52,9 @@ internal static class ClusterSilo
         silo.Services.AddSingleton<IFatalErrorHandler, GivenUpProcess>();
         silo.Services.AddHostedService<FallenSilos>();
         silo.Services.AddHostedService<MembersWatch>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(CreateJoinGate);
+        silo.Services.AddSingleton(CreateJournalProbe);
+        PostgresConnections.AddTo(silo.Services, options);
         return silo.Configure<ClusterMembershipOptions>(static membership =>
         {
             membership.ProbeTimeout = ProbeTimeout;
@@ -59,6 +64,21 @@ internal static class ClusterSilo
             membership.TableRefreshTimeout = AliveSign;
             membership.IAmAliveTablePublishTimeout = AliveSign;
         });
+    }
+
+    private static JoinGate CreateJoinGate(IServiceProvider services)
+    {
+        return ActivatorUtilities.CreateInstance<JoinGate>(services, (Func<CancellationToken, Task>)ServeReadsAsync);
+
+        Task ServeReadsAsync(CancellationToken cancellationToken) =>
+            Task.WhenAll(services.GetServices<StorageNodeHost>().Select(node => node.ServeReadsAsync(cancellationToken)));
+    }
+
+    private static JournalProbe CreateJournalProbe(IServiceProvider services)
+    {
+        ISiloStatusOracle silos = services.GetRequiredService<ISiloStatusOracle>();
+        Func<bool> hasPeers = () => silos.GetApproximateSiloStatuses(onlyActive: true).Count > 1;
+        return ActivatorUtilities.CreateInstance<JournalProbe>(services, hasPeers);
     }
 
     private static void RequireSiloPort(IConfigurationSection endpoints, IPAddress bind)
@@ -80,7 +100,8 @@ internal static class ClusterSilo
 internal sealed class GivenUpProcess : IFatalErrorHandler
 {
     private const string GivenUp =
-        "The other processes of the cluster gave this one up: it did not answer for too long, or the table of members was lost. It ends, to be started again.";
+        "The cluster has declared this process dead: it did not answer for too long, or the table of members was lost. "
+        + "It exits, and rejoins when it is restarted.";
 
     /// <inheritdoc/>
     public bool IsUnexpected(Exception exception) => true;

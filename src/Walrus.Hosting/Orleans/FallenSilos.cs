@@ -1,6 +1,8 @@
+using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Grains.Health;
 
 namespace Walrus.Hosting;
 
@@ -11,19 +13,21 @@ namespace Walrus.Hosting;
 /// it takes the word of two machines, where there are two.
 /// </summary>
 internal sealed partial class FallenSilos(
-    IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, TimeProvider time, ILogger<FallenSilos> logger) : BackgroundService
+    IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, HealthBoard health, TimeProvider time,
+    ILogger<FallenSilos> logger) : BackgroundService
 {
     /// <summary>Each process looks at so many that follow it in the ring of addresses: that many neighbours may fall at once.</summary>
     private const int Watched = 3;
     private const int RefusalsForDeath = 3;
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+    private static readonly Problem PeerUnreachable = new("peer_unreachable") { Grace = TimeSpan.FromSeconds(5) };
 
     /// <summary>How long a suspicion counts, as long as one of Orleans' own.</summary>
     private static readonly TimeSpan SuspicionLife = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<SiloAddress, int> _refusals = [];
     private readonly HashSet<SiloAddress> _fallen = [];
+    private SiloAddress[] _silent = [];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -47,19 +51,36 @@ internal sealed partial class FallenSilos(
             self.SiloAddress, membership.CurrentSnapshot.Members.Values.Where(static member => member.Status == SiloStatus.Active).Select(static member => member.SiloAddress), Watched);
         foreach (SiloAddress gone in _refusals.Keys.Except(next).ToList())
             _refusals.Remove(gone);
-        bool[] refused = await Task.WhenAll(next.Select(silo => RefusesAsync(silo, stop)));
-        foreach ((SiloAddress silo, bool refuses) in next.Zip(refused))
+        PortState[] ports = await Task.WhenAll(next.Select(silo => SiloPort.ProbeAsync(silo, time, stop)));
+        NoteSilent([.. next.Where((_, index) => ports[index] == PortState.Silent)]);
+        foreach ((SiloAddress silo, PortState port) in next.Zip(ports))
         {
-            int count = refuses ? _refusals.GetValueOrDefault(silo) + 1 : 0;
+            int count = port == PortState.Refused ? _refusals.GetValueOrDefault(silo) + 1 : 0;
             _refusals[silo] = count;
             if (count < RefusalsForDeath || !await IsWitnessedAsync(silo, stop))
                 continue;
             if (_fallen.Add(silo))
-                Log.Fallen(logger, silo);
+                Log.Fallen(logger, silo.Endpoint);
             await membership.TryKill(silo);
             // It may fail for a moment, and is asked for again then.
             _refusals[silo] = 0;
         }
+    }
+
+    private void NoteSilent(SiloAddress[] silent)
+    {
+        foreach (SiloAddress removed in _silent.Where(silo => membership.CurrentSnapshot.GetSiloStatus(silo) == SiloStatus.Dead))
+        {
+            if (_fallen.Add(removed))
+                Log.Removed(logger, removed.Endpoint);
+        }
+
+        _silent = silent;
+        string peers = string.Join(", ", silent.Select(static silo => silo.Endpoint));
+        health.Report(PeerUnreachable, silent.Length == 0 ? null : $"No answer from the cluster's processes at {peers}. Check the network.");
+        // If this is the process that is cut off, it must soon learn that it was declared dead: it may hold the journal's lock.
+        if (silent.Length > 0)
+            membership.Refresh().AsTask().Ignore();
     }
 
     /// <summary>
@@ -100,7 +121,29 @@ internal sealed partial class FallenSilos(
     private static readonly Comparer<SiloAddress> ByPort =
         Comparer<SiloAddress>.Create(static (a, b) => a.Endpoint.Port == b.Endpoint.Port ? a.CompareTo(b) : a.Endpoint.Port.CompareTo(b.Endpoint.Port));
 
-    private async Task<bool> RefusesAsync(SiloAddress silo, CancellationToken stop)
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Warning, "The process at {Address} has exited. The cluster continues without it.")]
+        public static partial void Fallen(ILogger logger, IPEndPoint address);
+
+        [LoggerMessage(2, LogLevel.Warning, "The process at {Address} stopped answering. The cluster continues without it.")]
+        public static partial void Removed(ILogger logger, IPEndPoint address);
+    }
+}
+
+internal enum PortState
+{
+    Open,
+    Refused,
+    Silent,
+}
+
+/// <summary>Tries whether another process of the cluster accepts connections.</summary>
+internal static class SiloPort
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+
+    public static async Task<PortState> ProbeAsync(SiloAddress silo, TimeProvider time, CancellationToken stop)
     {
         using CancellationTokenSource timeout = new(ConnectTimeout, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
@@ -108,21 +151,15 @@ internal sealed partial class FallenSilos(
         try
         {
             await socket.ConnectAsync(silo.Endpoint, either.Token);
-            return false;
+            return PortState.Open;
         }
         catch (SocketException failure)
         {
-            return failure.SocketErrorCode == SocketError.ConnectionRefused;
+            return failure.SocketErrorCode == SocketError.ConnectionRefused ? PortState.Refused : PortState.Silent;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return false;
+            return PortState.Silent;
         }
-    }
-
-    private static partial class Log
-    {
-        [LoggerMessage(1, LogLevel.Warning, "Nothing listens at {Silo} any more: its process is given up.")]
-        public static partial void Fallen(ILogger logger, SiloAddress silo);
     }
 }

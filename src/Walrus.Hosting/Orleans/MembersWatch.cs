@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 
 namespace Walrus.Hosting;
@@ -10,9 +11,13 @@ namespace Walrus.Hosting;
 /// restarted without its data, ends: those that start now would never find it.
 /// </summary>
 internal sealed partial class MembersWatch(
-    IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, TimeProvider time, ILogger<MembersWatch> logger) : BackgroundService
+    IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, HealthBoard health, TimeProvider time,
+    ILogger<MembersWatch> logger) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+
+    // One failure may be a connection that the server has closed.
+    private static readonly Problem Unreadable = new("membership_unreadable") { Grace = 1.5 * Period, IsLogged = false };
 
     // Within half a minute the ledger writes a block, and says so itself when its database is the one that is away.
     private const int FailuresToSay = 7;
@@ -29,6 +34,7 @@ internal sealed partial class MembersWatch(
         {
             string? trouble = await FindTroubleAsync(stoppingToken);
             failures = trouble is null ? 0 : failures + 1;
+            health.Report(Unreadable, trouble is null ? null : $"The cluster's membership table cannot be read: {trouble}");
             // A database that holds the ledger as well has been spoken of.
             if (failures >= FailuresToSay && !isSaid && replica.Trouble is null)
             {
@@ -47,12 +53,16 @@ internal sealed partial class MembersWatch(
     {
         try
         {
-            MembershipTableData members = await table.ReadAllAsync(stop).WaitAsync(Period, time, stop);
+            MembershipTableData members = await table.ReadAllAsync(CancellationToken.None).WaitAsync(Period, time, stop);
             bool isMember = members.Members.Any(row => row.Item1.SiloAddress.Equals(self.SiloAddress));
             if (_isMember && !isMember)
                 end.OnFatalException();
             _isMember = isMember;
             return null;
+        }
+        catch (TimeoutException)
+        {
+            return "its server does not answer.";
         }
         catch (Exception failure) when (!stop.IsCancellationRequested)
         {
@@ -62,10 +72,10 @@ internal sealed partial class MembersWatch(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The table of the cluster's members cannot be read: {Reason}. Running processes continue; none can join.")]
+        [LoggerMessage(1, LogLevel.Warning, "The cluster's membership table cannot be read: {Reason}. This process continues.")]
         public static partial void Away(ILogger logger, string reason);
 
-        [LoggerMessage(2, LogLevel.Warning, "The table of the cluster's members can be read again.")]
+        [LoggerMessage(2, LogLevel.Warning, "The cluster's membership table can be read again.")]
         public static partial void Back(ILogger logger);
     }
 }

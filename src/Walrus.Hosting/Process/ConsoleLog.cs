@@ -28,6 +28,9 @@ internal sealed class ConsoleLog
         "Orleans.Runtime.MembershipService",
         // Each probe of FallenSilos is a failed handshake. SiloTls reports a wrong certificate.
         "Orleans.Connections.Security",
+        // A stack for each call to a process that is gone. The caller gets the same failure, and FallenSilos names the process.
+        "Orleans.Messaging",
+        "Orleans.Runtime.GrainCallCancellationManager",
         // No actor has reminders.
         "Orleans.Runtime.ReminderService",
     ];

@@ -13,7 +13,7 @@ public sealed class OrdererCampaign
     private static readonly TimeSpan CutDuration = TimeSpan.FromSeconds(70);
 
     [Fact]
-    public Task Cut_from_all() => RunAsync(static (cluster, orderer) => HostNetwork.CutAsync(orderer, [.. cluster.Members, cluster.Database.Host]));
+    public Task Cut_from_all() => RunAsync(CutFromAllAsync);
 
     [Fact]
     public Task Cut_from_its_peers() => RunAsync(static (cluster, orderer) => HostNetwork.CutAsync(orderer, cluster.Members));
@@ -35,6 +35,10 @@ public sealed class OrdererCampaign
         await using Trial trial = await Trial.StartAsync(new HostPlan { StartsAtOnce = true });
         await trial.FinishAsync();
     }
+
+    /// <summary>The client stays connected, to ask for the host's health.</summary>
+    internal static Task CutFromAllAsync(HostCluster cluster, TestHost host) =>
+        HostNetwork.CutAsync(host, [.. cluster.Members, cluster.Database.Host]);
 
     /// <summary>Cuts the orderer off, and checks that stores resume in time and that the log names it. Returns its host.</summary>
     internal static async Task<TestHost> CutOrdererAsync(Trial trial, Func<HostCluster, TestHost, Task> cut, TimeSpan duration)

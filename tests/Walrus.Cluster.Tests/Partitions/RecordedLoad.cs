@@ -64,6 +64,15 @@ internal sealed class RecordedLoad : IAsyncDisposable
         RecordedLoad load = new(cluster);
         using HttpRequestMessage create = load._signers[cluster.Gateways[0]].CreateRequest(HttpMethod.Put, Bucket);
         (await cluster.Http.SendAsync(create)).EnsureSuccessStatusCode();
+        // The first requests compile much code. Under the load, others would pile up behind them.
+        foreach (TestHost gateway in cluster.Gateways)
+        {
+            await load.StoreBlobAsync(gateway);
+            await load.ReadSomeBlobAsync(gateway);
+            await load.WriteKeyAsync(gateway, KeyOf(0), RandomNumberGenerator.GetBytes(LargeFile));
+            await load.ReadKeyAsync(gateway, KeyOf(0));
+        }
+
         load._running = Task.WhenAll(cluster.Gateways.SelectMany(gateway => new[]
         {
             load.RepeatAsync(TimeSpan.FromSeconds(1), () => load.StoreBlobAsync(gateway)),

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text;
 using Walrus.Cluster.Tests.Hosts;
+using Walrus.Core.Bcs;
+using Walrus.Ledger.Networks;
 using Walrus.Servers.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
@@ -22,12 +24,14 @@ internal sealed class Trial : IAsyncDisposable
     public RecordedLoad Load { get; }
 
     /// <summary>Starts the cluster and the load, and returns when every gateway stores.</summary>
-    public static async Task<Trial> StartAsync(HostPlan? plan = null)
+    public static async Task<Trial> StartAsync(HostPlan? plan = null, Func<Genesis, Genesis>? amend = null)
     {
         HostCluster cluster = await HostCluster.CreateAsync(plan ?? new HostPlan());
         Trial? trial = null;
         try
         {
+            if (amend is not null)
+                File.WriteAllBytes(cluster.GenesisFile, BcsFormat.ToBytes(amend(BcsFormat.FromBytes<Genesis>(File.ReadAllBytes(cluster.GenesisFile)))));
             await cluster.StartAsync();
             trial = new Trial(cluster, await RecordedLoad.StartAsync(cluster));
             await trial.UntilRecoveredAsync();

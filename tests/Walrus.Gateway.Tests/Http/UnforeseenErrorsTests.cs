@@ -1,9 +1,12 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Http;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
 
 namespace Walrus.Gateway.Tests.Http;
 
@@ -62,6 +65,21 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
     }
 
     [Fact]
+    public async Task An_outage_is_logged_once_a_minute_and_without_a_stack()
+    {
+        FakeTimeProvider time = new();
+        (LogThrottle throttle, Entries log) = (new(time), []);
+        for (int second = 0; second < 100; second++, time.Advance(TimeSpan.FromSeconds(1)))
+        {
+            DefaultHttpContext http = new();
+            await UnforeseenErrors.GuardAsync(http, static _ => throw new TimeoutException("No answer."), log, throttle);
+            Assert.Equal(503, http.Response.StatusCode);
+        }
+
+        Assert.Equal([null, null], log);
+    }
+
+    [Fact]
     public async Task What_works_is_left_alone()
     {
         (int code, byte[] body) = await AnswerAsync(static http => http.Response.WriteAsync("good"));
@@ -79,5 +97,16 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
         DefaultHttpContext http = new() { TraceIdentifier = "trace-1", Response = { Body = new MemoryStream() } };
         await UnforeseenErrors.GuardAsync(http, handler, NullLogger.Instance);
         return http;
+    }
+
+    /// <summary>The exception of each log entry.</summary>
+    private sealed class Entries : List<Exception?>, ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Add(exception);
     }
 }

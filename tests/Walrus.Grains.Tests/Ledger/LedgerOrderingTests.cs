@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -115,7 +116,52 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
         Assert.Empty(_warnings.Lines);
     }
 
-    private LedgerOrdering Start() => LedgerOrdering.Start(_journal, _founding, _replica, _clock, Options, NullLogger.Instance);
+    [Fact]
+    public async Task An_orderer_whose_journal_falls_silent_makes_way_and_declines_at_once_until_it_answers()
+    {
+        FakeTimeProvider time = new();
+        JournalProbe probe = new(_journal, time, hasPeers: static () => true);
+        TaskCompletionSource asked = new(), answered = new();
+        await using (LedgerOrdering first = Start(probe))
+        {
+            LedgerSequencer sequencer = await ReadyAsync(first);
+            _journal.BeforeAppend = static () => throw new JournalUnknownOutcomeException(1);
+            _journal.BeforeRead = () => Task.WhenAll(Task.FromResult(asked.TrySetResult()), answered.Task);
+            await Assert.ThrowsAsync<JournalUnknownOutcomeException>(() => sequencer.SubmitAsync(Pay(nonce: 0)));
+            await asked.Task;
+            await NodeWatch.EventuallyAsync(
+                () =>
+                {
+                    time.Advance(TimeSpan.FromSeconds(3));
+                    return first.Completion.IsCompleted;
+                },
+                "the orderer has left");
+        }
+
+        // The probe's clock stands still now.
+        await using (LedgerOrdering second = Start(probe))
+        {
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(second.GetHeadAsync);
+            await second.Completion;
+        }
+
+        _journal.BeforeAppend = static () => Task.CompletedTask;
+        answered.SetResult();
+        await NodeWatch.EventuallyAsync(() => probe.FindFailureAsync(Cancel) is { IsCompleted: true, Result: null }, "the journal answers");
+        await using LedgerOrdering third = Start(probe);
+        Assert.Null((await (await ReadyAsync(third)).SubmitAsync(Pay(nonce: 0))).Refusal);
+    }
+
+    [Fact]
+    public async Task A_process_without_peers_never_makes_way()
+    {
+        _journal.BeforeRead = static () => throw new IOException("The database is away.");
+        Assert.Null(await new JournalProbe(_journal, TimeProvider.System, hasPeers: static () => false).FindFailureAsync(Cancel));
+        Assert.NotNull(await new JournalProbe(_journal, TimeProvider.System, hasPeers: static () => true).FindFailureAsync(Cancel));
+    }
+
+    private LedgerOrdering Start(JournalProbe? probe = null) =>
+        LedgerOrdering.Start(_journal, _founding, _replica, _clock, Options, NullLogger.Instance, probe);
 
     private static async Task<LedgerSequencer> ReadyAsync(LedgerOrdering ordering)
     {

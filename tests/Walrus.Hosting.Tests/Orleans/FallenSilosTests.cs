@@ -1,7 +1,10 @@
 using System.Collections.Immutable;
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Grains.Health;
 
 namespace Walrus.Hosting.Tests;
 
@@ -20,7 +23,7 @@ public sealed class FallenSilosTests
         (SiloAddress slowSilo, SiloAddress fallenSilo) = (Silo(Port(slow)), Silo(Port(fallen)));
         fallen.Stop();
         Membership membership = new(slowSilo, fallenSilo);
-        using FallenSilos watch = new(membership, new MembersInMemory(Silo(1), slowSilo, fallenSilo), new Self(Silo(1)), TimeProvider.System, NullLogger<FallenSilos>.Instance);
+        using FallenSilos watch = Watch(membership, new MembersInMemory(Silo(1), slowSilo, fallenSilo));
         await watch.StartAsync(Test);
         Assert.Equal(fallenSilo, await membership.Killed.WaitAsync(TimeSpan.FromSeconds(30), Test));
         await watch.StopAsync(Test);
@@ -37,7 +40,7 @@ public sealed class FallenSilosTests
         closed.Stop();
         MembersInMemory table = new(Silo(1), refused, other, neighbour);
         Membership membership = new(refused);
-        using FallenSilos watch = new(membership, table, new Self(Silo(1)), TimeProvider.System, NullLogger<FallenSilos>.Instance);
+        using FallenSilos watch = Watch(membership, table);
         await watch.StartAsync(Test);
         await table.Suspected.WaitAsync(TimeSpan.FromSeconds(30), Test);
         // A process of the same machine is behind the same firewall.
@@ -59,6 +62,13 @@ public sealed class FallenSilosTests
         Assert.Equal([silos[0], silos[1], silos[2]], FallenSilos.Successors(silos[4], silos, 3));
         Assert.Equal([silos[1]], FallenSilos.Successors(silos[0], silos[..2], 3));
         Assert.Empty(FallenSilos.Successors(silos[0], silos[..1], 3));
+    }
+
+    private static FallenSilos Watch(Membership membership, MembersInMemory table)
+    {
+        IMeterFactory meters = new ServiceCollection().AddMetrics().BuildServiceProvider().GetRequiredService<IMeterFactory>();
+        HealthBoard health = new(TimeProvider.System, meters, NullLogger<HealthBoard>.Instance);
+        return new FallenSilos(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLogger<FallenSilos>.Instance);
     }
 
     private static int Port(TcpListener listener) => ((IPEndPoint)listener.LocalEndpoint).Port;
@@ -86,18 +96,5 @@ public sealed class FallenSilosTests
             _killed.TrySetResult(siloAddress);
             return Task.FromResult(true);
         }
-    }
-
-    private sealed class Self(SiloAddress address) : ILocalSiloDetails
-    {
-        public string Name => "self";
-
-        public string ClusterId => "test";
-
-        public string DnsHostName => "localhost";
-
-        public SiloAddress SiloAddress => address;
-
-        public SiloAddress GatewayAddress => SiloAddress.Zero;
     }
 }

@@ -14,6 +14,9 @@ internal sealed class MembersInMemory(params SiloAddress[] silos) : IMembershipT
     /// <summary>How often it was read.</summary>
     public int Reads => Volatile.Read(ref _reads);
 
+    /// <summary>When the members last wrote that they are alive.</summary>
+    public Func<DateTime> Heartbeat { get; init; } = static () => default;
+
     public void Suspect(SiloAddress silo, SiloAddress by)
     {
         lock (_lock)
@@ -48,9 +51,22 @@ internal sealed class MembersInMemory(params SiloAddress[] silos) : IMembershipT
 
     private MembershipEntry Entry(SiloAddress silo)
     {
-        MembershipEntry entry = new() { SiloAddress = silo, Status = SiloStatus.Active };
+        MembershipEntry entry = new() { SiloAddress = silo, Status = SiloStatus.Active, IAmAliveTime = Heartbeat() };
         foreach ((_, SiloAddress by) in _suspicions.Where(suspicion => suspicion.Silo.Equals(silo)))
             entry.AddSuspector(by, TimeProvider.System.GetUtcNow().UtcDateTime);
         return entry;
     }
+}
+
+internal sealed class LocalSilo(SiloAddress address) : ILocalSiloDetails
+{
+    public string Name => "self";
+
+    public string ClusterId => "test";
+
+    public string DnsHostName => "localhost";
+
+    public SiloAddress SiloAddress => address;
+
+    public SiloAddress GatewayAddress => SiloAddress.Zero;
 }

@@ -10,6 +10,9 @@ namespace Walrus.Grains.Ledger;
 /// <summary>The ledger's orderer: the actor of this cluster, or another cluster (interfaces 7.5).</summary>
 public interface ILedgerOrderer
 {
+    /// <summary>Where the orderer was when it last answered, for messages; null if that is unknown.</summary>
+    string? Host => null;
+
     /// <summary>Ensures that the ledger exists before the first request.</summary>
     Task StartAsync(CancellationToken cancellation);
 
@@ -32,6 +35,9 @@ public sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : I
     private ILedgerGrain Grain => field ??= grains.GetGrain<ILedgerGrain>(0);
 
     /// <inheritdoc/>
+    public string? Host { get; private set; }
+
+    /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellation)
     {
         while (true)
@@ -50,7 +56,12 @@ public sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : I
     }
 
     /// <inheritdoc/>
-    public Task<SubmissionReply> SubmitAsync(LedgerSubmission submission) => Grain.SubmitAsync(submission);
+    public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
+    {
+        SubmissionReply reply = await Grain.SubmitAsync(submission);
+        Host = reply.Orderer;
+        return reply;
+    }
 
     /// <inheritdoc/>
     public Task<long> AdvanceClockAsync(TimeSpan by) => Grain.AdvanceClockAsync(by);

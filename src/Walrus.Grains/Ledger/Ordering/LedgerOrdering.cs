@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Grains.Time;
 using Walrus.Storage.Journals;
 
@@ -8,7 +9,7 @@ namespace Walrus.Grains.Ledger;
 /// Keeps this process's orderer at work: has it catch up with the journal, however long that takes, and begins again after a failure of the
 /// journal, with everything that was reached before. Ends when another process orders, or may be able to while this one is not.
 /// </summary>
-internal sealed class LedgerOrdering : IAsyncDisposable
+internal sealed partial class LedgerOrdering : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
@@ -21,15 +22,17 @@ internal sealed class LedgerOrdering : IAsyncDisposable
     private long? _failingSince;
     private long? _unknownSince;
     private JournalLockedException? _frozen;
+    private bool _hasOrdered;
 
     private LedgerOrdering(ILedgerJournal journal, LedgerReplica replica, TimeProvider time, LedgerSequencerOptions options) =>
         (_journal, _replica, _time, _options) = (journal, replica, time, options);
 
-    /// <summary>Begins to catch up, and to order then.</summary>
+    /// <summary>Begins to catch up, and to order then. With a probe, it makes way for other processes when it loses the journal.</summary>
     public static LedgerOrdering Start(
-        ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options, ILogger logger)
+        ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options,
+        ILogger logger, JournalProbe? probe = null)
     {
-        LedgerOrdering ordering = new(journal, replica, clock.Underlying, options);
+        LedgerOrdering ordering = new(journal, replica, clock.Underlying, options) { Probe = probe, Logger = logger };
         // Executing blocks is computation: it has no place in an actor's turn.
         ordering.Completion = Task.Run(() => ordering.RunAsync(
             () => LedgerSequencer.StartAsync(journal, founding, replica, clock, options, logger, ordering._stopping.Token)));
@@ -38,6 +41,10 @@ internal sealed class LedgerOrdering : IAsyncDisposable
 
     /// <summary>Ends when nothing is ordered here any more.</summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
+
+    private JournalProbe? Probe { get; init; }
+
+    private ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>The orderer, which is waited for a moment.</summary>
     /// <exception cref="TimeoutException">It is not ready; the message says what it is doing.</exception>
@@ -58,10 +65,12 @@ internal sealed class LedgerOrdering : IAsyncDisposable
     /// <summary>Number of durable journal entries, which the journal tells while the orderer is not ready.</summary>
     public async Task<long> GetHeadAsync()
     {
-        if (_sequencer.Task.IsCompletedSuccessfully || await _journal.GetHeadAsync(_stopping.Token) is not (> 0 and long head))
+        if (_sequencer.Task.IsCompletedSuccessfully || await ReadHeadAsync() is not (> 0 and long head))
             return (await GetAsync()).Head;
         return head;
     }
+
+    private Task<long> ReadHeadAsync() => _journal.GetHeadAsync(_stopping.Token).AsTask().WaitAsync(_stopping.Token);
 
     public async ValueTask DisposeAsync()
     {
@@ -89,8 +98,10 @@ internal sealed class LedgerOrdering : IAsyncDisposable
     {
         try
         {
+            if (await StepsDownAsync())
+                return false;
             await using LedgerSequencer sequencer = await start();
-            _failingSince = null;
+            (_failingSince, _hasOrdered) = (null, true);
             _sequencer.SetResult(sequencer);
             await sequencer.Completion.WaitAsync(_stopping.Token);
             return false;
@@ -122,6 +133,17 @@ internal sealed class LedgerOrdering : IAsyncDisposable
         }
     }
 
+    private async Task<bool> StepsDownAsync()
+    {
+        if (Probe is null || await Probe.FindFailureAsync(_stopping.Token) is not { } reason)
+            return false;
+        if (_hasOrdered)
+            Log.StepsDown(Logger, reason);
+        // The actor cannot leave while a call waits for the journal.
+        await _stopping.CancelAsync();
+        return true;
+    }
+
     /// <summary>One append of unknown outcome is looked after without a word: the database has ended the session, or was restarted.</summary>
     private bool IsRepeated()
     {
@@ -131,4 +153,10 @@ internal sealed class LedgerOrdering : IAsyncDisposable
     }
 
     private static TaskCompletionSource<LedgerSequencer> NewPromise() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private static partial class Log
+    {
+        [LoggerMessage(2, LogLevel.Warning, "This process stops ordering the ledger, so that another one can take over. {Reason}")]
+        public static partial void StepsDown(ILogger logger, string reason);
+    }
 }

@@ -1,0 +1,88 @@
+using System.Net;
+using Walrus.Grains.Health;
+
+namespace Walrus.Hosting;
+
+/// <summary>
+/// Keeps a process from joining while it cannot reach a running member. The members would declare it dead, so it would exit and
+/// restart for as long as the cut lasts. While it waits, its storage nodes serve what they hold.
+/// </summary>
+/// <param name="table">The cluster's members.</param>
+/// <param name="self">This process.</param>
+/// <param name="health">Gets the reason for the wait.</param>
+/// <param name="time">The clock.</param>
+/// <param name="beforeWait">Called once, if there is a wait.</param>
+internal sealed class JoinGate(
+    IMembershipTable table, ILocalSiloDetails self, HealthBoard health, TimeProvider time, Func<CancellationToken, Task> beforeWait)
+    : ILifecycleParticipant<ISiloLifecycle>
+{
+    private static readonly Problem NotJoined = new("cluster_not_joined");
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    // Members write a heartbeat into the table every five seconds. One without is gone, and Orleans removes it when this process joins.
+    private static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
+
+    private readonly Dictionary<SiloAddress, (DateTime Written, DateTime Seen)> _heartbeats = [];
+
+    /// <summary>Runs before Orleans opens the table, because it then calls every member and waits half a minute for the silent ones.</summary>
+    public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
+        nameof(JoinGate),
+        ServiceLifecycleStage.RuntimeGrainServices - 1,
+        async cancellationToken =>
+        {
+            await table.InitializeMembershipTableAsync(tryInitTableVersion: true, cancellationToken);
+            await WaitAsync(cancellationToken);
+        });
+
+    internal async Task WaitAsync(CancellationToken cancellationToken)
+    {
+        string? obstacle = await FindObstacleAsync(cancellationToken);
+        if (obstacle is null)
+            return;
+        health.Report(NotJoined, obstacle);
+        await beforeWait(cancellationToken);
+        while (obstacle is not null)
+        {
+            await Task.Delay(Pause, time, cancellationToken);
+            obstacle = await FindObstacleAsync(cancellationToken);
+            health.Report(NotJoined, obstacle);
+        }
+    }
+
+    private async Task<string?> FindObstacleAsync(CancellationToken cancellationToken)
+    {
+        MembershipTableData members;
+        try
+        {
+            members = await table.ReadAllAsync(CancellationToken.None).WaitAsync(cancellationToken);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            return $"This process waits to join its cluster, because it cannot read the membership table: {failure.Message}";
+        }
+
+        MembershipEntry[] peers = [.. members.Members.Select(static row => row.Item1).Where(IsRunningElsewhere)];
+        PortState[] ports = await Task.WhenAll(peers.Select(peer => SiloPort.ProbeAsync(peer.SiloAddress, time, cancellationToken)));
+        string[] unreachable = [.. peers.Where((_, index) => ports[index] != PortState.Open).Select(Describe)];
+        return unreachable.Length == 0
+            ? null
+            : $"This process waits to join its cluster, because it cannot reach {string.Join(", ", unreachable)}. Check the network.";
+    }
+
+    private static string Describe(MembershipEntry member) => $"{member.HostName} ({member.SiloAddress.Endpoint})";
+
+    /// <summary>No network lies between the processes of one machine: one that does not answer there has exited.</summary>
+    private bool IsRunningElsewhere(MembershipEntry member)
+    {
+        IPAddress address = member.SiloAddress.Endpoint.Address;
+        if (member.Status != SiloStatus.Active || address.Equals(self.SiloAddress.Endpoint.Address))
+            return false;
+        // Only the first heartbeat is judged by its timestamp, because the other machine's clock may be wrong.
+        DateTime now = time.GetUtcNow().UtcDateTime, written = member.IAmAliveTime;
+        if (!_heartbeats.TryGetValue(member.SiloAddress, out (DateTime Written, DateTime Seen) last))
+            _heartbeats[member.SiloAddress] = last = (written, written < now ? written : now);
+        else if (last.Written != written)
+            _heartbeats[member.SiloAddress] = last = (written, now);
+        return now - last.Seen < HeartbeatLimit;
+    }
+}

@@ -1,0 +1,70 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Grains.Health;
+
+namespace Walrus.Hosting.Tests;
+
+public sealed class JoinGateTests : IDisposable
+{
+    private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+    private readonly TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly HealthBoard _health;
+
+    // It refuses connections until it listens.
+    private readonly Socket _peer = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+
+    public JoinGateTests()
+    {
+        _health = new HealthBoard(TimeProvider.System, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+        _peer.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+    }
+
+    private SiloAddress Peer => SiloAddress.New((IPEndPoint)_peer.LocalEndPoint!, 1);
+
+    public void Dispose()
+    {
+        _peer.Dispose();
+        _health.Dispose();
+        _services.Dispose();
+    }
+
+    [Fact]
+    public async Task A_process_serves_reads_and_names_the_member_until_it_reaches_it()
+    {
+        Task joining = JoinAsync("127.0.0.2", heartbeat: static () => DateTime.UtcNow);
+        await _serving.Task;
+        ActiveProblem problem = Assert.Single(_health.Check());
+        Assert.Equal("cluster_not_joined", problem.Problem.Name);
+        Assert.Contains($"{Peer.Endpoint}", problem.Reason, StringComparison.Ordinal);
+        Assert.False(joining.IsCompleted);
+
+        _peer.Listen();
+        await joining;
+        Assert.Empty(_health.Check());
+    }
+
+    [Fact]
+    public async Task A_member_without_a_heartbeat_is_not_waited_for()
+    {
+        await JoinAsync("127.0.0.2", heartbeat: static () => DateTime.UnixEpoch);
+        Assert.False(_serving.Task.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_process_that_exited_on_this_machine_is_not_waited_for()
+    {
+        await JoinAsync("127.0.0.1", heartbeat: static () => DateTime.UtcNow);
+        Assert.False(_serving.Task.IsCompleted);
+    }
+
+    private Task JoinAsync(string address, Func<DateTime> heartbeat)
+    {
+        MembersInMemory table = new(Peer) { Heartbeat = heartbeat };
+        LocalSilo self = new(SiloAddress.New(IPAddress.Parse(address), 1, 1));
+        JoinGate gate = new(table, self, _health, TimeProvider.System, _ => Task.FromResult(_serving.TrySetResult()));
+        return gate.WaitAsync(TestContext.Current.CancellationToken);
+    }
+}
