@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Grains.Ledger;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
@@ -10,7 +11,8 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
-using Walrus.S3.Extents;
+using Walrus.Ledger;
+using Walrus.S3.Content;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
@@ -184,6 +186,8 @@ internal static class StartBanner
             console.WriteLine($"storage nodes        {UrlOf(nodes[0])}{(nodes.Count > 1 ? $" … {UrlOf(nodes[^1])}" : "")}");
         if (options.Dev && !ServerOwner.IsKnown)
             console.WriteLine("development controls open to every local connection: behind a proxy, start with --dev false");
+        if (services.GetRequiredService<LedgerReplica>().Read(machine => ExplainNoChallenges(machine, options)) is { } reason)
+            console.WriteLine($"challenges           {reason}");
         if (process.S3Obstacle is { } obstacle)
             console.WriteLine($"s3                   off: {obstacle}");
         if (process.Parts.S3 is { } s3)
@@ -192,6 +196,11 @@ internal static class StartBanner
             PrintGateway(console, options, process);
         console.WriteLine("ready");
     }
+
+    private static string? ExplainNoChallenges(LedgerMachine machine, ServerOptions options) =>
+        options.Dev && machine.ChallengeSettings.NeedsShortChallenges
+            ? "Storage challenges begin within two epochs, with smaller samples to fit these short ones."
+            : machine.ExplainNoChallenges();
 
     private static void PrintS3(TextWriter console, ServerOptions options, S3Parts s3, IServiceProvider services)
     {

@@ -4,6 +4,8 @@ using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Execution;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger;
@@ -16,6 +18,36 @@ public sealed partial class LedgerMachine
 
     /// <summary>When the rounds of this epoch begin and end; null while shards are moved, and in an epoch without a challenge.</summary>
     public ChallengeSchedule? ChallengeSchedule => ChallengeProgress.ScheduleOf(_state);
+
+    /// <summary>The numbers that challenges depend on now.</summary>
+    public ChallengeSettings ChallengeSettings => ChallengeSettings.Of(_state);
+
+    /// <summary>Says why this network holds no storage challenges, and when or how it would; null if it holds them.</summary>
+    public string? ExplainNoChallenges()
+    {
+        ChallengeSettings settings = ChallengeSettings;
+        if (settings.ExplainAbsence() is not { } reason)
+            return null;
+        // A vote is counted when its epoch ends.
+        Epoch unlocked = Epoch.Plus(1 + (uint)Parameter(GovernedParameter.ProposalTimeLockEpochs));
+        IEnumerable<ScheduledChange> passing =
+            from open in Proposals()
+            where Tally(open.Id)!.Passes(Genesis.Shards)
+            select new ScheduledChange(open.Earliest > unlocked ? open.Earliest : unlocked, open.Id, open.Change);
+        foreach (ScheduledChange scheduled in ScheduledChanges.Concat(passing).OrderBy(static scheduled => scheduled.Effect))
+        {
+            settings = scheduled.Change switch
+            {
+                GovernedChange.Activate { Feature: Feature.ShortChallenges } => settings with { AllowsShortEpochs = true },
+                GovernedChange.SetParameter { Parameter: GovernedParameter.ChallengeRounds } set => settings with { Rounds = (int)set.Value },
+                _ => settings,
+            };
+            if (settings.ExplainAbsence() is null)
+                return $"Storage challenges begin in epoch {scheduled.Effect}, when the nodes' vote for them takes effect.";
+        }
+
+        return reason;
+    }
 
     /// <summary>The round that runs at the time of the last block, or null.</summary>
     public ChallengeRound? RunningRound => ChallengeProgress.Running(_state, Head.Header.TimestampMs);
@@ -49,7 +81,7 @@ public sealed partial class LedgerMachine
     public IReadOnlyList<BlobId> BlobsAskedBy(ChallengeSeed seed)
     {
         ulong certified = (ulong)_state.Certified.Value.Count;
-        ChallengeSchedule schedule = new(ChallengeSettings.Of(_state.Rules.Shards, _state.Rules.EpochDurationMs, _state.Parameter), EpochStartMs: 0);
+        ChallengeSchedule schedule = new(ChallengeSettings, EpochStartMs: 0);
         int windows = Math.Max(schedule.Windows(round: 0, certified), Challenges.ChallengeSchedule.FewestWindows);
         return [.. new ChallengeWindows(seed, Epoch, certified, windows).All.SelectMany(_indexes.CertifiedWithin).Distinct().Order()];
     }

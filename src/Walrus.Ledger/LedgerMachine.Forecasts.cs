@@ -23,5 +23,18 @@ public sealed partial class LedgerMachine
         return new StakeForecast(moment.Activation, ShardsOf(_state, node), ShardsOf(trial, node));
     }
 
+    /// <summary>The committee that the next selection would choose by the stakes as they are; the current one if it could choose none.</summary>
+    public Committee ForecastCommittee()
+    {
+        try
+        {
+            return CommitteeSelection.Next(_state);
+        }
+        catch (LedgerException)
+        {
+            return CurrentCommittee;
+        }
+    }
+
     private static int ShardsOf(LedgerState state, ObjectId node) => CommitteeSelection.Next(state).Find(node)?.Weight ?? 0;
 }

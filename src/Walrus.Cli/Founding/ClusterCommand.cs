@@ -6,6 +6,7 @@ using Walrus.Client.Founding;
 using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Parameters;
+using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Clusters;
 
@@ -33,7 +34,7 @@ internal static class ClusterCommand
         Option<string> nodes = NumberOption.Create("--nodes", "N", "Wait until so many storage nodes have started.", 1, MaxNodes);
         Option<string> shards = NumberOption.Create(
             "--n-shards", "N", $"Shards of the network; {DefaultShards} if not given.", RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
-        Option<string> epoch = new Option<string>("--epoch") { Description = "Epoch duration: 60s, 1h, 14d; 1d if not given.", HelpName = "TIME" }
+        Option<string> epoch = new Option<string>("--epoch") { Description = "Epoch duration: 10m, 1h, 14d; 1d if not given.", HelpName = "TIME" }
             .Accept(static text => EpochOf(text) >= TimeSpan.FromMilliseconds(500), "a duration of at least 500ms");
         nodes.Required = true;
         Command command = new("init", "Writes the genesis, with all storage nodes that are waiting.") { nodes, shards, epoch };
@@ -44,6 +45,8 @@ internal static class ClusterCommand
                 throw new CommandFailedException($"{plan.Nodes} nodes are too many for {plan.Shards} shards.", "Raise --n-shards.");
             ClusterState state = await FoundAsync(registry, plan, console, cancellationToken);
             Genesis genesis = state.Founding!.Genesis;
+            if (ChallengeSettings.Of(genesis).ExplainAbsence() is { } reason)
+                await console.Error.WriteLineAsync($"Warning: {reason}");
             TimeSpan founded = TimeSpan.FromMilliseconds(genesis.EpochDurationMs);
             if (genesis.Nodes.Length >= plan.Nodes && genesis.Shards == plan.Shards && founded == plan.Epoch)
                 return Describe(state);

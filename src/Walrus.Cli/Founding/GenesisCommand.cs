@@ -6,6 +6,7 @@ using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
 using Walrus.Core.Parameters;
+using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Founding;
@@ -29,7 +30,7 @@ internal static class GenesisCommand
         Option<string[]> urls = new("--node-url") { Description = "URL of a storage node, once for each, in order; http://127.0.0.1:9185 and so on if not given.", HelpName = "URL" };
         Option<string> shards = NumberOption.Create(
             "--n-shards", "N", $"Shards of the network; {DefaultShards} if not given.", RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
-        Option<string> epoch = QuantityOption("--epoch", "TIME", "Epoch duration: 60s, 1h, 14d; 1d if not given.", static text => EpochOf(text) is not null, $"a duration of at least {ShortestEpoch.TotalMilliseconds} ms");
+        Option<string> epoch = QuantityOption("--epoch", "TIME", "Epoch duration: 10m, 1h, 14d; 1d if not given.", static text => EpochOf(text) is not null, $"a duration of at least {ShortestEpoch.TotalMilliseconds} ms");
         Option<string> capacity = QuantityOption("--capacity", "BYTES", $"Encoded bytes that each node is willing to store; {DefaultCapacity} if not given.", static text => CapacityOf(text) is not null, "a size such as 500GB");
         Option<string> gateways = NumberOption.Create("--gateways", "N", "Gateways with a funded account of their own, called gateway, gateway-1 and so on; 1 if not given.", 1, MaxNodes);
         Option<string> development = Flag.Create("--development", "Fund a development account, too.");
@@ -51,12 +52,12 @@ internal static class GenesisCommand
                 Gateways = (int)parsed.Number(gateways, 1),
                 Development = parsed.Has(development),
             };
-            console.Write(Found(plan, parsed.GetValue(keys)!, parsed.GetValue(output)!), parsed.Has(SharedOptions.Json));
+            console.Write(Found(plan, parsed.GetValue(keys)!, parsed.GetValue(output)!, console.Error), parsed.Has(SharedOptions.Json));
         });
         return command;
     }
 
-    private static FieldReport Found(NetworkPlan plan, string keys, string output)
+    private static FieldReport Found(NetworkPlan plan, string keys, string output, TextWriter warnings)
     {
         if (plan.NodeUrls.Count > plan.Shards)
             throw new CommandFailedException($"{plan.NodeUrls.Count} nodes are too many for {plan.Shards} shards.", "Give every node at least one shard: raise --n-shards.");
@@ -64,6 +65,8 @@ internal static class GenesisCommand
             throw new CommandFailedException($"'{output}' exists already.", "Choose another name for the genesis file.");
         Genesis genesis = NetworkFounder.Found(plan, new KeyRing(keys, seed: null));
         DurableFile.Create(output, BcsFormat.ToBytes(genesis));
+        if (ChallengeSettings.Of(genesis).ExplainAbsence() is { } reason)
+            warnings.WriteLine($"Warning: {reason}");
         return new FieldReport()
             .Add("networkId", NetworkId.Of(genesis).ToString())
             .Add("nodes", (long)plan.NodeUrls.Count)

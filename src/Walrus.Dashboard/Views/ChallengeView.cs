@@ -71,13 +71,10 @@ public sealed record ChallengeView(
     private static (Level Level, string Sentence) Describe(NetworkMoment moment, ChallengeStory story, ImmutableArray<RoundView> rounds)
     {
         LedgerFacts ledger = moment.Ledger;
+        if (ledger.NoChallenges is { } reason)
+            return (Level.Notice, reason);
         if (ledger.Schedule is null)
-        {
-            return (Level.Unknown, ledger.Status.EndMs is null
-                ? "Shards are being moved. The time of the challenge is set when that is done."
-                : "This network holds no storage challenges.");
-        }
-
+            return (Level.Unknown, "Shards are being moved. The time of the challenge is set when that is done.");
         if (rounds.FirstOrDefault(static round => round.IsRunning) is { } running)
             return (Level.Notice, $"Round {running.Number} runs: the nodes prove that they still hold what they are paid for.");
         int answered = story.Answers.Count();

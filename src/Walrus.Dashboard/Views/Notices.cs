@@ -65,6 +65,8 @@ public static class Notices
             yield return new(Level.Warning, $"Epoch {ledger.Status.Epoch.Value + 1} is {Words.Span(moment.Now - Words.At(end))} late.", "epochs");
         if (ledger.Buckets[0].UsedCapacity > NearlySold * ledger.Capacity)
             yield return new(Level.Warning, $"{Words.Percent(ledger.Buckets[0].UsedCapacity, ledger.Capacity)} of the capacity is sold. Nodes can vote for more, or others join.", "epochs");
+        if (ledger.NoChallenges is { } reason)
+            yield return new(Level.Notice, reason, "challenges");
         if (ledger.Next is null)
             yield return new(Level.Warning, "No committee can be chosen for the next epoch: no node has stake.", "epochs");
     }

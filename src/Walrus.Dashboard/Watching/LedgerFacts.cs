@@ -49,6 +49,9 @@ public sealed record LedgerFacts
     /// <summary>When the rounds of the storage challenge are; null while there are none.</summary>
     public ChallengeSchedule? Schedule { get; init; }
 
+    /// <summary>Why the network holds no storage challenges; null if it does.</summary>
+    public string? NoChallenges { get; init; }
+
     /// <summary>The state of this epoch's challenge.</summary>
     public required EpochChallenge Challenge { get; init; }
 
@@ -109,6 +112,7 @@ public sealed record LedgerFacts
                 static node => node.Id, node => new NodeFacts(node, machine.StakeOf(node.Id), machine.FindPool(node.Id)!)),
             NodeAccounts = machine.Nodes().DistinctBy(static node => node.Account).ToDictionary(static node => node.Account, static node => node.Id),
             Schedule = machine.ChallengeSchedule,
+            NoChallenges = machine.ExplainNoChallenges(),
             Challenge = machine.Challenge,
             Round = machine.RunningRound,
             // Until the next committee is chosen, every blob that is stored will count.

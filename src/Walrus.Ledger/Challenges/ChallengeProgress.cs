@@ -20,7 +20,7 @@ internal static class ChallengeProgress
         EpochPhase phase = state.Epochs.Value.Phase;
         if (phase.Kind == EpochPhaseKind.ChangeSync || state.Parameter(GovernedParameter.ChallengeRounds) == 0)
             return null;
-        ChallengeSchedule schedule = new(ChallengeSettings.Of(state.Rules.Shards, state.Rules.EpochDurationMs, state.Parameter), phase.DoneMs);
+        ChallengeSchedule schedule = new(ChallengeSettings.Of(state), phase.DoneMs);
         return schedule.Rounds > 0 ? schedule : null;
     }
 

@@ -17,12 +17,12 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     private const ulong RoundPermille = 50;
     private const ulong MinSkewsPerEpoch = 600;
     private const ulong MaxGatheringMs = 10_000;
-    private const ulong AnswerMs = 5000;
+    private const ulong UsualAnswerMs = 5000;
+    private const ulong ShortestAnswerMs = 1000;
+    private const int FewestShortWindows = 4;
 
     /// <summary>How many rounds there may be; 0 when the epoch has no challenge.</summary>
-    public int Rounds => MostWindows < FewestWindows || Settings.EpochDurationMs / MinSkewsPerEpoch < Settings.SkewMs
-        ? 0
-        : Math.Min(Settings.Rounds, RoundsThatFit);
+    public int Rounds => FitsEpoch ? Math.Min(Settings.Rounds, RoundsThatFit) : 0;
 
     /// <summary>W, the windows that can be answered in time.</summary>
     public int MostWindows
@@ -82,6 +82,13 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
 
     /// <summary>When a round is over that was opened.</summary>
     public ulong CommitByMs(ulong openedMs, int windows) => Later(openedMs, CommitMs(windows));
+
+    /// <summary>Whether an epoch is long enough for a useful sample, and for the error of the clocks.</summary>
+    internal bool FitsEpoch => MostWindows >= (Settings.AllowsShortEpochs ? FewestShortWindows : FewestWindows)
+        && Settings.EpochDurationMs / MinSkewsPerEpoch >= Settings.SkewMs;
+
+    private ulong AnswerMs =>
+        Settings.AllowsShortEpochs ? Math.Clamp(Settings.EpochDurationMs / 60, ShortestAnswerMs, UsualAnswerMs) : UsualAnswerMs;
 
     private int RoundsThatFit => Enumerable.Range(0, MostRounds).Count(round => StartPermille(round) + 2 * RoundPermille <= Settings.EndPermille);
 

@@ -1,4 +1,5 @@
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
@@ -28,6 +29,14 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
     /// <summary>FROST that a failing node pays for each of its unproven shards.</summary>
     public ulong PenaltyFrost { get; init; } = Default(GovernedParameter.ChallengePenaltyFrost);
 
+    /// <summary>Whether the network has the feature <see cref="Feature.ShortChallenges"/>.</summary>
+    public bool AllowsShortEpochs { get; init; }
+
+    /// <summary>Whether the epochs are too short for challenges now, but would not be with <see cref="Feature.ShortChallenges"/>.</summary>
+    public bool NeedsShortChallenges => !FitsEpoch && (this with { AllowsShortEpochs = true }).FitsEpoch;
+
+    private bool FitsEpoch => new ChallengeSchedule(this, EpochStartMs: 0).FitsEpoch;
+
     /// <summary>The settings of a network whose governed parameters have these values.</summary>
     public static ChallengeSettings Of(int shards, ulong epochDurationMs, Func<GovernedParameter, ulong> valueOf)
     {
@@ -42,6 +51,44 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
             CommitMicros = valueOf(GovernedParameter.ChallengeCommitMicros),
             PenaltyFrost = valueOf(GovernedParameter.ChallengePenaltyFrost),
         };
+    }
+
+    /// <summary>The settings with which a network starts.</summary>
+    internal static ChallengeSettings Of(Genesis genesis)
+    {
+        Dictionary<GovernedParameter, ulong> given = genesis.Parameters.ToDictionary(static set => set.Parameter, static set => set.Value);
+        return Of(genesis.Shards, genesis.EpochDurationMs, parameter => given.GetValueOrDefault(parameter, Default(parameter)));
+    }
+
+    internal static ChallengeSettings Of(LedgerState state) => Of(state.Rules.Shards, state.Rules.EpochDurationMs, state.Parameter) with
+    {
+        AllowsShortEpochs = state.IsActive(Feature.ShortChallenges),
+    };
+
+    /// <summary>Says why there are no challenges with these settings, and what it would take; null if there are some.</summary>
+    internal string? ExplainAbsence()
+    {
+        const string Off = "Storage challenges are off, so a node that loses data is still paid";
+        if (new ChallengeSchedule(this, EpochStartMs: 0).Rounds > 0)
+            return null;
+        if (FitsEpoch)
+            return $"{Off}: the network's parameters allow no round. The nodes can vote to change them.";
+
+        (ulong usual, ulong least) = (ShortestEpochSeconds(), (this with { AllowsShortEpochs = true }).ShortestEpochSeconds());
+        string feature = least < usual ? $", or {least}s with the feature {Feature.ShortChallenges}" : "";
+        return $"{Off}: they need epochs of at least {usual}s{feature}.";
+    }
+
+    private ulong ShortestEpochSeconds()
+    {
+        (ulong tooShort, ulong enough) = (0, uint.MaxValue);
+        while (enough - tooShort > 1)
+        {
+            ulong middle = (tooShort + enough) / 2;
+            (tooShort, enough) = (this with { EpochDurationMs = middle * 1000 }).FitsEpoch ? (tooShort, middle) : (middle, enough);
+        }
+
+        return enough;
     }
 
     private static ulong Default(GovernedParameter parameter) => GovernedParameters.Of(parameter).Default;

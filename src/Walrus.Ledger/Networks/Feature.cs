@@ -13,13 +13,16 @@ public enum Feature : ushort
     /// it be registered again. Before, its deletion is an event only (control plane 1.10).
     /// </summary>
     DeniedBlobsEnd = 1,
+
+    /// <summary>Storage challenges fit epochs of about a minute: nodes get less time to answer, and samples may be smaller.</summary>
+    ShortChallenges = 2,
 }
 
 /// <summary>The one list of features.</summary>
 public static class Features
 {
     /// <summary>Every feature, by number.</summary>
-    public static readonly ImmutableArray<Feature> All = [Feature.DeniedBlobsEnd];
+    public static readonly ImmutableArray<Feature> All = [Feature.DeniedBlobsEnd, Feature.ShortChallenges];
 
     /// <summary>Whether there is a feature with this number.</summary>
     public static bool IsKnown(Feature feature) => All.Contains(feature);

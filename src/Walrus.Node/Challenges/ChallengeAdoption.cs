@@ -11,8 +11,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// Has the nodes of a development network vote for storage challenges if it was founded before there were any. Other networks get them when
-/// their operators vote (docs/governance.md).
+/// Has the nodes of a development network vote for storage challenges if it was founded before there were any, or if its
+/// epochs are too short for the usual ones. Other networks get them when their operators vote (docs/governance.md).
 /// </summary>
 internal sealed partial class ChallengeAdoption(LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, ILogger<ChallengeAdoption> logger) : BackgroundService
 {
@@ -25,10 +25,12 @@ internal sealed partial class ChallengeAdoption(LocalNodes nodes, LedgerReplica 
             return;
         try
         {
-            GovernedChange change = new GovernedChange.SetParameter(GovernedParameter.ChallengeRounds, GenesisDefaults.ChallengeRounds);
-            await JointVote.AdoptAsync([.. voters.Keys], change, (node, command) =>
-                accounts.For(voters[node].Account).SubmitAsync(new TransactionBuilder().Add(command), stoppingToken));
-            Log.Adopted(logger);
+            foreach (GovernedChange change in replica.Read(FindChanges))
+            {
+                await JointVote.AdoptAsync([.. voters.Keys], change, (node, command) =>
+                    accounts.For(voters[node].Account).SubmitAsync(new TransactionBuilder().Add(command), stoppingToken));
+                Log.Adopted(logger);
+            }
         }
         catch (Exception refused) when (refused is LedgerRefusedException or LedgerSilentException)
         {
@@ -37,18 +39,31 @@ internal sealed partial class ChallengeAdoption(LocalNodes nodes, LedgerReplica 
         }
     }
 
-    /// <summary>The committee, if it is all in this process and has neither challenges nor a decision about them.</summary>
+    /// <summary>The committee, if it is all in this process.</summary>
     private Dictionary<ObjectId, LocalNode>? FindVoters(LedgerMachine machine)
     {
-        bool isDecided = machine.Parameter(GovernedParameter.ChallengeRounds) > 0
-            || machine.ScheduledChanges.Any(static scheduled => IsAboutRounds(scheduled.Change)) || machine.Proposals().Any(static proposal => IsAboutRounds(proposal.Change));
         Dictionary<ObjectId, LocalNode> voters = machine.CurrentCommittee.Members
             .Select(member => (member.Node, Local: nodes.All.FirstOrDefault(node => node.Name == machine.FindNode(member.Node)?.Name)))
             .Where(static member => member.Local is not null).ToDictionary(static member => member.Node, static member => member.Local!);
-        return isDecided || voters.Count < machine.CurrentCommittee.Members.Count ? null : voters;
+        return voters.Count < machine.CurrentCommittee.Members.Count ? null : voters;
     }
 
-    private static bool IsAboutRounds(GovernedChange change) => change is GovernedChange.SetParameter { Parameter: GovernedParameter.ChallengeRounds };
+    /// <summary>The changes that the network needs for challenges, and that no node has proposed yet.</summary>
+    private static List<GovernedChange> FindChanges(LedgerMachine machine)
+    {
+        GovernedChange[] pending =
+            [.. machine.ScheduledChanges.Select(static item => item.Change), .. machine.Proposals().Select(static item => item.Change)];
+        List<GovernedChange> changes = [];
+        if (machine.ChallengeSettings.Rounds == 0 && !pending.Any(IsAboutRounds))
+            changes.Add(new GovernedChange.SetParameter(GovernedParameter.ChallengeRounds, GenesisDefaults.ChallengeRounds));
+        GovernedChange shorten = new GovernedChange.Activate(Feature.ShortChallenges);
+        if (machine.ChallengeSettings.NeedsShortChallenges && !pending.Contains(shorten))
+            changes.Add(shorten);
+        return changes;
+    }
+
+    private static bool IsAboutRounds(GovernedChange change) =>
+        change is GovernedChange.SetParameter { Parameter: GovernedParameter.ChallengeRounds };
 
     private static partial class Log
     {
