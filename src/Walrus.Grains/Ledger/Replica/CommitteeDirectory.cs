@@ -7,28 +7,21 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Committees of the local replica as snapshots that clients and nodes work with; made once per epoch.</summary>
+/// <summary>Committees of the local replica as snapshots that clients and nodes work with; made when the epoch or a member's profile changes.</summary>
 public sealed class CommitteeDirectory(LedgerReplica replica)
 {
     private static readonly Uri Nowhere = new("http://node.invalid");
 
-    private volatile CommitteeSnapshot? _current;
+    // Read and written under the replica's lock.
+    private CommitteeSnapshot? _current;
+    private NodeProfile[] _profiles = [];
+    private ulong _height;
 
-    /// <summary>The committee of the current epoch.</summary>
-    public CommitteeSnapshot Current
-    {
-        get
-        {
-            CommitteeSnapshot? known = _current;
-            CommitteeSnapshot current = replica.Read(machine => known?.Epoch == machine.Epoch ? known : Snapshot(machine));
-            if (current != known)
-                _current = current;
-            return current;
-        }
-    }
+    /// <summary>The committee of the current epoch, with the URLs and network keys that its members have now.</summary>
+    public CommitteeSnapshot Current => replica.Read(Follow);
 
-    /// <summary>Nodes have other addresses since now: the next look sees them, in the middle of an epoch.</summary>
-    public void Renew() => _current = null;
+    /// <summary>Has the next look make a new snapshot. Changes on the ledger do so by themselves.</summary>
+    public void Renew() => replica.Read(_ => _current = null);
 
     /// <summary>The current committee's member of this name, or null.</summary>
     public Walrus.Client.Committees.CommitteeMember? Find(string node) => Current.Members.FirstOrDefault(member => member.Name == node);
@@ -42,6 +35,18 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
 
     /// <summary>Shards that the current committee assigns to the node of this name.</summary>
     public ImmutableArray<ShardIndex> ShardsOf(string node) => Find(node)?.Shards ?? [];
+
+    private CommitteeSnapshot Follow(LedgerMachine machine)
+    {
+        if (_current is not null && _height == machine.Head.Height)
+            return _current;
+        NodeProfile[] profiles = [.. machine.CurrentCommittee.Members.Concat(machine.PreviousCommittee?.Members ?? [])
+            .Select(member => machine.FindNode(member.Node)!.Profile)];
+        if (_current?.Epoch != machine.Epoch || !profiles.SequenceEqual<NodeProfile>(_profiles, ReferenceEqualityComparer.Instance))
+            _current = Snapshot(machine);
+        (_profiles, _height) = (profiles, machine.Head.Height);
+        return _current;
+    }
 
     // The committee before stays in sight for the whole epoch: after a forced end of sync, shards may still be on their way (control plane 5.1).
     private static CommitteeSnapshot Snapshot(LedgerMachine machine)
