@@ -12,7 +12,7 @@ public static class DefaultEndpoints
     /// <summary>Metrics of the process as Prometheus text.</summary>
     public const string Metrics = "/metrics";
 
-    /// <summary>The key, in the data of a health check's result, of a description that anybody may read.</summary>
+    /// <summary>The key, in the data of a health check's result, of a description that every client may read.</summary>
     public const string PublicDescription = "public";
 
     /// <summary>Tag of the health checks that <see cref="Alive"/> looks at.</summary>

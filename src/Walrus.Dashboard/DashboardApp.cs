@@ -12,6 +12,7 @@ using Walrus.Dashboard.Explorer;
 using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Watching;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
@@ -54,9 +55,8 @@ public static class DashboardApp
         services.AddSingleton(options);
         services.AddSingleton(process.GetRequiredService<LedgerReplica>());
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<NetworkTrends>(process));
-        services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<NetworkWatch>(
-            process, process.GetService<INodeProbe>() ?? ActivatorUtilities.CreateInstance<NodeProbe>(process), ActivatorUtilities.CreateInstance<EpochHistorian>(process),
-            viewer.GetRequiredService<NetworkTrends>()));
+        services.AddSingleton(viewer => CreateWatch(process, viewer.GetRequiredService<NetworkTrends>()));
+        services.AddSingleton(_ => process.GetRequiredService<NetworkSurvey>());
         services.AddSingleton(_ => new TranscriptAudits(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<DevelopmentControls>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerBook>(process));
@@ -66,6 +66,15 @@ public static class DashboardApp
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<SliverSurvey>(process));
         services.AddScoped<S3Session>().AddScoped<ObjectSurvey>();
         services.AddMudServices();
+    }
+
+    private static NetworkWatch CreateWatch(IServiceProvider process, NetworkTrends trends)
+    {
+        INodeProbe probe = process.GetService<INodeProbe>() ?? ActivatorUtilities.CreateInstance<NodeProbe>(process);
+        EpochHistorian historian = ActivatorUtilities.CreateInstance<EpochHistorian>(process);
+        NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, probe, historian, trends);
+        watch.Board = process.GetService<HealthBoard>();
+        return watch;
     }
 
     private static QuiltFiles CreateQuiltFiles(IServiceProvider process)

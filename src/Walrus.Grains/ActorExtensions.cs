@@ -7,6 +7,7 @@ using Walrus.Client.Reading;
 using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
@@ -87,8 +88,7 @@ public static class ActorExtensions
         services.AddSingleton(parts.Clock);
         services.AddKeyedSingleton<TimeProvider>(NetworkClock.ServiceKey, parts.Clock);
         services.AddSteadyTime(parts.Clock.Underlying);
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthBoard>(provider, parts.Clock.Underlying));
-        services.AddHostedService(static provider => provider.GetRequiredService<HealthBoard>());
+        services.AddHealth(parts);
         services.AddSingleton(new ProcessAccount(parts.Account));
         services.AddSingleton(new LocalNodes(parts.Nodes));
         services.AddSingleton(new LedgerSequencerOptions());
@@ -127,6 +127,18 @@ public static class ActorExtensions
         services.AddHostedService(static provider => provider.GetRequiredService<CheckpointKeeper>());
         services.AddHostedService(static provider => provider.GetRequiredService<AvailabilityProver>());
         return services;
+    }
+
+    private static void AddHealth(this IServiceCollection services, ActorParts parts)
+    {
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthBoard>(provider, parts.Clock.Underlying));
+        services.AddHostedService(static provider => provider.GetRequiredService<HealthBoard>());
+        services.AddPlacementDirector<SiloPinned, SiloPinnedDirector>();
+        // A host that knows the roles replaces this.
+        services.AddSingleton(new ProcessIdentity(Environment.MachineName, Roles: [], Accounts: new Dictionary<string, Address>()));
+        services.AddSingleton<ProcessReporter>();
+        services.AddSingleton<CommitteeProbe>();
+        services.AddSingleton<NetworkSurvey>();
     }
 
     /// <summary>Every role reads from storage nodes.</summary>

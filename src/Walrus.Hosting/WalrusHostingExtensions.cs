@@ -10,12 +10,12 @@ using Walrus.Gateway.Development;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
-using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Health;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
@@ -53,7 +53,7 @@ public static class WalrusHostingExtensions
             Nodes = [.. parts.Nodes.Select(static hosted => hosted.Node)],
             SpoolFolder = parts.Gateway?.SpoolFolder ?? Path.GetTempPath(),
         });
-        builder.Services.AddHostedService(services => new ProcessProblems(services.GetRequiredService<HealthBoard>(), parts.Faults, services));
+        ProcessProblems.Register(builder.Services, parts);
         // The health board logs each problem once. The health checks would log it for every request.
         builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
@@ -61,10 +61,7 @@ public static class WalrusHostingExtensions
         if (parts.TakesDevelopmentControls)
             builder.Services.AddHostedService<ChallengeAdoption>();
         if (parts is { Scrub: { } scrub, RemoteLedger: null })
-        {
-            builder.Services.AddHostedService(services => new LedgerScrub(
-                parts.Journal, services.GetRequiredService<LedgerReplica>(), scrub, parts.Clock.Underlying, services.GetRequiredService<ILogger<LedgerScrub>>()));
-        }
+            builder.Services.AddHostedService(services => ActivatorUtilities.CreateInstance<LedgerScrub>(services, scrub, parts.Clock.Underlying));
 
         if (parts.Gateway is { } gateway)
             builder.AddWalrusGateway(gateway, parts.Account);

@@ -18,7 +18,7 @@ internal static class Site
         return
         [
             ("overview", "/"), ("epochs", "/epochs"), ("epoch", $"/epochs/{epoch - 1}"), ("nodes", "/nodes"), ("node", $"/nodes/{node}"),
-            ("blobs", "/blobs"), ("blob", $"/blobs/{blob.BlobId}"), ("no-blob", "/blobs/nothing"),
+            ("status", "/status"), ("blobs", "/blobs"), ("blob", $"/blobs/{blob.BlobId}"), ("no-blob", "/blobs/nothing"),
             ("challenges", "/challenges"), ("challenge", $"/challenges/{epoch - 1}"),
             ("ledger", "/ledger"), ("block", $"/ledger/blocks/{info.HeadHeight - 3}"), ("no-block", "/ledger/blocks/99999999"),
             ("transaction", $"/ledger/transactions/{transaction}"), ("account", $"/ledger/accounts/{account}"),

@@ -152,5 +152,7 @@ internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, st
 [JsonSerializable(typeof(FaucetBody))]
 [JsonSerializable(typeof(BlobStatusBody))]
 [JsonSerializable(typeof(HealthInfoBody))]
+[JsonSerializable(typeof(NetworkStatusBody))]
+[JsonSerializable(typeof(StakingBody))]
 [JsonSerializable(typeof(QuiltPatchBody[]))]
 internal sealed partial class ApiJsonContext : JsonSerializerContext;

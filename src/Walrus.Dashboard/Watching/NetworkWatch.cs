@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
@@ -16,6 +17,7 @@ public sealed partial class NetworkWatch(
     LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger, NetworkTrends? trends)
     : IAsyncDisposable
 {
+    private static readonly Problem Failing = new("dashboard_failing");
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BetweenProbes = TimeSpan.FromSeconds(2);
@@ -40,6 +42,9 @@ public sealed partial class NetworkWatch(
     /// <summary>A watch that records no trends.</summary>
     public NetworkWatch(LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger)
         : this(replica, clock, probe, historian, meters, logger, trends: null) { }
+
+    /// <summary>Where a failure to look at the network is reported.</summary>
+    internal HealthBoard? Board { get; set; }
 
     /// <summary>How many look at present.</summary>
     public int Viewers => _viewers.Count;
@@ -101,6 +106,7 @@ public sealed partial class NetworkWatch(
             _watching = Task.CompletedTask;
             _first = NewSignal();
             (_current, _signs, _asking) = (null, null, null);
+            Board?.Report(Failing, null);
             return false;
         }
     }
@@ -115,11 +121,13 @@ public sealed partial class NetworkWatch(
             {
                 _current = new NetworkView(await TakeAsync(traffic));
                 _first.TrySetResult(_current);
+                Board?.Report(Failing, null);
             }
             catch (Exception failure) when (!_ending.IsCancellationRequested)
             {
                 // The next round may succeed; until then the last view stays, without the parts that are no longer checked.
                 LogFailure(logger, failure);
+                Board?.Report(Failing, $"The dashboard cannot look at the network, and shows old figures: {failure.Message}");
                 if (_current is { } last)
                     _current = new NetworkView(last.Moment with { Nodes = null, Trouble = "The dashboard cannot look at the network. The log of its server has the reason." });
             }
@@ -187,6 +195,6 @@ public sealed partial class NetworkWatch(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The dashboard could not look at the network")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "The dashboard could not look at the network")]
     private static partial void LogFailure(ILogger logger, Exception failure);
 }

@@ -9,6 +9,7 @@ using Walrus.Core.Bcs;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -30,6 +31,7 @@ internal static class LedgerApiRoutes
         new BlockEndpoint(reads, replica, services.GetRequiredService<LedgerArchive>(), history).Map(routes);
         new ProofEndpoints(reads, services.GetRequiredService<AvailabilityProver>(), services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
+        new StatusEndpoints(reads, services.GetRequiredService<NetworkSurvey>(), clock).Map(routes);
         new SimulateEndpoint(reads, replica, clock).Map(routes);
     }
 }

@@ -19,6 +19,9 @@ internal sealed partial class ReadSettler(
     private readonly Channel<bool> _due = System.Threading.Channels.Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
+    /// <summary>The latest failure since a settlement succeeded; null if there is none.</summary>
+    internal string? Failure { get; private set; }
+
     /// <summary>A read was let in: settles soon if enough stands unpaid.</summary>
     public void Notice()
     {
@@ -37,6 +40,7 @@ internal sealed partial class ReadSettler(
         {
             foreach (UnsettledVoucher[] batch in accounts.Unsettled(whileReading).Chunk(options.BatchVouchers))
                 await settlement.RunAsync(batch, cancellationToken);
+            Failure = null;
         }
         finally
         {
@@ -117,6 +121,7 @@ internal sealed partial class ReadSettler(
         }
         catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
         {
+            Failure = failed.Message;
             Log.Failed(logger, failed);
         }
         catch (OperationCanceledException)
@@ -128,7 +133,7 @@ internal sealed partial class ReadSettler(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "Reads could not be settled, or their vouchers not be kept; it is tried again.")]
+        [LoggerMessage(1, LogLevel.Debug, "Reads could not be settled, or their vouchers not be kept; it is tried again.")]
         public static partial void Failed(ILogger logger, Exception failed);
     }
 }

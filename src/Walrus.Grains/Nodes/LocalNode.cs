@@ -48,6 +48,12 @@ public sealed class LocalNode
     /// <summary>The state of its shards, as their grains have written it.</summary>
     internal ShardTable Shards { get; }
 
+    /// <summary>Why it does not follow the ledger; null while it does.</summary>
+    internal string? FollowingFailure { get; set; }
+
+    /// <summary>Whether its slivers belong to another ledger.</summary>
+    internal bool HasForeignSlivers { get; set; }
+
     /// <summary>Its behaviour in storage challenges (development controls).</summary>
     public ChallengeConduct Conduct { get; set; }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Storage;
@@ -12,9 +13,11 @@ namespace Walrus.Hosting.Process;
 /// end only. Damage cannot be repaired here, so it says so as loudly as it can: the process continues with the state it has, and the journal
 /// has to be restored before the next start.
 /// </summary>
-internal sealed partial class LedgerScrub(ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, ILogger<LedgerScrub> logger)
+internal sealed partial class LedgerScrub(
+    ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthBoard board, ILogger<LedgerScrub> logger)
     : BackgroundService
 {
+    private static readonly Problem Damaged = new("journal_damaged") { IsLogged = false };
     private static readonly TimeSpan Pause = TimeSpan.FromDays(1);
     private static readonly TimeSpan PauseWhereNothingIsOrdered = TimeSpan.FromMinutes(1);
 
@@ -36,10 +39,12 @@ internal sealed partial class LedgerScrub(ILedgerJournal journal, LedgerReplica 
         try
         {
             await _scrub.RunAsync(stopping);
+            board.Report(Damaged, null);
         }
         catch (StorageException damage)
         {
             Log.Damaged(logger, damage.Message);
+            board.Report(Damaged, $"The ledger's journal is damaged: {damage.Message} Restore it before the next start.");
         }
         catch (IOException unreachable)
         {

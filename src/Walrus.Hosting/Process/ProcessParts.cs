@@ -78,6 +78,9 @@ public sealed record ProcessParts
 
     /// <summary>The S3 interface of this process; null when it has none.</summary>
     internal S3Parts? S3 { get; init; }
+
+    /// <summary>Why S3 is off although the operator expects it to run; null otherwise.</summary>
+    internal string? S3Fault { get; init; }
 }
 
 /// <summary>Where the dashboard of a process listens.</summary>

@@ -146,7 +146,9 @@ public sealed class ServerProcess : IAsyncDisposable
         if (Has(ServerRoles.S3))
         {
             (S3Parts? s3, S3Obstacle) = S3Parts.Open(_options, _keys, gateway.SpoolFolder, _options.Dev ? members.Development() : null);
-            Parts = Parts with { S3 = s3 };
+            // The default roles include S3 also where it was never set up. A lost key is a fault with any roles.
+            bool isKeyLost = _keys.BucketsFile is { } file && S3Obstacle?.Contains(file, StringComparison.Ordinal) == true;
+            Parts = Parts with { S3 = s3, S3Fault = isKeyLost || _options.Roles != ServerRoles.All ? S3Obstacle : null };
         }
 
         if (Has(ServerRoles.Dashboard))

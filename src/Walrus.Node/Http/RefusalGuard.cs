@@ -15,16 +15,11 @@ internal sealed partial class RefusalGuard(ILogger logger)
 {
     private const string Silence = "a part of this node does not answer; please try again later";
 
-    // Logged when it begins, not for each upload.
-    private volatile bool _isUnwritable;
-
     public RequestDelegate Around(RequestDelegate handler) => async context =>
     {
         try
         {
             await handler(context);
-            if (context.Response.StatusCode == StatusCodes.Status201Created)
-                _isUnwritable = false;
         }
         catch (Exception e) when (e is OperationCanceledException or ConnectionAbortedException && context.RequestAborted.IsCancellationRequested)
         {
@@ -56,11 +51,8 @@ internal sealed partial class RefusalGuard(ILogger logger)
                 return refusal;
             case BadHttpRequestException refusal:
                 return new(refusal.StatusCode, refusal.Message);
-            case StoreUnwritableException refusal:
-                // Readers are still served; writers find other nodes, or this one later.
-                if (!_isUnwritable)
-                    LogUnwritable(logger, refusal.Message.TrimEnd('.'));
-                _isUnwritable = true;
+            case StoreUnwritableException:
+                // Readers are still served; writers find other nodes, or this one later. The health board logs the cause.
                 return new(StorageNodeReasons.Unwritable);
             case var silent when IsSilence(silent):
                 LogSilence(logger, context.Request.Method, context.Request.Path, silent);
@@ -82,9 +74,6 @@ internal sealed partial class RefusalGuard(ILogger logger)
         ErrorStatus status = mustComeFirst ? ErrorStatus.FailedPrecondition : refusal.Reason.UsualStatus();
         return new ErrorEnvelope(status, refusal.Reason.WireName(), ErrorDomains.Storage, refusal.Message) { Metadata = refusal.Metadata };
     }
-
-    [LoggerMessage(2, LogLevel.Warning, "{Cause}. Uploads are refused until it does again; reads continue.")]
-    private static partial void LogUnwritable(ILogger logger, string cause);
 
     [LoggerMessage(3, LogLevel.Warning, "{Method} {Path} was refused: a part of this node does not answer")]
     private static partial void LogSilence(ILogger logger, string method, PathString path, Exception exception);

@@ -28,7 +28,8 @@ internal sealed partial class FollowedLedger(LocalNode node, LedgerReplica repli
         await replica.CatchUpAsync();
         BlockHeader? last = await node.Bookmark.ReadAsync() is { IsEmpty: false } place ? BcsFormat.FromBytes<BlockHeader>(place.Span) : null;
         _isOurs = last is null || (await archive.FindAsync(last.Height))?.Header == last;
-        if (_isOurs == false)
+        node.HasForeignSlivers = _isOurs == false;
+        if (node.HasForeignSlivers)
             Log.Foreign(logger, node.Name, last!.Height, last.Network);
         return _isOurs.Value;
     }

@@ -154,7 +154,7 @@ internal sealed partial class NodeDriver(
         await Task.WhenAll(nodes.All.Select(node => FollowAsync(node, stoppingToken)));
     }
 
-    /// <summary>Has the node follow the ledger. A failure is logged, and returned as false.</summary>
+    /// <summary>Has the node follow the ledger. A failure goes to the health board, and is returned as false.</summary>
     public static Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger) => TryWakeAsync(() => grains.GetGrain<INodeGrain>(node.Name), node, logger);
 
     private static async Task<bool> TryWakeAsync(Func<INodeGrain> find, LocalNode node, ILogger logger)
@@ -162,10 +162,12 @@ internal sealed partial class NodeDriver(
         try
         {
             await find().WakeAsync();
+            node.FollowingFailure = null;
             return true;
         }
         catch (Exception failure)
         {
+            node.FollowingFailure = failure.Message;
             Log.NotWoken(logger, node.Name, failure);
             return false;
         }
@@ -188,7 +190,7 @@ internal sealed partial class NodeDriver(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The grain of node {Node} could not be woken.")]
+        [LoggerMessage(1, LogLevel.Debug, "The grain of node {Node} could not be woken.")]
         public static partial void NotWoken(ILogger logger, string node, Exception failure);
     }
 }

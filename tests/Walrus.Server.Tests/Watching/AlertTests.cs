@@ -48,14 +48,14 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     }
 
     [Fact]
-    public async Task A_node_that_stops_raises_its_alert_and_no_other()
+    public async Task A_node_that_stops_raises_its_alerts_and_no_others()
     {
         await network.StoreAndReadAsync(seed: 3);
         Scrape before = await Scrape.TakeAsync(network.Gateway);
         await RequireAlertsAsync(before);
         await PostAsync("/dev/v1/nodes/3/stop");
         await network.StoreAndReadAsync(seed: 4);
-        await RequireAlertsAsync(before, "WalrusNodeDown");
+        await RequireAlertsAsync(before, "WalrusDegraded", "WalrusNodeDown");
         await PostAsync("/dev/v1/nodes/3/start");
         await RequireAlertsAsync(before);
     }
@@ -69,7 +69,7 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
             await PostAsync($"/dev/v1/nodes/{node}/stop");
         WalrusRequestException refused = await Assert.ThrowsAsync<WalrusRequestException>(() => network.StoreAndReadAsync(seed: 7));
         Assert.Equal(HttpStatusCode.GatewayTimeout, refused.Code);
-        await RequireAlertsAsync(before, "WalrusNodeDown", "WalrusStoresFail");
+        await RequireAlertsAsync(before, "WalrusDegraded", "WalrusNodeDown", "WalrusStoresFail");
         foreach (int node in away)
             await PostAsync($"/dev/v1/nodes/{node}/start");
         await RequireAlertsAsync(await Scrape.TakeAsync(network.Gateway));

@@ -17,12 +17,15 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
 
     private readonly BcsWriter _bytes = new(1 << 16);
     private bool _started;
-    private bool _failed;
+    private volatile string? _failure;
+
+    /// <summary>Why no more events are kept; null while they are.</summary>
+    public string? Failure => _failure;
 
     /// <summary>Appends the events that the log does not have yet. Called with a machine that has just started, and then after every block.</summary>
     public async ValueTask FollowAsync(LedgerMachine machine)
     {
-        if (_failed)
+        if (_failure is not null)
             return;
         try
         {
@@ -41,7 +44,7 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
     /// <summary>Makes what was appended durable: a snapshot that skips these blocks may be written now.</summary>
     public async ValueTask FlushAsync()
     {
-        if (_failed)
+        if (_failure is not null)
             return;
         try
         {
@@ -81,7 +84,7 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
 
     private void Fail(Exception failure)
     {
-        _failed = true;
+        _failure = failure.Message;
         Log.NotKept(logger, log.Next, failure);
     }
 

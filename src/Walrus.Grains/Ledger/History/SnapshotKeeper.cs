@@ -29,6 +29,9 @@ internal sealed partial class SnapshotKeeper(
     private long _bytes;
     private long _lastLength;
 
+    /// <summary>Why the last snapshot was not written; null if it was.</summary>
+    public string? Failure { get; private set; }
+
     /// <summary>A snapshot on its way to the store, and what makes it give up.</summary>
     private sealed record Writing(Task<long> Length, CancellationTokenSource GivingUp);
 
@@ -100,6 +103,7 @@ internal sealed partial class SnapshotKeeper(
             _lastLength = length.Result;
         else
             Log.NotWritten(logger, _position, length.Exception?.InnerException);
+        Failure = length.Exception?.InnerException?.Message;
         givingUp.Dispose();
         _writing = null;
     }

@@ -111,6 +111,9 @@ public sealed class LedgerReplica : BackgroundService
     /// <summary>One sentence that says why the ledger is stalled in this process; null if it is not.</summary>
     public string? Trouble => Ordering.Trouble ?? Following.Trouble ?? Answering.Trouble;
 
+    /// <summary>Why events or snapshots cannot be written; null if they can.</summary>
+    internal string? HistoryFailure => _events?.Failure ?? _keeper?.Failure;
+
     /// <summary>How following the journal goes.</summary>
     internal LedgerCondition Following { get; }
 

@@ -1,0 +1,131 @@
+using System.ComponentModel;
+using System.Globalization;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Client.Json;
+
+/// <summary><c>GET /v1/network/status</c>: the whole network as one process sees it. <c>walrus status</c> and the dashboard show it.</summary>
+internal sealed record NetworkStatusBody(
+    [Keywords(NetworkStatusBody.Statuses), Description("Unhealthy: nothing can be stored.")] string Status,
+    uint Epoch,
+    int Shards,
+    [Description("How many more nodes may fail, the largest first. -1: too many have failed already.")] ToleranceBody Tolerance,
+    LedgerStatusBody Ledger,
+    CapacityBody Capacity,
+    [Description("Why there are no storage challenges; null if there are.")] string? NoChallenges,
+    NodeStatusBody[] Nodes,
+    [Description("The processes of the answering gateway's cluster.")] ProcessStatusBody[] Processes)
+{
+    public const string Healthy = "Healthy", Degraded = "Degraded", Unhealthy = "Unhealthy";
+    private const string Statuses = """{"enum":["Healthy","Degraded","Unhealthy"]}""";
+
+    public ulong? CountBehind(ProcessStatusBody process) =>
+        process.Answers ? Processes.Max(static other => other.Height) - process.Height : null;
+
+    /// <summary>The problems of all processes; one that several have in the same words is listed once.</summary>
+    public IReadOnlyList<(string Where, string What)> ListProblems() =>
+    [
+        .. from process in Processes
+           from problem in process.Problems
+           group process.Name by problem.Describe() into same
+           select (string.Join(", ", same), same.Key),
+    ];
+
+    /// <summary>The same without the reasons of problems, which name hosts and folders.</summary>
+    public NetworkStatusBody WithoutReasons() => this with
+    {
+        Processes = [.. Processes.Select(static process => process with
+        {
+            Problems = [.. process.Problems.Select(static problem => problem with { Reason = null })],
+        })],
+    };
+}
+
+internal sealed record ToleranceBody(int Writes, int Reads)
+{
+    public string Describe() => (Writes, Reads) switch
+    {
+        (_, < 0) => "Too few nodes answer: nothing can be stored or read.",
+        ( < 0, _) => $"Too few nodes answer: nothing can be stored. Reads survive {Failures(Reads)}.",
+        _ => $"Writes survive {Failures(Writes)}, reads {(Reads == 0 ? "none" : Reads.ToString(CultureInfo.InvariantCulture))}.",
+    };
+
+    private static string Failures(int count) => count switch
+    {
+        0 => "no further node failure",
+        1 => "1 more node failure",
+        _ => string.Create(CultureInfo.InvariantCulture, $"{count} more node failures"),
+    };
+}
+
+internal sealed record LedgerStatusBody(
+    ulong Height,
+    [Description("Age of the last block. An idle network makes one every 30 seconds.")] long LagSeconds,
+    bool IsStalled,
+    [Description("The process that makes the blocks; null if none of this cluster says so.")] string? Orderer,
+    [Description("Where the journal is: postgres, azure, local, memory, or remote for another cluster's gateway.")] string Database,
+    bool DatabaseAnswers)
+{
+    public string DescribeOrderer() => Orderer ?? (Database == "remote" ? "in another cluster" : "none found");
+
+    public string DescribeDatabase() => $"{Database}, {(DatabaseAnswers ? "answers" : "does not answer")}";
+}
+
+internal sealed record NodeStatusBody(
+    ObjectId Id,
+    string Name,
+    string Url,
+    [Keywords("""{"enum":["up","down","recovering"]}""")] string State,
+    int Shards,
+    [Description("Its shards once all changes of stake count.")] int PlannedShards,
+    Amount CapacityBytes,
+    [Description("Blobs that it is rebuilding; null if it does not answer.")] ulong? Repairs,
+    [Description("null if it does not answer.")] ulong? BlocksBehind)
+{
+    public const string Up = "up", Down = "down", Recovering = "recovering";
+
+    public string DescribeShards() => Shards == PlannedShards ? $"{Shards}" : $"{Shards} -> {PlannedShards}";
+
+    public string DescribeState() => (Shards, PlannedShards) switch
+    {
+        (0, 0) => $"{State}, handing over",
+        (0, _) => $"{State}, joining",
+        (_, 0) => $"{State}, leaving",
+        _ => State,
+    };
+}
+
+internal sealed record ProcessStatusBody(
+    string Name,
+    [Description("False if it has left the cluster within the last hour, is silent, or runs a release without this report.")] bool Answers,
+    string[] Roles,
+    bool IsOrderer,
+    ulong Height,
+    FundsBody[] Funds,
+    ActiveProblemBody[] Problems)
+{
+    public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
+}
+
+internal sealed record FundsBody([Description("gateway or s3.")] string Account, Address Address, Amount Balance);
+
+internal sealed record ActiveProblemBody(
+    string Name, string? Node, [OmitNull, Description("Only for the server's own user, on loopback.")] string? Reason)
+{
+    public string Describe() => Reason is not null ? $"{Name}: {Reason}" : Node is null ? Name : $"{Name} ({Node})";
+}
+
+/// <summary><c>GET /v1/ledger/nodes</c>: all registered nodes, and what the next selection of a committee goes by.</summary>
+internal sealed record StakingBody(
+    uint Epoch,
+    int Shards,
+    ulong EpochDurationMs,
+    [Description("Time until the next committee is chosen, at least.")] ulong SelectionInMs,
+    [Description("The first epoch for which a change of stake counts.")] uint EffectiveEpoch,
+    [Description("Time until that epoch begins, at least.")] ulong EffectiveInMs,
+    Amount UsedBytes,
+    [Description("Candidates first, in the order that breaks ties.")] RegisteredNodeBody[] Nodes);
+
+internal sealed record RegisteredNodeBody(
+    ObjectId Id, string Name, string Url, Address Account, bool IsRetired, int Shards, Amount CapacityBytes,
+    [Description("FROST that counts in the effective epoch.")] Amount Stake);

@@ -1,0 +1,48 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Walrus.Client.Json;
+using Walrus.Grains.Health;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Epochs;
+using Walrus.ServiceDefaults;
+
+namespace Walrus.Gateway.LedgerApi;
+
+/// <summary>Routes for operators: the status of the network, and its nodes with their stakes.</summary>
+internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, NetworkClock clock)
+{
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        reads.Map(routes, "/v1/network/status", (http, _) => AnswerStatusAsync(http));
+        reads.Map(routes, "/v1/ledger/nodes", (http, _) => reads.TryAnswerAsync(http, DescribeStaking));
+    }
+
+    private async Task AnswerStatusAsync(HttpContext http)
+    {
+        NetworkStatusBody status = await survey.TakeAsync(http.RequestAborted);
+        LedgerReads.SetHeight(http, status.Ledger.Height);
+        http.Response.Headers.CacheControl = "no-store";
+        await http.RecordAsync(ServerOwner.Sent(http.Request) ? status : status.WithoutReasons());
+    }
+
+    private StakingBody DescribeStaking(LedgerMachine machine)
+    {
+        (ulong now, ulong duration, EpochStatus status) = (clock.GetUnixMilliseconds(), machine.Genesis.EpochDurationMs, machine.EpochStatus);
+        // While shards move, the epoch's clock has not started.
+        ulong untilEnd = status.EndMs is { } end ? Until(end) : duration;
+        ulong untilSelection = status.VotingEndMs is { } selection ? Until(selection) : duration / 2;
+        bool isSelected = machine.NextCommittee is not null;
+        var effective = machine.Epoch.Plus(isSelected ? 2u : 1u);
+        IEnumerable<StorageNode> nodes = machine.ActiveSet.Select(entry => machine.FindNode(entry.Node)!).UnionBy(machine.Nodes(), static node => node.Id);
+        return new StakingBody(
+            machine.Epoch.Value, machine.Genesis.Shards, duration, isSelected ? untilEnd + duration / 2 : untilSelection,
+            effective.Value, isSelected ? untilEnd + duration : untilEnd, machine.UsedCapacity,
+            [.. nodes.Select(node => new RegisteredNodeBody(
+                node.Id, node.Name, node.Url, node.Account, node.IsRetired, machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0,
+                node.Votes.NodeCapacity, machine.ExpectedBalance(node.Id, effective)))]);
+
+        ulong Until(ulong time) => time - Math.Min(time, now);
+    }
+}

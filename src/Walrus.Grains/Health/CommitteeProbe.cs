@@ -1,0 +1,51 @@
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Committees;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>The result of asking a storage node for its health.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Health">Its report; null if there is none.</param>
+/// <param name="Failure">Why there is none.</param>
+/// <param name="IsReachable">Whether it answered at all. A node that refuses to report may still serve its slivers.</param>
+internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string? Failure, bool IsReachable);
+
+/// <summary>Asks storage nodes for their health over HTTP, at the address and with the keys that the ledger has for them.</summary>
+internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients clients, NetworkClock clock)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    public async Task<ProbeResult[]> AskAsync(Func<LedgerMachine, IEnumerable<ObjectId>> choose, CancellationToken cancellationToken)
+    {
+        StorageNode[] nodes = replica.Read(machine => choose(machine).Select(id => machine.FindNode(id)!).ToArray());
+        using CancellationTokenSource limit = new(Timeout, clock.Underlying);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        ProbeResult[] results = await Task.WhenAll(nodes.Select(node => AskAsync(node, either.Token)));
+        cancellationToken.ThrowIfCancellationRequested();
+        return results;
+    }
+
+    private async Task<ProbeResult> AskAsync(StorageNode node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            NodeHealth health = await clients.For(new Uri(node.Url), node.NetworkKey).GetHealthAsync(detailed: false, cancellationToken);
+            return HasKeyOf(node, health)
+                ? new ProbeResult(node, health, Failure: null, IsReachable: true)
+                : new ProbeResult(node, Health: null, "another node answers at its URL", IsReachable: false);
+        }
+        // The ledger takes any text as a URL, and anything may listen there.
+        catch (Exception failure)
+        {
+            string why = failure is OperationCanceledException ? $"no answer within {Timeout.TotalSeconds:0} s" : failure.Message;
+            return new ProbeResult(node, Health: null, why.TrimEnd('.'), IsReachable: failure is StorageNodeRefusedException);
+        }
+    }
+
+    private static bool HasKeyOf(StorageNode node, NodeHealth health) => health.PublicKey.Span.SequenceEqual(node.BlsKey.Bytes.Span)
+        || (node.NextBlsKey is { } next && health.PublicKey.Span.SequenceEqual(next.Bytes.Span));
+}

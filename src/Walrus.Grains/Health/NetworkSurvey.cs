@@ -1,0 +1,169 @@
+using System.Text.Json;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Committees;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>
+/// Finds the status of the whole network: it asks the storage nodes over HTTP, the processes of this cluster through their grains, and
+/// the journal. Callers that come together share one survey.
+/// </summary>
+internal sealed class NetworkSurvey(
+    LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
+    IGrainFactory grains, NetworkClock clock)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan GoneMemory = TimeSpan.FromHours(1);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, (ProcessStatusBody Report, SiloAddress Silo, long Seen)> _known = [];
+    private Task<NetworkStatusBody>? _running;
+
+    public Task<NetworkStatusBody> TakeAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            if (_running is not { IsCompleted: false })
+                _running = Task.Run(SurveyAsync, CancellationToken.None);
+            return _running.WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>How many nodes with these weights may fail, the largest first, before fewer than <paramref name="needed"/> shards remain.</summary>
+    internal static int CountTolerated(IEnumerable<int> weights, int needed)
+    {
+        int[] largestFirst = [.. weights.OrderDescending()];
+        int left = largestFirst.Sum(), failures = -1;
+        for (int i = 0; left >= needed; left -= largestFirst[i++])
+            failures++;
+        return failures;
+    }
+
+    private async Task<NetworkStatusBody> SurveyAsync()
+    {
+        ulong height = replica.Read(static machine => machine.Head.Height);
+        Task<ProbeResult[]> probing = probe.AskAsync(NodesWithDuties, CancellationToken.None);
+        (Task<ProcessStatusBody[]> asking, Task<bool> reading) = (AskProcessesAsync(), JournalAnswersAsync());
+        (ProbeResult[] probed, ProcessStatusBody[] processes, bool journalAnswers) = (await probing, await asking, await reading);
+        return replica.Read(machine =>
+        {
+            Committee planned = machine.ForecastCommittee();
+            NodeStatusBody[] nodes = [.. probed.Select(result => Describe(result, machine, planned, height))];
+            ToleranceBody tolerance = Tolerate(nodes, machine.Genesis.Shards);
+            LedgerStatusBody ledger = new(
+                machine.Head.Height, ((long)clock.GetUnixMilliseconds() - (long)machine.Head.Header.TimestampMs) / 1000,
+                replica.Trouble is not null, processes.FirstOrDefault(static process => process.IsOrderer)?.Name, JournalKind, journalAnswers);
+            return new NetworkStatusBody(
+                Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
+                new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes);
+        });
+    }
+
+    private string JournalKind => journal.GetType().Name.Replace("LedgerJournal", "", StringComparison.Ordinal).ToLowerInvariant();
+
+    private static string Judge(ToleranceBody tolerance, LedgerStatusBody ledger, NodeStatusBody[] nodes, ProcessStatusBody[] processes)
+    {
+        if (tolerance.Writes < 0 || ledger.IsStalled || !ledger.DatabaseAnswers)
+            return NetworkStatusBody.Unhealthy;
+        // A node that has lost its shards and is down costs nothing: the others rebuild what it does not hand over.
+        bool isWell = nodes.All(static node => node.State == NodeStatusBody.Up || node is { Shards: 0, PlannedShards: 0 })
+            && processes.All(static process => process is { Answers: true, Problems: [] });
+        return isWell ? NetworkStatusBody.Healthy : NetworkStatusBody.Degraded;
+    }
+
+    /// <summary>A recovering node confirms new blobs, but may lack old ones.</summary>
+    private static ToleranceBody Tolerate(NodeStatusBody[] nodes, int shards) => new(
+        CountTolerated(from node in nodes where node.State != NodeStatusBody.Down select node.Shards, ShardWeights.MinCorrect(shards)),
+        CountTolerated(from node in nodes where node.State == NodeStatusBody.Up select node.Shards, new RedStuffParameters(shards).PrimarySymbols));
+
+    /// <summary>The nodes that have shards, will get some, or still hand theirs over; by name, with node-2 before node-10.</summary>
+    private static IEnumerable<ObjectId> NodesWithDuties(LedgerMachine machine)
+    {
+        bool isMoving = machine.CurrentCommittee.Members.Any(member => IsFetching(machine, member));
+        Committee?[] committees =
+            [machine.CurrentCommittee, machine.NextCommittee, machine.ForecastCommittee(), isMoving ? machine.PreviousCommittee : null];
+        return committees.SelectMany(static committee => committee?.Members ?? []).Select(member => machine.FindNode(member.Node)!).Distinct()
+            .OrderBy(static node => node.Name.Length).ThenBy(static node => node.Name, StringComparer.Ordinal).Select(static node => node.Id);
+    }
+
+    private static bool IsFetching(LedgerMachine machine, CommitteeMember member) =>
+        machine.FindNode(member.Node)!.LastSyncDone < machine.Epoch
+        && member.Shards.Except(machine.PreviousCommittee?.Find(member.Node)?.Shards ?? []).Any();
+
+    private static NodeStatusBody Describe(ProbeResult result, LedgerMachine machine, Committee planned, ulong height)
+    {
+        StorageNode node = result.Node;
+        string state = result.Health is not { } health ? NodeStatusBody.Down
+            : health.NodeStatus.StartsWith("Recovery", StringComparison.Ordinal) ? NodeStatusBody.Recovering
+            : NodeStatusBody.Up;
+        ulong? behind = result.Health?.LatestCheckpointSequenceNumber is { } reached ? height - Math.Min(height, reached) : null;
+        return new NodeStatusBody(
+            node.Id, node.Name, node.Url, state, machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0, planned.Find(node.Id)?.Weight ?? 0,
+            node.Votes.NodeCapacity, result.Health?.EventProgress.Pending, behind);
+    }
+
+    private async Task<bool> JournalAnswersAsync()
+    {
+        using CancellationTokenSource limit = new(Timeout, clock.Underlying);
+        try
+        {
+            await journal.GetHeadAsync(limit.Token);
+            return true;
+        }
+        catch (Exception away) when (away is IOException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Asks the active silos. The cluster forgets a dead one's roles, so this process remembers gateways that it has seen.</summary>
+    private async Task<ProcessStatusBody[]> AskProcessesAsync()
+    {
+        SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
+        ProcessStatusBody?[] answers = await Task.WhenAll(active.Select(AskProcessAsync));
+        long now = clock.Underlying.GetTimestamp();
+        List<ProcessStatusBody> found = [];
+        foreach ((SiloAddress silo, ProcessStatusBody? answer) in active.Zip(answers))
+        {
+            if (answer is not null)
+                _known[answer.Name] = (answer, silo, now);
+            ProcessStatusBody? last = _known.Values.FirstOrDefault(known => known.Silo.Equals(silo)).Report;
+            found.Add(answer ?? Silent(last?.Name ?? silo.Endpoint.ToString(), last?.Roles ?? []));
+        }
+
+        foreach ((string name, (ProcessStatusBody report, _, long seen)) in _known)
+        {
+            if (clock.Underlying.GetElapsedTime(seen) > GoneMemory)
+                _known.Remove(name);
+            else if (!report.Roles.Contains("node") && found.All(process => process.Name != name))
+                found.Add(Silent(name, report.Roles));
+        }
+
+        return [.. found.OrderBy(static process => process.Name.Length).ThenBy(static process => process.Name, StringComparer.Ordinal)];
+    }
+
+    private static ProcessStatusBody Silent(string name, string[] roles) => new(name, Answers: false, roles, IsOrderer: false, 0, [], []);
+
+    private async Task<ProcessStatusBody?> AskProcessAsync(SiloAddress silo)
+    {
+        if (silo.Equals(silos.SiloAddress))
+            return self.Report();
+        try
+        {
+            string report = await grains.GetGrain<IProcessGrain>(silo.ToParsableString()).ReportAsync().WaitAsync(Timeout, clock.Underlying);
+            using JsonDocument json = JsonDocument.Parse(report);
+            return ApiJson.Read<ProcessStatusBody>(json.RootElement);
+        }
+        // Whatever the cause, the status shows the process as silent.
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using System.Text.Json;
+using Orleans.Placement;
+using Orleans.Runtime.Placement;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+
+namespace Walrus.Grains.Health;
+
+/// <summary>A process as it appears in the network's status.</summary>
+/// <param name="Name">Its name, as in metrics and traces.</param>
+/// <param name="Roles">Its roles.</param>
+/// <param name="Accounts">The accounts from which its roles pay, by role.</param>
+internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts);
+
+/// <summary>Describes this process.</summary>
+internal sealed class ProcessReporter(ProcessIdentity identity, HealthBoard board, LedgerReplica replica)
+{
+    public ProcessStatusBody Report()
+    {
+        ActiveProblemBody[] problems =
+            [.. board.Check().Select(static active => new ActiveProblemBody(active.Problem.Name, active.Problem.Node, active.Reason))];
+        return replica.Read(machine => new ProcessStatusBody(
+            identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
+            [.. identity.Accounts.Select(account => new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
+            problems));
+    }
+}
+
+/// <summary>One process of the cluster. The key is the address of its silo.</summary>
+[Alias("walrus.process")]
+internal interface IProcessGrain : IGrainWithStringKey
+{
+    /// <summary>Its <see cref="ProcessStatusBody"/> as JSON, which other releases read as they read the HTTP API.</summary>
+    [Alias("report")]
+    Task<string> ReportAsync();
+}
+
+[SiloPinned, Immovable]
+internal sealed class ProcessGrain(ProcessReporter reporter) : Grain, IProcessGrain
+{
+    public Task<string> ReportAsync() =>
+        Task.FromResult(JsonSerializer.Serialize(reporter.Report(), ApiJson.Writing.GetTypeInfo(typeof(ProcessStatusBody))));
+}
+
+[AttributeUsage(AttributeTargets.Class)]
+internal sealed class SiloPinnedAttribute() : PlacementAttribute(new SiloPinned());
+
+/// <summary>Places a grain on the silo that its key names, or nowhere.</summary>
+[GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("walrus.silo-pinned")]
+internal sealed class SiloPinned : PlacementStrategy;
+
+internal sealed class SiloPinnedDirector : IPlacementDirector
+{
+    public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
+    {
+        SiloAddress silo = SiloAddress.FromParsableString(target.GrainIdentity.Key.ToString());
+        return context.GetCompatibleSilos(target).Contains(silo)
+            ? Task.FromResult(silo)
+            : throw new OrleansException($"The silo {silo} has left the cluster, or runs an earlier release.");
+    }
+}

@@ -1,0 +1,103 @@
+using Microsoft.Extensions.Hosting;
+using OpenTelemetry;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Epochs;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+
+namespace Walrus.Hosting.Health;
+
+/// <summary>Reports what is wrong with the network as this process sees it: nodes that it cannot reach, an old ledger, late epochs.</summary>
+internal sealed class NetworkProblems(
+    HealthBoard board, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock)
+    : BackgroundService
+{
+    private const int NamedNodes = 4;
+
+    private static readonly TimeSpan ProbePeriod = TimeSpan.FromSeconds(10);
+
+    // Two probes in a row must fail, so that a restart or a busy moment does not count.
+    private static readonly TimeSpan TwoProbes = TimeSpan.FromSeconds(16);
+
+    // An idle network makes a block every 30 seconds.
+    private static readonly TimeSpan OldBlock = TimeSpan.FromSeconds(75);
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
+    private static readonly Problem NodesDown = new("nodes_down") { Grace = TwoProbes };
+    private static readonly Problem NoQuorum = new("no_quorum") { Grace = TwoProbes };
+    private static readonly Problem CutOff = new("cut_off", Stops: ListenerRoles.Gateway | ListenerRoles.S3) { Grace = TwoProbes };
+
+    /// <summary>Asks the nodes of other processes once. Those of this process report their own problems.</summary>
+    internal async Task ProbeAsync(CancellationToken cancellationToken)
+    {
+        using IDisposable untraced = SuppressInstrumentationScope.Begin();
+        HashSet<string> local = [.. own.All.Select(static node => node.Name)];
+        ProbeResult[] results = await probe.AskAsync(
+            machine => from member in machine.CurrentCommittee.Members
+                       where !local.Contains(machine.FindNode(member.Node)!.Name)
+                       select member.Node,
+            cancellationToken);
+        ProbeResult[] down = [.. results.Where(static result => !result.IsReachable)];
+        (int shards, int away) = replica.Read(machine =>
+            (machine.Genesis.Shards, down.Sum(result => machine.CurrentCommittee.Find(result.Node.Id)?.Weight ?? 0)));
+        (int reached, int toRead, int toStore) = (shards - away, new RedStuffParameters(shards).PrimarySymbols, ShardWeights.MinCorrect(shards));
+
+        string reach = $"This process reaches only {reached} of {shards} shards";
+        string advice = $"No answer from {Describe(down)}. Check the network and these nodes.";
+        bool servesClients = identity.Roles is not ["node"];
+        bool isCutOff = servesClients && reached < toRead;
+        board.Report(CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
+        board.Report(NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
+        // Every node would repeat what the gateways say.
+        board.Report(NodesDown, servesClients && down.Length > 0 ? $"No answer from {Describe(down)}. `walrus status` shows more." : null);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await replica.WaitForPositionAsync(1, stoppingToken);
+        board.Watch(new Problem("ledger_behind") { Grace = TimeSpan.FromSeconds(15) }, () => replica.Read(FindOldBlock));
+        board.Watch(new Problem("epoch_overdue") { Grace = Minute }, () => replica.Read(FindLateEpoch));
+        board.Watch(new Problem("shards_overdue") { Grace = Minute }, () => replica.Read(FindLateShards));
+        board.Watch(new Problem("ledger_history") { IsLogged = false }, () => replica.HistoryFailure is { } failure
+            ? $"The ledger's events or snapshots cannot be written: {failure} Check the disk of the data folder, and restart."
+            : null);
+
+        using PeriodicTimer tick = new(ProbePeriod, clock.Underlying);
+        while (await tick.WaitForNextTickAsync(stoppingToken))
+            await ProbeAsync(stoppingToken);
+    }
+
+    private static string Describe(ProbeResult[] down)
+    {
+        IEnumerable<string> named = down.Take(NamedNodes).Select(static result => $"{result.Node.Name} at {result.Node.Url} ({result.Failure})");
+        return string.Join(", ", named) + (down.Length > NamedNodes ? $" and {down.Length - NamedNodes} more" : "");
+    }
+
+    private string? FindOldBlock(LedgerMachine machine)
+    {
+        TimeSpan age = clock.GetUtcNow() - EpochDeadlines.At(machine.Head.Header.TimestampMs);
+        return age > OldBlock && replica.Trouble is null
+            ? $"The newest block of this process is {age.TotalSeconds:0} s old. Check its load and its link to the ledger's journal."
+            : null;
+    }
+
+    // A stalled ledger stops the epochs too, and says so itself.
+    private string? FindLateEpoch(LedgerMachine machine) =>
+        machine.EpochStatus.NextDeadline() + Minute < clock.GetUtcNow() && replica.Trouble is null
+            ? $"The next step of epoch {machine.Epoch} is overdue, so no shards move and no rewards are paid. The log has the cause."
+            : null;
+
+    private string? FindLateShards(LedgerMachine machine)
+    {
+        if (machine.SyncTimeoutMs is not { } timeout || clock.GetUnixMilliseconds() < timeout)
+            return null;
+        IEnumerable<string> late = from member in machine.CurrentCommittee.Members
+                                   let node = machine.FindNode(member.Node)!
+                                   where node.LastSyncDone < machine.Epoch
+                                   select node.Name;
+        return $"Epoch {machine.Epoch} waits for {string.Join(", ", late)} to confirm their shards. Start them, or check their disks.";
+    }
+}

@@ -1,0 +1,98 @@
+using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Administration;
+using Walrus.Gateway.Payments;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Hosting.Process;
+using Walrus.Ledger;
+using Walrus.Node.Lifecycle;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.Hosting.Health;
+
+/// <summary>Puts the state of the parts of a process on its health board.</summary>
+internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, ProcessParts parts, IServiceProvider services) : IHostedService
+{
+    // A gateway's account should pay for storing 100 GiB of encoded bytes for one epoch.
+    private const ulong ReserveMiB = 100 << 10;
+    private const double NearlySold = 0.9;
+
+    /// <summary>Registers everything that reports problems by watching other parts.</summary>
+    public static void Register(IServiceCollection services, ProcessParts parts)
+    {
+        services.AddSingleton(provider => Identify(parts, provider));
+        services.AddHostedService(provider => ActivatorUtilities.CreateInstance<ProcessProblems>(provider, parts));
+        services.AddHostedService<NetworkProblems>();
+        services.AddHostedService<NodeProblems>();
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        ClockWatch clock = services.GetRequiredService<ClockWatch>();
+        board.Report(new Problem("node_not_started") { IsLogged = false }, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
+        board.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
+        board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.Trouble);
+        board.Watch(new Problem("clock_wrong") { IsLogged = false }, () => clock.Trouble);
+        if (parts.Gateway is not null)
+            WatchGateway();
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static ProcessIdentity Identify(ProcessParts parts, IServiceProvider services)
+    {
+        object? instance = services.GetService<MeterProvider>()?.GetResource().Attributes
+            .FirstOrDefault(static attribute => attribute.Key == "service.instance.id").Value;
+        (string Name, bool IsOn)[] roles =
+            [("node", parts.Nodes.Count > 0), ("gateway", parts.Gateway is not null), ("s3", parts.S3 is not null), ("dashboard", parts.Dashboard is not null)];
+        Dictionary<string, Address> accounts = [];
+        if (parts.Gateway is not null)
+            accounts["gateway"] = parts.Account.Address;
+        if (parts.S3 is { } s3)
+            accounts["s3"] = s3.Options.Key.Account.Address;
+        return new ProcessIdentity(
+            instance as string ?? services.GetRequiredService<ILocalSiloDetails>().Name, [.. from role in roles where role.IsOn select role.Name], accounts);
+    }
+
+    private void WatchGateway()
+    {
+        (SpoolSpace spool, GatewayDrain drain) = (services.GetRequiredService<SpoolSpace>(), services.GetRequiredService<GatewayDrain>());
+        ReadSettler settler = services.GetRequiredService<ReadSettler>();
+        board.Watch(
+            new Problem("spool_full"),
+            () => spool.IsDiskFull ? $"The disk of {spool.Folder} is full, so the gateway refuses uploads. Free some space." : null);
+        board.Watch(
+            new Problem("drained", Stops: ListenerRoles.Gateway | ListenerRoles.S3),
+            () => drain.IsOn ? "An operator has drained this gateway. POST /admin/v1/gateway/resume puts it back into service." : null);
+        board.Watch(new Problem("gateway_funds"), () => Read(FindLowFunds));
+        board.Watch(new Problem("capacity_low"), () => Read(FindLowCapacity));
+        board.Watch(new Problem("reads_unsettled"), () => settler.Failure is { } cause
+            ? $"The gateway cannot settle paid reads: {cause.TrimEnd('.')}. It keeps trying."
+            : null);
+    }
+
+    /// <summary>Prices and capacity are not known before the first committee.</summary>
+    private string? Read(Func<LedgerMachine, string?> find) =>
+        replica.Position == 0 ? null : replica.Read(machine => machine.Epoch.Value == 0 ? null : find(machine));
+
+    private string? FindLowFunds(LedgerMachine machine)
+    {
+        ulong balance = machine.FindAccount(parts.Account.Address)?.Balance ?? 0;
+        return balance < ((UInt128)machine.Prices.Storage + machine.Prices.Write) * ReserveMiB
+            ? string.Create(CultureInfo.InvariantCulture, $"The gateway's account has only {balance:N0} FROST left to pay for uploads. ")
+                + $"Fund it: walrus send-wal --to {parts.Account.Address} --amount 1000"
+            : null;
+    }
+
+    private static string? FindLowCapacity(LedgerMachine machine) => machine.UsedCapacity >= NearlySold * machine.TotalCapacity
+        ? string.Create(CultureInfo.InvariantCulture, $"{machine.UsedCapacity:N0} of the network's {machine.TotalCapacity:N0} bytes are sold. ")
+            + "Add a node with `walrus node add`, or raise the nodes' capacity with `walrus node set-votes`."
+        : null;
+}

@@ -1,0 +1,102 @@
+using System.Globalization;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Ledger;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Events;
+
+namespace Walrus.Node.Lifecycle;
+
+/// <summary>
+/// Reports the problems of this process's storage nodes, and logs why a node went unpaid. None of them makes a node Unhealthy:
+/// it must stay reachable for the slivers that it has.
+/// </summary>
+internal sealed partial class NodeProblems(
+    HealthBoard board, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ILogger<NodeProblems> logger) : BackgroundService
+{
+    private const int EventsPerPage = 1000;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await replica.WaitForPositionAsync(1, stoppingToken);
+        foreach (LocalNode node in nodes.All)
+            Watch(node);
+        if (nodes.All.Count == 0)
+            return;
+
+        ulong position = replica.Read(static machine => machine.NextEventPosition);
+        while (true)
+        {
+            Task moved = replica.NextMove();
+            while (replica.Read(machine => machine.Events(position, EventsPerPage)) is [.., var last] page)
+            {
+                foreach (ChallengeSettled settled in page.Select(static item => item.Body).OfType<ChallengeSettled>())
+                    LogLosses(settled);
+                position = last.Position + 1;
+            }
+
+            await moved.WaitAsync(stoppingToken);
+        }
+    }
+
+    private void Watch(LocalNode node)
+    {
+        Watch(new("node_stopped"), () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
+        Watch(new("node_disk"), () => node.Store.GetStatistics().Unwritable is { } cause
+            ? $"serves reads, but refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk."
+            : null);
+        Watch(new("node_stalled") { Grace = TimeSpan.FromSeconds(15) }, () => node.FollowingFailure is { } cause
+            ? $"does not follow the ledger: {cause.TrimEnd('.')}. It keeps trying."
+            : null);
+        Watch(new("node_foreign_data") { IsLogged = false }, () => node.HasForeignSlivers
+            ? "holds the slivers of another ledger, and takes no part. Start it with the right ledger or folder."
+            : null);
+        Watch(new("node_repairs") { Grace = TimeSpan.FromHours(1) }, () => healers.For(node).Backlog is > 0 and var blobs
+            ? $"has lacked parts of blobs for an hour ({blobs} now). Check that it reaches the other nodes."
+            : null);
+        Watch(new("node_idle") { Grace = TimeSpan.FromMinutes(1) }, () => replica.Read(machine => FindIdleness(machine, node)));
+        Watch(new("node_funds"), () => replica.Read(machine => machine.FindAccount(node.Account.Address)) is { Balance: 0 }
+            ? $"cannot confirm its shards or answer challenges, as its account is empty: walrus send-wal --to {node.Account.Address} --amount 1"
+            : null);
+        Watch(new("node_unproven"), () => replica.Read(machine => machine.CountUnproven(node.Name)) is > 0 and var shards
+            ? $"has not proven {shards} of its shards in this epoch's storage challenge. `walrus node rehearse` checks its data."
+            : null);
+
+        void Watch(Problem problem, Func<string?> check) =>
+            board.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
+    }
+
+    private static string? FindIdleness(LedgerMachine machine, LocalNode local)
+    {
+        if (machine.Nodes().FirstOrDefault(known => known.Name == local.Name) is not { } node)
+            return "is not registered on the ledger. `walrus node add` adds it to the network.";
+        if (node.Account != local.Account.Address)
+            return "has other keys than the registered node of this name. Start it with that node's keys, or under another name.";
+        bool hasShards = (machine.CurrentCommittee.Find(node.Id) ?? machine.ForecastCommittee().Find(node.Id)) is not null;
+        return hasShards || node.IsRetired ? null : "has too little stake for a shard. `walrus node add` stakes enough.";
+    }
+
+    private void LogLosses(ChallengeSettled settled)
+    {
+        foreach (ChallengeOutcome outcome in settled.Members.Where(outcome => settled.Applied && !outcome.Unproven.IsEmpty))
+        {
+            StorageNode node = replica.Read(machine => machine.FindNode(outcome.Node)!);
+            if (nodes.All.All(local => local.Name != node.Name))
+                continue;
+            string why = outcome.Unproven.Any(static shard => shard.Reason == UnprovenReason.Refuted)
+                ? $"the other nodes disputed its answers. They do so if they cannot reach it at {node.Url}, or if its data is damaged"
+                : "it sent no answers in time. It was down, cut off from the ledger or overloaded, or it lacked data";
+            string lost = (outcome.Forfeited + outcome.Penalty).ToString("N0", CultureInfo.InvariantCulture);
+            Log.Unpaid(logger, node.Name, outcome.Unproven.Length, settled.Epoch.Value, lost, why);
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Warning, "Node {Node} was not paid for {Shards} of its shards in epoch {Epoch}, and lost {Frost} FROST: {Why}.")]
+        public static partial void Unpaid(ILogger logger, string node, int shards, uint epoch, string frost, string why);
+    }
+}

@@ -1,0 +1,16 @@
+using Bunit;
+using Walrus.Dashboard.Pages;
+
+namespace Walrus.Dashboard.Tests.Pages;
+
+public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
+{
+    [Fact]
+    public async Task It_shows_the_nodes_the_processes_and_the_funds()
+    {
+        IRenderedComponent<StatusPage> page = await ShowAsync<StatusPage>(until: "table");
+        Assert.Equal(10, page.FindAll("[aria-labelledby=storage] tbody tr").Count);
+        Assert.Matches(@"node, gateway[\s\S]*gateway .* WAL", page.Find("[aria-labelledby=processes] tbody tr").TextContent);
+        Assert.Contains("survive", page.Find("header").TextContent, StringComparison.Ordinal);
+    }
+}

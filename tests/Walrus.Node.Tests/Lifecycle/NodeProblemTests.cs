@@ -1,0 +1,149 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Client.Committees;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Node.Lifecycle;
+using Walrus.Storage.Slivers;
+using Walrus.Testing;
+
+namespace Walrus.Node.Tests.Lifecycle;
+
+/// <summary>A node says what keeps it from working and from being paid. The network's epochs last a minute.</summary>
+public sealed class NodeProblemTests : IAsyncLifetime
+{
+    private readonly Lines _log = new();
+    private WalrusNetwork _network = null!;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private IServiceProvider Services => _network.Services(0);
+
+    public async ValueTask InitializeAsync() =>
+        _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Newcomers = 1, Shards = 12, Epoch = TimeSpan.FromMinutes(1) });
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    [Fact]
+    public async Task A_node_without_shards_or_money_says_what_it_lacks()
+    {
+        (WalrusTestNode newcomer, HealthBoard board) = (_network.Nodes[4], CreateBoard());
+        using NodeProblems problems = await WatchAsync(board, Local(4));
+        Assert.StartsWith("Node node-4 is not registered", await UntilAsync(board, "node_idle"), StringComparison.Ordinal);
+        await newcomer.RegisterAsync(new NodeVotes(100, 2000, 0, 1L << 38));
+        await _network.Holder.StakeAsync(newcomer, 1_000_000_000);
+        Assert.StartsWith("Node node-4 has too little stake", await UntilAsync(board, "node_idle"), StringComparison.Ordinal);
+        await _network.Holder.StakeAsync(newcomer, 400_000_000_000_000_000);
+        Assert.Empty(board.Check());
+
+        ulong balance = _network.Ledger.Read(machine => machine.FindAccount(Local(4).Account.Address)!.Balance);
+        await newcomer.SubmitAsync(new TransferWal(_network.Holder.Address, balance));
+        Assert.Contains("its account is empty", await UntilAsync(board, "node_funds"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_reports_its_disk_its_ledger_and_its_stop_and_stays_in_service()
+    {
+        LocalNode healthy = Local(0), broken = new()
+        {
+            Name = healthy.Name,
+            Index = 0,
+            Url = healthy.Url,
+            ProtocolKey = healthy.ProtocolKey,
+            Account = healthy.Account,
+            Store = DispatchProxy.Create<ISliverStore, FullStore>(),
+            Stopped = true,
+            HasForeignSlivers = true,
+            FollowingFailure = "The silo is away.",
+        };
+        HealthBoard board = CreateBoard();
+        using NodeProblems problems = await WatchAsync(board, broken);
+        Assert.Contains("refuses uploads: No space left on device.", await UntilAsync(board, "node_disk"), StringComparison.Ordinal);
+        foreach (string name in (string[])["node_stopped", "node_stalled", "node_foreign_data"])
+            await UntilAsync(board, name);
+        Assert.All(board.Check(), static active => Assert.Equal((ListenerRoles.None, "node-0"), (active.Problem.Stops, active.Problem.Node)));
+    }
+
+    [Fact]
+    public async Task A_new_url_applies_within_the_epoch()
+    {
+        CommitteeDirectory committees = Services.GetRequiredService<CommitteeDirectory>();
+        CommitteeSnapshot before = committees.Current;
+        await _network.Holder.PayAsync(Local(0).Account.Address, 1);
+        Assert.Same(before, committees.Current);
+
+        await MoveAsync(_network.Nodes[1], "http://elsewhere.test");
+        Assert.Equal((before.Epoch, new Uri("http://elsewhere.test")), (committees.Current.Epoch, committees.Find("node-1")!.Url));
+    }
+
+    [Fact]
+    public async Task Nodes_that_are_dead_go_unpaid_in_short_epochs_too_and_say_why()
+    {
+        HealthBoard board = CreateBoard();
+        using NodeProblems problems = await WatchAsync(board, Local(3));
+        await _network.Client.StoreAsync(new byte[1000], epochs: 50);
+        await _network.Nodes[3].StopAsync();
+        // The nodes' vote for short challenges takes two epochs, and a busy machine may miss a challenge.
+        for (int epochs = 0; epochs < 12 && _log.IsEmpty; epochs++)
+            await _network.Clock.AdvanceEpochsAsync(1, Cancel);
+        Assert.Matches("^Node node-3 was not paid for 3 of its shards in epoch .* it sent no answers in time", _log.FirstOrDefault() ?? "");
+    }
+
+    private static Task<Walrus.Ledger.Transactions.TransactionEffects> MoveAsync(WalrusTestNode node, string url) =>
+        node.SubmitAsync(new ChangeNodeProfile(node.Id, new NodeProfile(node.Name, url, default, NodeMetadata.Empty)));
+
+    private static async Task<string> UntilAsync(HealthBoard board, string name)
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
+        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(10));
+        while (true)
+        {
+            if (board.Check().FirstOrDefault(active => active.Problem.Name == name) is { } found)
+                return found.Reason;
+            await look.WaitForNextTickAsync(limit.Token);
+        }
+    }
+
+    private LocalNode Local(int index) => Services.GetRequiredService<LocalNodes>().All[index];
+
+    private HealthBoard CreateBoard() => new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+
+    private async Task<NodeProblems> WatchAsync(HealthBoard board, LocalNode node)
+    {
+        NodeProblems problems = ActivatorUtilities.CreateInstance<NodeProblems>(Services, board, new LocalNodes([node]), _log);
+        await problems.StartAsync(Cancel);
+        return problems;
+    }
+
+    /// <summary>A store that only reports that its disk is full.</summary>
+    public class FullStore : DispatchProxy
+    {
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            new SliverStoreStatistics(0, 0, 0, 0, 0, 0, 0, Unwritable: "No space left on device");
+    }
+
+    /// <summary>Every grace is over at once.</summary>
+    private sealed class HurriedTime : TimeProvider
+    {
+        private long _hours;
+
+        public override long GetTimestamp() => Interlocked.Increment(ref _hours) * 3600 * TimestampFrequency;
+    }
+
+    private sealed class Lines : ConcurrentQueue<string>, ILogger<NodeProblems>
+    {
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(LogLevel level, EventId id, TState state, Exception? failure, Func<TState, Exception?, string> formatter) =>
+            Enqueue(formatter(state, failure));
+    }
+}

@@ -1,0 +1,120 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Hosting.Health;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Transactions;
+using Walrus.Testing;
+
+namespace Walrus.Server.Tests.Watching;
+
+/// <summary>A process that is cut off, behind, out of money or out of space says so.</summary>
+public sealed class ProblemTests : IAsyncLifetime
+{
+    private WalrusNetwork _network = null!;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private IServiceProvider Services => _network.Services(0);
+
+    public async ValueTask InitializeAsync() => _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12 });
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    [Fact]
+    public async Task A_gateway_is_unhealthy_only_once_it_cannot_read_and_a_node_never_is()
+    {
+        (HealthBoard Board, NetworkProblems Problems) gateway = Observe("gateway"), node = Observe("node");
+        string[] expected = [" | ", "nodes_down | ", "no_quorum nodes_down | no_quorum", "cut_off nodes_down | no_quorum"];
+        foreach ((int stopped, string problems) in expected.Index())
+        {
+            if (stopped > 0)
+                await _network.Nodes[stopped - 1].StopAsync();
+            await Task.WhenAll(gateway.Problems.ProbeAsync(Cancel), node.Problems.ProbeAsync(Cancel));
+            Assert.Equal(problems, $"{NamesOn(gateway.Board)} | {NamesOn(node.Board)}");
+        }
+
+        ActiveProblem cutOff = Assert.Single(gateway.Board.Check(), static active => active.Problem.Stops != ListenerRoles.None);
+        Assert.Equal(ListenerRoles.Gateway | ListenerRoles.S3, cutOff.Problem.Stops);
+        Assert.Contains("reaches only 3 of 12 shards", cutOff.Reason, StringComparison.Ordinal);
+        Assert.Contains("node-1 at http://node-1.test", cutOff.Reason, StringComparison.Ordinal);
+
+        await Task.WhenAll(_network.Nodes.Select(static stopped => stopped.StartAsync()));
+        await gateway.Problems.ProbeAsync(Cancel);
+        Assert.Empty(gateway.Board.Check());
+    }
+
+    [Fact]
+    public async Task A_url_at_which_another_node_answers_counts_as_down()
+    {
+        (HealthBoard board, NetworkProblems problems) = Observe("gateway");
+        WalrusTestNode node = _network.Nodes[0];
+        await node.SubmitAsync(new ChangeNodeProfile(node.Id, new NodeProfile(node.Name, "http://node-1.test", default, NodeMetadata.Empty)));
+        await problems.ProbeAsync(Cancel);
+        Assert.Contains("another node answers at its URL", Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_ledger_that_falls_behind_the_clock_is_reported_with_what_it_holds_up()
+    {
+        NetworkClock later = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow().AddDays(1));
+        (HealthBoard board, NetworkProblems problems) = Observe("node", later);
+        await problems.StartAsync(Cancel);
+        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(NamesOn(board) == "epoch_overdue ledger_behind"), () => NamesOn(board));
+
+        await Task.WhenAll(_network.Nodes.Skip(1).Select(static node => node.StopAsync()));
+        using CancellationTokenSource seen = new();
+        Task advancing = _network.Clock.AdvanceEpochsAsync(1, seen.Token);
+        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(NamesOn(board) == "ledger_behind shards_overdue"), () => NamesOn(board));
+        string late = Assert.Single(board.Check(), static active => active.Problem.Name == "shards_overdue").Reason;
+        Assert.Contains("node-3", late, StringComparison.Ordinal);
+        await seen.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => advancing);
+        await problems.StopAsync(Cancel);
+    }
+
+    [Fact]
+    public async Task A_gateway_warns_before_capacity_and_money_run_out()
+    {
+        Assert.Equal("Healthy", await AskAsync());
+        await _network.Client.StoreAsync(new byte[1000], epochs: 9);
+        ulong each = _network.Ledger.Read(static machine => machine.UsedCapacity) / 4;
+        await Task.WhenAll(_network.Nodes.Select(node => node.VoteAsync(new NodeVotes(100, 2000, 0, each + each / 20))));
+        await _network.Clock.AdvanceEpochsAsync(1, Cancel);
+        Assert.Contains("\ncapacity_low: ", await AskAsync(), StringComparison.Ordinal);
+
+        var address = Services.GetRequiredService<ProcessAccount>().Account.Address;
+        ulong balance = _network.Ledger.Read(machine => machine.FindAccount(address)!.Balance);
+        await Services.GetRequiredService<AccountSubmitters>().Operator
+            .SubmitAsync(new TransactionBuilder().Add(new TransferWal(_network.Holder.Address, balance - 1_000_000)), Cancel);
+        Assert.Matches($"^Degraded\ngateway_funds: .* only 1,000,000 FROST .* --to {address}", await AskAsync());
+        await _network.Holder.PayAsync(address, 1_000_000_000);
+        Assert.DoesNotContain("gateway_funds", await AskAsync(), StringComparison.Ordinal);
+    }
+
+    private static string NamesOn(HealthBoard board) => string.Join(' ', board.Check().Select(static active => active.Problem.Name).Order());
+
+    private Task<string> AskAsync() => _network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
+
+    /// <summary>Watches the network as a process with this role and no nodes of its own.</summary>
+    private (HealthBoard, NetworkProblems) Observe(string role, NetworkClock? clock = null)
+    {
+        HealthBoard board = new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+        ProcessIdentity identity = Services.GetRequiredService<ProcessIdentity>() with { Roles = [role] };
+        return (board, ActivatorUtilities.CreateInstance<NetworkProblems>(
+            Services, board, identity, new LocalNodes([]), clock ?? Services.GetRequiredService<NetworkClock>()));
+    }
+
+    /// <summary>Every grace is over at once.</summary>
+    private sealed class HurriedTime : TimeProvider
+    {
+        private long _hours;
+
+        public override long GetTimestamp() => Interlocked.Increment(ref _hours) * 3600 * TimestampFrequency;
+    }
+}
