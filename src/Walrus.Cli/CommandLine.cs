@@ -102,6 +102,7 @@ internal static class CommandLine
             StakeCommands.CreateRequest(console),
             StakeCommands.CreateWithdraw(console)),
         new("The network",
+            StatusCommand.Create(console),
             InfoCommand.Create(console),
             HealthCommand.Create(console),
             VerifyCommand.Create(console)),

@@ -1,11 +1,10 @@
 using System.CommandLine;
 using Walrus.Cli.Network;
-using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
-using Walrus.Client.Text;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+
 using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
@@ -39,27 +38,6 @@ internal static class NodeChanges
             NodeVotes changed = votes.Change(parsed, node.Votes);
             await session.SubmitAsync([new SetNodeVotes(node.Id, changed)], cancellationToken);
             return ToReport(node, changed);
-        });
-    }
-
-    public static Command CreateRetire(CommandConsole console)
-    {
-        Option<string> id = NodeOptions.Id(), yes = SharedOptions.Yes();
-        return new Command("retire", "Stops new stakes with a storage node permanently. It leaves the committee as its stakes are withdrawn.") { id, yes }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellationToken);
-            bool agreed = parsed.Has(yes) || console.Ask($"Retire {node.Profile.Name} permanently?");
-            if (agreed)
-                await session.SubmitAsync([new RetireNode(node.Id)], cancellationToken);
-            return new Report(
-                output => output.WriteLine(agreed ? $"retired  {node.Profile.Name.Visible()}" : $"kept     {node.Profile.Name.Visible()}"),
-                json =>
-                {
-                    json.WriteStartObject();
-                    json.WriteString("nodeId", node.Id.ToString());
-                    json.WriteBoolean("retired", agreed);
-                    json.WriteEndObject();
-                });
         });
     }
 

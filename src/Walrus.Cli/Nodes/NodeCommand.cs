@@ -6,12 +6,15 @@ namespace Walrus.Cli.Nodes;
 /// <summary><c>walrus node</c>: the life of a storage node, for its operator.</summary>
 internal static class NodeCommand
 {
-    public static Command Create(CommandConsole console) => new("node", "Registers storage nodes and manages them.")
+    public static Command Create(CommandConsole console) => new("node", "Adds, replaces, moves and retires storage nodes.")
     {
+        AddNodeCommand.Create(console),
+        NodeAddressCommands.CreateReplace(console),
+        NodeAddressCommands.CreateMove(console),
+        RetireNodeCommand.Create(console),
         RegisterNodeCommand.Create(console),
         NodeChanges.CreateSetUrl(console),
         NodeChanges.CreateSetVotes(console),
-        NodeChanges.CreateRetire(console),
         RehearseCommand.Create(console),
     };
 }

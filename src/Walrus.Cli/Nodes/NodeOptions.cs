@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Nodes;
@@ -16,6 +17,23 @@ internal static class NodeOptions
     /// <summary>Where clients and other nodes reach a node; the server has an option of the same name.</summary>
     public static Option<string> PublicUrl() =>
         new Option<string>("--public-url") { Description = "URL at which the node is reached.", HelpName = "URL", Required = true }.Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
+
+    public static Argument<string> NodeArgument() => new("NODE") { Description = "Name or id of the node, as `walrus status` shows it." };
+
+    public static Argument<string> UrlArgument(string description) =>
+        new Argument<string>("URL") { Description = description }.Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
+
+    public static Option<string> Capacity(string otherwise) =>
+        new Option<string>("--capacity") { Description = $"Encoded bytes that it may store; {otherwise} if not given.", HelpName = "BYTES" }
+            .Accept(static text => Quantity.TryParseSize(text, out long bytes) && bytes > 0, "a size such as 500GB");
+
+    public static ulong? Size(this ParseResult parsed, Option<string> option) =>
+        parsed.GetValue(option) is { } text && Quantity.TryParseSize(text, out long bytes) ? (ulong)bytes : null;
+
+    /// <summary>Whether two URLs lead to the same listener. The scheme changes when a node turns TLS on.</summary>
+    public static bool IsSameAddress(string first, string second) =>
+        NetworkOptions.Find(first) is { } one && NetworkOptions.Find(second) is { } other
+        && (one.Host, one.Port, one.AbsolutePath.TrimEnd('/')) == (other.Host, other.Port, other.AbsolutePath.TrimEnd('/'));
 
     /// <summary>The id given.</summary>
     public static ObjectId Node(this ParseResult parsed, Option<string> id) => ObjectId.Parse(parsed.GetValue(id)!);

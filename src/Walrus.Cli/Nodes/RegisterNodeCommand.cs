@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Cli.Staking;
 using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
@@ -11,6 +12,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+
 using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Nodes;
@@ -44,7 +46,8 @@ internal static class RegisterNodeCommand
                 (ushort)parsed.Number(commission, 0),
                 votes.Change(parsed, new NodeVotes(network.StoragePrice, network.WritePrice, network.ReadPrice, DefaultCapacity)));
             ObjectId node = await SubmitAsync(new AccountSession(gateway, account), order, cancellationToken);
-            console.Write(ToReport(node, order.Profile, keys.AccountFile(order.Profile.Name)!), parsed.Has(SharedOptions.Json));
+            ulong? least = (await ShardMarket.FindAsync(gateway.Ledger, cancellationToken))?.MinStakeFor(node, shards: 1);
+            console.Write(ToReport(node, order.Profile, keys.AccountFile(order.Profile.Name)!, least), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }
@@ -63,10 +66,12 @@ internal static class RegisterNodeCommand
         }
     }
 
-    private static Report ToReport(ObjectId node, NodeProfile profile, string keyFile) => new(
+    private static Report ToReport(ObjectId node, NodeProfile profile, string keyFile, ulong? minStake) => new(
         output =>
         {
             new FieldReport().Add("node id", node.ToString()).Add("name", profile.Name).Add("url", profile.Url).Add("key file", keyFile).WriteText(output);
+            if (minStake is { } least)
+                output.WriteLine($"Its first shard takes a stake of {HumanText.Wal(least)}.");
             output.WriteLine($"It gets shards when enough WAL is staked with it: walrus stake --node-ids {node} --amounts WAL");
         },
         json => new FieldReport().Add("nodeId", node.ToString()).Add("nodeName", profile.Name).Add("nodeUrl", profile.Url).Add("wallet", keyFile).WriteJson(json));

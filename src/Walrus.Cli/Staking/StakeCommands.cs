@@ -5,10 +5,12 @@ using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Transactions;
+
 using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Staking;
@@ -32,7 +34,16 @@ internal static class StakeCommands
             ulong[] frost = [.. (parsed.GetValue(amounts) is { Length: > 0 } given ? given : ["1"]).Select(WalOption.ParseFrost)];
             IEnumerable<StakeWal> stakes = parsed.GetValue(nodes)!.Select((node, index) => new StakeWal(ObjectId.Parse(node), frost[frost.Length == 1 ? 0 : index]));
             TransactionEffects effects = await session.SubmitAsync(stakes, cancellationToken);
-            return await ReportAsync(session.Gateway.Ledger, effects.Events.Select(static item => item.Body).OfType<WalStaked>().Select(static staked => staked.ObjectId), cancellationToken);
+            WalStaked[] staked = [.. effects.Events.Select(static item => item.Body).OfType<WalStaked>()];
+            IReport table = await ReportAsync(session.Gateway.Ledger, staked.Select(static stake => stake.ObjectId), cancellationToken);
+            string[] gains = await DescribeGainsAsync(session.Gateway.Ledger, staked, cancellationToken);
+            return new Report(WriteText, table.WriteJson);
+
+            void WriteText(TextWriter output)
+            {
+                table.WriteText(output);
+                Array.ForEach(gains, output.WriteLine);
+            }
         });
     }
 
@@ -68,6 +79,20 @@ internal static class StakeCommands
                 console.Error.WriteLine($"Note: account {session.Account.Address} has no stakes.");
             return ToReport(stakes);
         });
+
+    /// <summary>Stake buys shards only in proportion to all other stake, so a small one earns none.</summary>
+    private static async Task<string[]> DescribeGainsAsync(LedgerClient ledger, WalStaked[] staked, CancellationToken cancellationToken)
+    {
+        if (await ShardMarket.FindAsync(ledger, cancellationToken) is not { } market)
+            return [];
+        return
+        [
+            .. from node in market.Nodes
+               let added = staked.Where(stake => stake.Node == node.Id).Aggregate(0UL, static (sum, stake) => sum + stake.Amount)
+               where added > 0
+               select market.DescribeGain(node, added).Visible(),
+        ];
+    }
 
     private static async Task<IReport> ReportAsync(LedgerClient ledger, IEnumerable<ObjectId> ids, CancellationToken cancellationToken)
     {

@@ -17,9 +17,14 @@ public sealed class LiveNetwork : IAsyncDisposable
 
     private const ulong Seed = 7;
 
-    private readonly Lazy<Task<WalrusNetwork>> _network = new(() => WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = Shards, Seed = Seed }));
+    private readonly Lazy<Task<WalrusNetwork>> _network;
     private readonly TemporaryFolder _folder = new();
     private int _wallets;
+
+    public LiveNetwork() : this(new WalrusNetworkOptions { Nodes = 4, Shards = Shards }) { }
+
+    /// <summary>A network for one test, which may change it.</summary>
+    internal LiveNetwork(WalrusNetworkOptions options) => _network = new(() => WalrusNetwork.StartAsync(options with { Seed = Seed }));
 
     public Task<WalrusNetwork> GetAsync() => _network.Value;
 
@@ -42,6 +47,20 @@ public sealed class LiveNetwork : IAsyncDisposable
         KeyRing keys = new(_folder.Path, Seed);
         keys.Account(name).Dispose();
         return keys.AccountFile(name)!;
+    }
+
+    /// <summary>The folder with the key files of the treasury and of the first seven nodes.</summary>
+    public string WriteKeys()
+    {
+        KeyRing keys = new(_folder.Path, Seed);
+        keys.Account("treasury").Dispose();
+        foreach (string node in Enumerable.Range(0, 7).Select(NetworkFounder.NodeName))
+        {
+            keys.Account(node).Dispose();
+            keys.Protocol(node);
+        }
+
+        return _folder.Path;
     }
 
     /// <summary>Runs a command line against the network.</summary>

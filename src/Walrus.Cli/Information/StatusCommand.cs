@@ -1,0 +1,102 @@
+using System.CommandLine;
+using System.Net;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Client.Json;
+using Walrus.Client.Ledger;
+using Walrus.Client.Text;
+using Gateway = Walrus.Cli.Network.Gateway;
+
+namespace Walrus.Cli.Information;
+
+/// <summary><c>walrus status</c>: the whole network on one screen, as a gateway sees it.</summary>
+internal static class StatusCommand
+{
+    private const int Degraded = 3, Unhealthy = 4;
+
+    public static Command Create(CommandConsole console)
+    {
+        Option<string> url = NetworkOptions.Url();
+        Command command = new("status", $"Shows the state of the whole network. Exits with {Degraded} if it is degraded, {Unhealthy} if it cannot store.")
+        {
+            url,
+        };
+        command.SetAction(parsed =>
+        {
+            NetworkStatusBody? status = null;
+            Gateway.Run(async cancellationToken =>
+            {
+                using Gateway gateway = new(parsed.Gateway(url), console.Network);
+                status = await AskAsync(gateway.Ledger, cancellationToken);
+            });
+            console.Write(new Report(output => Write(output, status!), json => ApiJson.Write(json, status!)), parsed.Has(SharedOptions.Json));
+            return status!.Status switch
+            {
+                NetworkStatusBody.Healthy => ExitCodes.Done,
+                NetworkStatusBody.Degraded => Degraded,
+                _ => Unhealthy,
+            };
+        });
+        return command;
+    }
+
+    private static async Task<NetworkStatusBody> AskAsync(LedgerClient ledger, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ledger.GetJsonAsync("/v1/network/status", ApiJson.Read<NetworkStatusBody>, cancellationToken);
+        }
+        catch (LedgerApiException unknown) when (unknown.Code == HttpStatusCode.NotFound)
+        {
+            // This fails with its own message if the server is not a gateway.
+            await ledger.GetInfoAsync(cancellationToken);
+            throw new CommandFailedException("The gateway runs a release without this report.", "Upgrade it, or use `walrus health`.");
+        }
+    }
+
+    private static void Write(TextWriter output, NetworkStatusBody status)
+    {
+        LedgerStatusBody ledger = status.Ledger;
+        (ulong used, ulong total) = (status.Capacity.UsedBytes, status.Capacity.TotalBytes);
+        new FieldReport()
+            .Add("status", status.Status)
+            .Add("redundancy", status.Tolerance.Describe())
+            .Add("ledger", $"epoch {status.Epoch}, block {ledger.Height}, {ledger.LagSeconds} s old{(ledger.IsStalled ? ", stalled" : "")}")
+            .Add("orderer", ledger.DescribeOrderer())
+            .Add("database", ledger.DescribeDatabase())
+            .Add("capacity", $"{HumanText.Size(used)} of {HumanText.Size(total)} sold ({(total == 0 ? 0 : (UInt128)used * 100 / total)}%)")
+            .Add("challenges", status.NoChallenges)
+            .WriteText(output);
+
+        output.WriteLine();
+        TextTable nodes = new("NODE", "STATE", "SHARDS", "CAPACITY", "REPAIRS", "BLOCKS BEHIND", "URL");
+        foreach (NodeStatusBody node in status.Nodes)
+            nodes.Add(node.Name, node.DescribeState(), node.DescribeShards(), HumanText.Size(node.CapacityBytes), $"{node.Repairs}", $"{node.BlocksBehind}", node.Url);
+        nodes.WriteTo(output);
+
+        // The first table has a row for each node, so a process with nothing else appears only with its problems.
+        output.WriteLine();
+        TextTable processes = new("PROCESS", "STATE", "ROLES", "BLOCKS BEHIND", "FUNDS");
+        foreach (ProcessStatusBody process in status.Processes.Where(static process => process.Roles is not ["node"]))
+        {
+            string funds = string.Join(", ", process.Funds.Select(static funds => $"{funds.Account} {RoundWal(funds.Balance)}"));
+            processes.Add(process.Name, process.DescribeState(), string.Join(", ", process.Roles), $"{status.CountBehind(process)}", funds);
+        }
+
+        processes.WriteTo(output);
+        WriteProblems(output, status);
+    }
+
+    private static void WriteProblems(TextWriter output, NetworkStatusBody status)
+    {
+        IReadOnlyList<(string Where, string What)> problems = status.ListProblems();
+        if (problems.Count > 0)
+            output.WriteLine();
+        foreach ((string where, string what) in problems)
+            output.WriteLine($"{where}: {what}".Visible());
+        if (status.Processes.Any(static process => process.Problems.Any(static problem => problem.Reason is null)))
+            output.WriteLine("Each process logs the reasons. They also show here if you ask a gateway on loopback, as its user.");
+    }
+
+    private static string RoundWal(ulong frost) => HumanText.Wal(frost > 100_000_000_000 ? frost - frost % 1_000_000_000 : frost);
+}

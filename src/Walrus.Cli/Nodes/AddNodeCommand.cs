@@ -1,0 +1,188 @@
+using System.CommandLine;
+using Walrus.Cli.Network;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Cli.Staking;
+using Walrus.Client.Founding;
+using Walrus.Client.Json;
+using Walrus.Client.Ledger;
+using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Core.Parameters;
+using Walrus.Core.Signatures;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Events;
+using Walrus.Storage.Clusters;
+
+using Command = System.CommandLine.Command;
+
+namespace Walrus.Cli.Nodes;
+
+/// <summary>
+/// <c>walrus node add</c>: registers a node and stakes from the treasury, so that its share of the shards follows its capacity. It checks
+/// everything before its first change, and continues where it stopped if it is run again.
+/// </summary>
+internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, CancellationToken cancellationToken)
+{
+    // Below this, rounding to whole WAL would distort the shares.
+    private const ulong MinTreasury = 100_000 * ShardMarket.OneWal;
+
+    public static Command Create(CommandConsole console)
+    {
+        Argument<string> machine = new("MACHINE") { Description = "The node's URL. With a cluster secret, the name that its host printed will do." };
+        Option<string> keys = NodeOperator.KeysOption(), capacity = NodeOptions.Capacity("what its host announced, or that of a typical node");
+        Option<string> name = new Option<string>("--node-name") { Description = "Its name; the next free node-N if not given.", HelpName = "NAME" }
+            .Accept(IsUsable, "up to 100 letters, digits and hyphens, and not the name of a gateway's or the treasury's account");
+        Command command = new("add", "Adds a storage node, and stakes enough for a share of the shards that fits its capacity.")
+        {
+            machine, keys, capacity, name,
+        };
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
+        {
+            NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
+            AddNodeCommand adding = new(owner, await owner.ReadSettledMarketAsync(cancellationToken), cancellationToken);
+            string given = parsed.GetValue(machine)!.TrimEnd('/');
+            if (owner.Folder is not null)
+                return await adding.RunAsync(RequireUrl(given), parsed.GetValue(name), parsed.Size(capacity));
+            AnnouncedNode host = RequireAnnounced(owner, given, parsed.GetValue(name));
+            return await adding.RunAsync(host.Url.ToString().TrimEnd('/'), host.Name, parsed.Size(capacity) ?? (ulong)host.Capacity);
+        });
+    }
+
+    private static string RequireUrl(string text) => NetworkOptions.Find(text) is not null
+        ? text
+        : throw new CommandFailedException($"Invalid value '{text}' for MACHINE.", $"Expected {NetworkOptions.UrlForm}.");
+
+    private static AnnouncedNode RequireAnnounced(NodeOperator owner, string machine, string? name) =>
+        owner.Announced.LastOrDefault(host =>
+            (host.Name == machine || NodeOptions.IsSameAddress(host.Url.ToString(), machine)) && (name ?? host.Name) == host.Name)
+        ?? throw new CommandFailedException(
+            $"No host has announced '{machine}'{(name is null ? "" : $" as {name}")}.",
+            "Start its server with the cluster's secret first. `walrus cluster nodes` lists the hosts.");
+
+    private static bool IsUsable(string name) =>
+        name.Length is > 0 and <= 100 && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
+        && name is not (NodeOperator.Treasury or NetworkFounder.DevelopmentAccount)
+        && !name.StartsWith(NetworkFounder.GatewayAccount, StringComparison.Ordinal);
+
+    private async Task<IReport> RunAsync(string url, string? name, ulong? capacity)
+    {
+        AccountSession treasury = owner.RequireTreasury();
+        RegisteredNodeBody? known = FindRegistered(url, name);
+        name ??= known?.Name ?? Enumerable.Range(0, int.MaxValue).Select(NetworkFounder.NodeName).First(free => market.Nodes.All(node => node.Name != free));
+        if (known is not null && market.Forecast().GetValueOrDefault(known.Id) > 0)
+            return await ReportAsync(known.Id, $"{name} is part of the network already; nothing was changed.");
+
+        RegisteredNodeBody[] others = [.. market.Nodes.Where(node => node.Stake > 0 && node != known)];
+        ulong bytes = capacity ?? known?.CapacityBytes.Value ?? others.Select(static node => node.CapacityBytes.Value).Order().ElementAt(others.Length / 2);
+        ulong stake = ChooseStake(known?.Id ?? default, bytes, others, out bool isLimited);
+        AccountSession account = known is null ? owner.Open(name) : owner.Require(known);
+        BlsSecretKey key = owner.Keys.Protocol(name);
+        if (await owner.ProbeAsync(url, key.PublicKey, networkKey: default, cancellationToken) == Occupant.AnotherNode)
+        {
+            throw new CommandFailedException(
+                $"The node at {url} does not have the keys of {name}.",
+                "Nothing was changed. Check the URL. If its server has made its own keys, copy them here and name it with --node-name.");
+        }
+
+        ulong affordable = await MakeRoomAsync(treasury, stake, others);
+        ObjectId id = known?.Id ?? await RegisterAsync(treasury, account, new NodeProfile(name, url, default, NodeMetadata.Empty), key, bytes);
+        if (known is not null && known.CapacityBytes != bytes)
+            await NodeAddressCommands.SetCapacityAsync(account, id, bytes, cancellationToken);
+        await treasury.SubmitAsync([new StakeWal(id, affordable)], cancellationToken);
+        return await ReportAsync(id, string.Join(' ', new[]
+        {
+            $"Added {name} with {HumanText.Size(bytes)}, and staked {HumanText.Wal(affordable)} from the treasury.",
+            affordable < stake ? "The other nodes' stakes were lowered to match." : null,
+            isLimited ? "Its share is less than its capacity allows, so that the network survives its failure." : null,
+        }.OfType<string>()));
+    }
+
+    private RegisteredNodeBody? FindRegistered(string url, string? name)
+    {
+        RegisteredNodeBody? named = market.Nodes.FirstOrDefault(node => node.Name == name);
+        RegisteredNodeBody? there = market.Nodes.FirstOrDefault(node => !node.IsRetired && NodeOptions.IsSameAddress(node.Url, url));
+        if (named is { IsRetired: true })
+            throw new CommandFailedException($"{name} has been retired, and its name cannot be used again.", "Choose another --node-name.");
+        if (named is not null && named != there)
+            throw new CommandFailedException($"{name} is registered at {named.Url}.", "Choose another --node-name, or use `walrus node move`.");
+        return there is null || name is null || there == named
+            ? there
+            : throw new CommandFailedException($"{there.Name} is registered at {url}.", "If it is dead, use `walrus node replace`.");
+    }
+
+    /// <summary>As much stake for each byte as the others have, but for no more shards than the network can do without.</summary>
+    private ulong ChooseStake(ObjectId id, ulong bytes, RegisteredNodeBody[] others, out bool isLimited)
+    {
+        double stakePerByte = others.Sum(static node => (double)node.Stake.Value) / Math.Max(1, others.Sum(static node => (double)node.CapacityBytes.Value));
+        ulong stake = ulong.CreateSaturating(stakePerByte * bytes / ShardMarket.OneWal);
+        int most = Math.Max(ShardWeights.MaxFaulty(market.Body.Shards), (market.Body.Shards + others.Length) / (others.Length + 1));
+        ulong limit = (market.MinStakeFor(id, most + 1) ?? market.MinStakeFor(id, most) + ShardMarket.OneWal ?? ulong.MaxValue) / ShardMarket.OneWal - 1;
+        isLimited = stake > limit;
+        // Halfway between two numbers of shards, so that rounding and rewards do not tip it.
+        stake = isLimited ? (limit + (market.MinStakeFor(id, most) ?? 0) / ShardMarket.OneWal) / 2 * ShardMarket.OneWal : stake * ShardMarket.OneWal;
+        if (market.ShardsWith(id, stake) > 0)
+            return stake;
+        ulong least = ulong.CreateSaturating((market.MinStakeFor(id, 1) ?? 0) / stakePerByte);
+        throw new CommandFailedException(
+            $"{HumanText.Size(bytes)} is too little for one of the network's {market.Body.Shards} shards.",
+            $"Nothing was changed. A node needs more than {HumanText.Size(least)}.");
+    }
+
+    /// <summary>
+    /// Returns what the treasury will stake. Only proportions count, so if it is short, all other stakes are lowered by the same factor.
+    /// It keeps half of its balance then, for a node that is added before the withdrawn stakes come back.
+    /// </summary>
+    private async Task<ulong> MakeRoomAsync(AccountSession treasury, ulong stake, RegisteredNodeBody[] others)
+    {
+        if (await owner.GetBalanceAsync(treasury.Account, cancellationToken) >= stake + MinTreasury)
+            return stake;
+        StakeMoves moves = await StakeMoves.ReadAsync(owner, market.Nodes, cancellationToken);
+        await moves.CollectAsync(market.Body.Epoch, cancellationToken);
+        ulong balance = await owner.GetBalanceAsync(treasury.Account, cancellationToken);
+        if (balance >= stake + MinTreasury)
+            return stake;
+
+        ulong affordable = balance / 2 / ShardMarket.OneWal * ShardMarket.OneWal;
+        (RegisteredNodeBody Node, ulong Excess)[] cuts =
+            [.. others.Select(node => (node, node.Stake - (ulong)((UInt128)node.Stake.Value * affordable / stake)))];
+        string[] beyondReach = [.. from cut in cuts where moves.HeldWith(cut.Node.Id) < cut.Excess select cut.Node.Name];
+        if (balance < MinTreasury || beyondReach.Length > 0)
+        {
+            string otherWay = balance < MinTreasury ? "" : $" Or add the keys of those who stake with {string.Join(", ", beyondReach)}.";
+            throw new CommandFailedException(
+                $"The new node needs a stake of {HumanText.Wal(stake)}, and the treasury has {HumanText.Wal(balance)}.",
+                $"No node was changed. Fund it: walrus send-wal --to {treasury.Account.Address} --amount WAL.{otherWay}");
+        }
+
+        foreach ((RegisteredNodeBody node, ulong excess) in cuts)
+            await moves.ReduceAsync(node.Id, excess, cancellationToken);
+        return affordable;
+    }
+
+    private async Task<ObjectId> RegisterAsync(AccountSession treasury, AccountSession account, NodeProfile profile, BlsSecretKey key, ulong bytes)
+    {
+        // An account cannot sign before it has received something.
+        await treasury.SubmitAsync([new TransferWal(account.Account.Address, ShardMarket.OneWal)], cancellationToken);
+        LedgerInfo network = await owner.Ledger.GetInfoAsync(cancellationToken);
+        RegisterNode order = new(
+            profile, key.PublicKey, ProofOfPossession.Prove(key, network.Epoch, account.Account.Address).Bytes, CommissionBp: 0,
+            new NodeVotes(network.StoragePrice, network.WritePrice, network.ReadPrice, bytes));
+        return (await account.SubmitAsync([order], cancellationToken)).Event<NodeRegistered>().Node;
+    }
+
+    private async Task<IReport> ReportAsync(ObjectId id, string done)
+    {
+        ShardMarket now = await owner.ReadMarketAsync(cancellationToken);
+        RegisteredNodeBody node = now.Nodes.First(node => node.Id == id);
+        int shards = now.Forecast().GetValueOrDefault(id);
+        string[] next = shards == node.Shards ? [] :
+        [
+            $"It gets {shards} of {now.Body.Shards} shards {now.When}.",
+            owner.Folder is null ? "`walrus status` shows its progress." : $"It must be running by then. {owner.DescribeStart(node.Name, node.Url)}",
+        ];
+        return NodeReports.Of(now, node, [done, .. next]);
+    }
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using Walrus.Cli.Output;
+using Walrus.Client.Json;
+using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Committees;
+
+namespace Walrus.Cli.Staking;
+
+/// <summary>The registered nodes with their stakes, and the shards that a change of stake would give them by the ledger's own rule.</summary>
+internal sealed class ShardMarket(StakingBody body)
+{
+    public const ulong OneWal = 1_000_000_000;
+
+    private const ulong Supply = 5_000_000_000 * OneWal;
+
+    public StakingBody Body => body;
+
+    public IReadOnlyList<RegisteredNodeBody> Nodes => body.Nodes;
+
+    /// <summary>When changes of stake take effect: <c>in about 3 h, when epoch 8 begins</c>.</summary>
+    public string When => $"in about {HumanText.Duration(TimeSpan.FromSeconds(Math.Ceiling(body.EffectiveInMs / 1000.0)))}, "
+        + $"when epoch {body.EffectiveEpoch} begins";
+
+    /// <summary>Null if the gateway runs a release that does not list the nodes.</summary>
+    public static async Task<ShardMarket?> FindAsync(LedgerClient ledger, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new ShardMarket(await ledger.GetJsonAsync("/v1/ledger/nodes", ApiJson.Read<StakingBody>, cancellationToken));
+        }
+        catch (LedgerApiException old) when (old.Code == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The shards of each node with stake, after the next selection.</summary>
+    public Dictionary<ObjectId, int> Forecast()
+    {
+        RegisteredNodeBody[] staked = [.. body.Nodes.Where(static node => node.Stake > 0)];
+        int[] shards = staked.Length == 0 ? [] : Apportionment.Apportion([.. staked.Select(static node => node.Stake.Value)], body.Shards);
+        return staked.Zip(shards).ToDictionary(static pair => pair.First.Id, static pair => pair.Second);
+    }
+
+    /// <summary>The shards of a node if it had this stake. An id that the ledger does not know is a new node.</summary>
+    public int ShardsWith(ObjectId node, ulong stake)
+    {
+        List<(ObjectId Id, ulong Stake)> stakes = [.. body.Nodes.Select(other => (other.Id, other.Id == node ? stake : other.Stake.Value))];
+        if (body.Nodes.All(other => other.Id != node))
+            stakes.Add((node, stake));
+        stakes.RemoveAll(static entry => entry.Stake == 0);
+        return stake == 0 ? 0 : Apportionment.Apportion([.. stakes.Select(static entry => entry.Stake)], body.Shards)[stakes.FindIndex(entry => entry.Id == node)];
+    }
+
+    /// <summary>The least stake, in whole WAL, with which a node gets so many shards; null if no stake does, because of the cap.</summary>
+    public ulong? MinStakeFor(ObjectId node, int shards)
+    {
+        if (ShardsWith(node, Supply) < shards)
+            return null;
+        (ulong tooLittle, ulong enough) = (0, Supply / OneWal);
+        while (enough - tooLittle > 1)
+        {
+            ulong middle = (tooLittle + enough) / 2;
+            (tooLittle, enough) = ShardsWith(node, middle * OneWal) >= shards ? (tooLittle, middle) : (middle, enough);
+        }
+
+        return enough * OneWal;
+    }
+
+    /// <summary>Says what a stake that was just added to a node earns it, and what its next shard costs.</summary>
+    public string DescribeGain(RegisteredNodeBody node, ulong added)
+    {
+        int shards = ShardsWith(node.Id, node.Stake), gain = shards - ShardsWith(node.Id, node.Stake - Math.Min(added, node.Stake));
+        string earns = gain == 0
+            ? $"This stake earns {node.Name} no shard; it will have {shards} of {body.Shards}."
+            : $"This stake earns {node.Name} {HumanText.Count(gain, "shard")}; it will have {shards} of {body.Shards} {When}.";
+        return MinStakeFor(node.Id, shards + 1) is { } needed
+            ? $"{earns} One more shard takes another {HumanText.Wal((needed - node.Stake + OneWal - 1) / OneWal * OneWal)}."
+            : $"{earns} No node may have more.";
+    }
+}
