@@ -18,6 +18,16 @@ internal sealed record S3PlacementBody(string[] BlobIds, long? EndEpoch, bool Is
 /// <summary>The answer of <c>POST /_walrus/snapshot</c> and <c>POST /_walrus/restore</c>.</summary>
 internal sealed record S3SnapshotBody(DateTimeOffset Taken, long Buckets, long Objects);
 
+/// <summary>The answer of <c>GET /_walrus/restore</c>: the rows that a restore has loaded so far.</summary>
+internal sealed record S3RestoreBody(long Rows);
+
+/// <summary>An element of <c>GET /_walrus/extents</c>: bytes as they are stored, or null if the network cannot deliver them.</summary>
+internal sealed record S3ExtentBody(long Id, byte[]? Bytes)
+{
+    /// <summary>The limits of one request.</summary>
+    public const int MaxCount = 500, MaxBytes = 32 << 20;
+}
+
 /// <summary>A key, or one of its open uploads, whose bytes are lost or at risk.</summary>
 internal sealed record S3FindingBody(string Bucket, string Key, string? UploadId, bool IsLost, string? BlobId, string Reason);
 
@@ -29,5 +39,7 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSerializable(typeof(S3StatusBody))]
 [JsonSerializable(typeof(S3PlacementBody))]
 [JsonSerializable(typeof(S3SnapshotBody))]
+[JsonSerializable(typeof(S3RestoreBody))]
+[JsonSerializable(typeof(S3ExtentBody[]))]
 [JsonSerializable(typeof(S3VerifiedBody))]
 internal sealed partial class S3Json : JsonSerializerContext;

@@ -5,6 +5,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Ledger.Accounts;
 using Walrus.S3;
+using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
 namespace Walrus.Hosting.S3;
@@ -31,17 +32,14 @@ internal sealed record S3Parts(S3Options Options, IPEndPoint? Endpoint = null)
     public static (S3Parts? Parts, string? Obstacle) Open(ServerOptions options, KeyRing keys, string spoolFolder, Ed25519Account? sponsor)
     {
         bool isTemporary = options is { Journal: StorageKind.Memory, Ledger: null };
-        string? shared = options.IsCluster || options.Journal == StorageKind.Postgres ? options.PostgresConnection : null;
-        string? postgres = isTemporary ? null : options.S3Connection ?? shared;
+        string? postgres = isTemporary ? null : PostgresOf(options);
         if (postgres is null && !isTemporary && (options.IsCluster || options.DataFolder is null))
             return Off($"{(options.IsCluster ? "a cluster" : "a process without a data folder")} needs PostgreSQL for its names; set ConnectionStrings:{ServerOptions.S3Name}");
-        if (!isTemporary && keys.BucketsFile is null && options.Seed is null)
+        if (!isTemporary && keys.BucketsFile is null && !keys.Derives)
             return Off("its key would be lost with this process; name a folder with --keys");
-        if (options.S3Connection is not null)
-            StorageFactory.Connect(ServerOptions.S3Name, () => new NpgsqlConnectionStringBuilder(options.S3Connection));
 
         string folder = isTemporary ? Path.Combine(Path.GetTempPath(), $"walrus-s3-{Path.GetRandomFileName()}") : Path.Combine(options.DataFolder ?? spoolFolder, "s3");
-        if (Directory.Exists(folder) && options.Seed is null && !File.Exists(keys.BucketsFile))
+        if (Directory.Exists(folder) && !keys.Derives && !File.Exists(keys.BucketsFile))
             return Off($"'{keys.BucketsFile}' is missing, and no new key can open the buckets; restore it from a backup of the keys");
 
         try
@@ -72,5 +70,21 @@ internal sealed record S3Parts(S3Options Options, IPEndPoint? Endpoint = null)
         }
 
         (S3Parts?, string?) Off(string obstacle) => options.Roles == ServerRoles.S3 ? throw new OptionException($"--roles s3: {obstacle}.") : (null, obstacle);
+    }
+
+    /// <summary>The database of names for a backup or a restore; null if the options give it no place.</summary>
+    public static CatalogBackup? OpenCatalog(ServerOptions options) => PostgresOf(options) switch
+    {
+        { } postgres => CatalogBackup.ForPostgres(postgres),
+        _ when options is { IsCluster: false, DataFolder: { } data } => CatalogBackup.ForSqlite(Path.Combine(data, "s3")),
+        _ => null,
+    };
+
+    private static string? PostgresOf(ServerOptions options)
+    {
+        if (options.S3Connection is not { } own)
+            return options.IsCluster || options.Journal == StorageKind.Postgres ? options.PostgresConnection : null;
+        StorageFactory.Connect(ServerOptions.S3Name, () => new NpgsqlConnectionStringBuilder(own));
+        return own;
     }
 }

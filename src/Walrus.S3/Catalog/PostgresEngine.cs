@@ -65,6 +65,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
     {
         private readonly List<NpgsqlBatchCommand> _queued = [];
         private readonly Queue<Action<DbDataReader>> _prefetches = [];
+        private int _timeoutSeconds = connection.CommandTimeout;
 
         public override string InList => "= ANY($1)";
 
@@ -78,8 +79,49 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
         public override async Task RunScriptAsync(string sql)
         {
             await FlushAsync();
-            await using NpgsqlCommand command = new(sql, connection);
+            await using NpgsqlCommand command = new(sql, connection) { CommandTimeout = _timeoutSeconds };
             await command.ExecuteNonQueryAsync();
+        }
+
+        public override void AllowLongStatements()
+        {
+            _timeoutSeconds = 0;
+            Execute("SET LOCAL statement_timeout = 0");
+            Execute("SET LOCAL idle_in_transaction_session_timeout = '10min'");
+        }
+
+        public override async Task<string> SuspendTriggersAsync()
+        {
+            await RunScriptAsync(ForAllTables("DISABLE"));
+            return ForAllTables("ENABLE");
+
+            static string ForAllTables(string verb) =>
+                string.Join(';', CatalogSchema.SavedTables.Select(saved => $"ALTER TABLE {saved.Table} {verb} TRIGGER USER"));
+        }
+
+        public override Task TruncateAsync(string table) => RunScriptAsync($"TRUNCATE {table}");
+
+        public override async Task InsertRowsAsync(string table, string columns, IEnumerable<object?[]> rows)
+        {
+            await FlushAsync();
+            await using NpgsqlBinaryImporter copy = await connection.BeginBinaryImportAsync($"COPY {table} ({columns}) FROM STDIN BINARY");
+            copy.Timeout = TimeSpan.FromSeconds(_timeoutSeconds);
+            foreach (object?[] row in rows)
+            {
+                await copy.StartRowAsync();
+                foreach (object? value in row)
+                {
+                    await (value switch
+                    {
+                        long number => copy.WriteAsync(number),
+                        string text => copy.WriteAsync(text),
+                        byte[] bytes => copy.WriteAsync(bytes),
+                        _ => copy.WriteNullAsync(),
+                    });
+                }
+            }
+
+            await copy.CompleteAsync();
         }
 
         /// <summary>A commit that times out while it waits for a standby succeeds with a warning, although the standby lacks it.</summary>
@@ -126,7 +168,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
         /// <summary>Returns the reader at the first result that is not prefetched. It skips statements that return no rows.</summary>
         private async Task<DbDataReader> SendQueuedAsync()
         {
-            NpgsqlBatch batch = new(connection);
+            NpgsqlBatch batch = new(connection) { Timeout = _timeoutSeconds };
             _queued.ForEach(batch.BatchCommands.Add);
             _queued.Clear();
             DbDataReader reader = await batch.ExecuteReaderAsync();

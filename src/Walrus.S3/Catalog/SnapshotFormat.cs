@@ -9,39 +9,48 @@ namespace Walrus.S3.Catalog;
 /// </summary>
 internal static class SnapshotFormat
 {
-    private const int BufferBytes = 64 << 10, IdsPerStatement = 5000, RowsPerRoundTrip = 200;
+    private const int BufferBytes = 64 << 10, IdsPerStatement = 5000, RowsPerReport = 10_000;
 
     private enum ValueKind : byte { Null, Number, Text, Bytes }
 
     /// <summary>Returns the number of rows written.</summary>
-    public static async Task<long> SaveAsync(SqlSession db, Stream destination, bool onlyChanges)
+    public static async Task<long> SaveAsync(SqlSession db, Stream destination, bool onlyChanges, Action<long>? progress = null)
     {
         GZipStream compressed = new(destination, CompressionLevel.Fastest, leaveOpen: true);
         await using BinaryWriter writer = new(new BufferedStream(compressed, BufferBytes));
-        writer.Write((byte)CatalogSchema.Version);
+        writer.Write((byte)await db.NumberAsync("SELECT max(version) FROM migration"));
         writer.Write(await db.NumberAsync("SELECT last_id FROM state"));
 
         // A changed row is deleted, and inserted again if it still exists.
-        await WriteRowsAsync(db, $"SELECT DISTINCT row_id FROM change{(onlyChanges ? "" : " LIMIT 0")}", writer);
+        await WriteRowsAsync(db, $"SELECT DISTINCT row_id FROM change{(onlyChanges ? "" : " LIMIT 0")}", writer, new RowCounter(null));
         writer.Write(CatalogSchema.SavedTables.Count);
-        long rows = 0;
+        RowCounter rows = new(progress);
         foreach ((string table, string filter) in CatalogSchema.SavedTables)
         {
             writer.Write(table);
             string changed = onlyChanges ? " AND id IN (SELECT row_id FROM change)" : "";
-            rows += await WriteRowsAsync(db, $"SELECT * FROM {table} WHERE {filter} <> 0{changed}", writer);
+            await WriteRowsAsync(db, $"SELECT * FROM {table} WHERE {filter} <> 0{changed}", writer, rows);
         }
 
-        return rows;
+        return rows.Count;
     }
 
-    /// <summary>Replaces all rows with those of a chain. The names of tables and columns are trusted, because the snapshot was sealed.</summary>
-    public static async Task LoadAsync(SqlSession db, Stream source)
+    /// <summary>Replaces all rows with those of a chain, and leaves no changes to save. The chain's names of tables are trusted.</summary>
+    public static async Task LoadAsync(SqlSession db, Stream source, Action<long>? progress = null)
     {
+        db.AllowLongStatements();
+        string resume = await db.SuspendTriggersAsync();
         foreach ((string table, _) in CatalogSchema.SavedTables)
-            db.Execute($"DELETE FROM {table}");
+            await db.TruncateAsync(table);
 
-        await db.FlushAsync();
+        // TRUNCATE would block the requests that look here and are then refused.
+        db.Execute("DELETE FROM change");
+        await LoadChainAsync(db, source, new RowCounter(progress));
+        await db.RunScriptAsync(resume);
+    }
+
+    private static async Task LoadChainAsync(SqlSession db, Stream source, RowCounter rows)
+    {
         GZipStream compressed = new(source, CompressionMode.Decompress, leaveOpen: true);
         using BinaryReader reader = new(new BufferedStream(compressed, BufferBytes));
         while (reader.BaseStream.ReadByte() is >= 0 and var version)
@@ -62,31 +71,24 @@ internal static class SnapshotFormat
             for (int tables = reader.ReadInt32(); tables > 0; tables--)
             {
                 (string table, string columns) = (reader.ReadString(), reader.ReadString());
-                string values = string.Join(',', columns.Split(',').Select(static (_, index) => $"${index + 1}"));
-                string insert = $"INSERT INTO {table} ({columns}) VALUES ({values})";
-                foreach (object?[][] rows in ReadRows(reader, columns).Chunk(RowsPerRoundTrip))
-                {
-                    Array.ForEach(rows, row => db.Execute(insert, row));
-                    await db.FlushAsync();
-                }
+                await db.InsertRowsAsync(table, columns, ReadRows(reader, columns).Select(rows.Add));
             }
         }
     }
 
-    private static async Task<long> WriteRowsAsync(SqlSession db, string query, BinaryWriter writer)
+    private static async Task WriteRowsAsync(SqlSession db, string query, BinaryWriter writer, RowCounter rows)
     {
         await using DbDataReader row = await db.OpenAsync(query);
         writer.Write(string.Join(',', Enumerable.Range(0, row.FieldCount).Select(row.GetName)));
-        long count = 0;
-        for (; await row.ReadAsync(); count++)
+        while (await row.ReadAsync())
         {
+            rows.Add(row);
             writer.Write(true);
             for (int column = 0; column < row.FieldCount; column++)
                 WriteValue(writer, row[column]);
         }
 
         writer.Write(false);
-        return count;
     }
 
     private static IEnumerable<object?[]> ReadRows(BinaryReader reader, string columns)
@@ -127,4 +129,16 @@ internal static class SnapshotFormat
         ValueKind.Bytes => reader.ReadBytes(reader.Read7BitEncodedInt()),
         ValueKind other => throw new InvalidDataException($"The snapshot has a value of the unknown kind {other}."),
     };
+
+    private sealed class RowCounter(Action<long>? progress)
+    {
+        public long Count { get; private set; }
+
+        public T Add<T>(T row)
+        {
+            if (++Count % RowsPerReport == 0)
+                progress?.Invoke(Count);
+            return row;
+        }
+    }
 }

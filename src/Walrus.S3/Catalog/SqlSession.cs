@@ -92,6 +92,18 @@ internal abstract class SqlSession : IAsyncDisposable
     /// <summary>Runs statements that are not worth preparing.</summary>
     public abstract Task RunScriptAsync(string sql);
 
+    /// <summary>Lifts the time limits of this transaction, for work on all rows.</summary>
+    public virtual void AllowLongStatements() { }
+
+    /// <summary>Stops the tracking of changes. Returns the script that resumes it, which must run before the commit.</summary>
+    public abstract Task<string> SuspendTriggersAsync();
+
+    /// <summary>Deletes all rows of a table without visiting them, provided that its triggers are suspended.</summary>
+    public abstract Task TruncateAsync(string table);
+
+    /// <summary>Inserts many rows in the fastest way that the database has. <paramref name="columns"/> is a comma list.</summary>
+    public abstract Task InsertRowsAsync(string table, string columns, IEnumerable<object?[]> rows);
+
     /// <summary>Returns when the transaction is as durable as the database promises.</summary>
     public abstract Task CommitAsync();
 

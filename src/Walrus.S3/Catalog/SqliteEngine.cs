@@ -95,6 +95,26 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
             await command.ExecuteNonQueryAsync();
         }
 
+        /// <summary>SQLite cannot disable a trigger, so all are dropped and created again.</summary>
+        public override async Task<string> SuspendTriggersAsync()
+        {
+            List<(string Name, string Sql)> triggers = await QueryAsync(
+                "SELECT name, sql FROM sqlite_schema WHERE type = 'trigger'", static row => (row.GetString(0), row.GetString(1)));
+            await RunScriptAsync(string.Join(';', triggers.Select(static trigger => $"DROP TRIGGER {trigger.Name}")));
+            return string.Join(';', triggers.Select(static trigger => trigger.Sql));
+        }
+
+        public override Task TruncateAsync(string table) => RunScriptAsync($"DELETE FROM {table}");
+
+        public override Task InsertRowsAsync(string table, string columns, IEnumerable<object?[]> rows)
+        {
+            string values = string.Join(',', columns.Split(',').Select(static (_, index) => $"${index + 1}"));
+            string insert = $"INSERT INTO {table} ({columns}) VALUES ({values})";
+            foreach (object?[] row in rows)
+                Execute(insert, row);
+            return Task.CompletedTask;
+        }
+
         public override Task CommitAsync() => Prepare("COMMIT", []).ExecuteNonQueryAsync();
 
         public override ValueTask DisposeAsync()

@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
 using Walrus.Client.Reading;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
+using Walrus.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
@@ -41,6 +44,32 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
         });
         await CopyStoredAsync(extent, new ByteRange(start, end - start), cipher.WriteAsync, cancellationToken);
         await cipher.FlushAsync();
+    }
+
+    /// <summary>Reads whole extents as they are stored. The result has null for those whose blob the network cannot deliver.</summary>
+    public async Task<byte[]?[]> TryReadStoredAsync(IReadOnlyList<Extent> extents, CancellationToken cancellationToken)
+    {
+        byte[]?[] results = new byte[extents.Count][];
+        ConcurrentDictionary<BlobId, Exception> unreadable = [];
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = 8, CancellationToken = cancellationToken };
+        await Parallel.ForAsync(0, extents.Count, parallel, async (index, stop) =>
+        {
+            Extent extent = extents[index];
+            if (extent.Location is { } known && unreadable.ContainsKey(known.Blob))
+                return;
+
+            try
+            {
+                using MemoryStream bytes = new(new byte[extent.Length], 0, (int)extent.Length, writable: true, publiclyVisible: true);
+                await CopyStoredAsync(extent, new ByteRange(0, extent.Length), part => bytes.WriteAsync(part, stop), stop);
+                results[index] = bytes.GetBuffer();
+            }
+            catch (Exception lost) when (lost is BlobUnavailableException or RefusalException { StatusCode: 404 or 451 })
+            {
+                unreadable[extent.Location!.Blob] = lost;
+            }
+        });
+        return results;
     }
 
     /// <summary>Copies bytes as they are stored.</summary>

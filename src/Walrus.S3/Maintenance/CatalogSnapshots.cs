@@ -35,8 +35,12 @@ internal sealed class CatalogSnapshots(
     private readonly Lock _lock = new();
     private Task? _claim;
     private volatile Approval? _approval;
+    private long _restoredRows;
 
     private sealed record Approval(long Failures, ObjectId? Newest);
+
+    /// <summary>The rows that the current or last restore has loaded; 0 while it downloads.</summary>
+    public long RestoredRows => Volatile.Read(ref _restoredRows);
 
     /// <summary>
     /// Refuses a database that did not take the newest snapshot, such as the empty one on a new disk, or a second one with the same
@@ -98,16 +102,15 @@ internal sealed class CatalogSnapshots(
         SnapshotLink newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault() ?? throw new S3Exception(
             404, "NoSuchSnapshot", $"The account {account.Address} has no snapshot. Check that the server has the original buckets.key.");
         RequireOutdated(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
+        Volatile.Write(ref _restoredRows, 0);
         await using FileStream file = CreateTemporaryFile();
         await DownloadAsync(newest, file, cancellationToken);
         await catalog.WriteAsync(
             async db =>
             {
                 RequireOutdated(await SnapshotState.ReadAsync(db), newest);
-                await SnapshotFormat.LoadAsync(db, file);
+                await SnapshotFormat.LoadAsync(db, file, rows => Volatile.Write(ref _restoredRows, rows));
                 SnapshotState.RecordLoaded(db, newest.Label.Number, newest.Blob.Id, newest.Label.Taken);
-                foreach ((long, long) range in (await SnapshotState.ReadAsync(db)).ChangeRanges())
-                    SnapshotState.ForgetChanges(db, range, newest.Label.Number);
             },
             CancellationToken.None);
         await CheckAsync(newest);

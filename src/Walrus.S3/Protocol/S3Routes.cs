@@ -80,6 +80,8 @@ internal sealed class S3Routes(
         ("POST", ["keys"]) => Route("CreateKey", S3Action.Administer, management.CreateKeyAsync),
         ("DELETE", ["keys", string id]) => Route("DeleteKey", S3Action.Administer, request => management.DeleteKeyAsync(request, id)),
         ("POST", ["snapshot"]) => Route("Snapshot", S3Action.Administer, management.TakeSnapshotAsync),
+        ("GET", ["extents"]) => Route("ReadExtents", S3Action.Administer, management.ReadExtentsAsync),
+        ("GET", ["restore"]) => Route("RestoreProgress", S3Action.Administer, management.GetProgressAsync) with { NeedsCatalog = false },
         ("POST", ["restore"]) => Route("Restore", S3Action.Administer, management.RestoreAsync) with { NeedsCatalog = false },
         _ => null,
     };

@@ -14,7 +14,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>The calls behind <c>walrus s3</c> and the dashboard. They are signed like any other, and answer JSON.</summary>
 internal sealed class ManagementEndpoints(
-    CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, Verifier verifier, NetworkClock clock)
+    CatalogDatabase catalog, AccessKeys keys, BlobAccount account, CatalogSnapshots snapshots, Verifier verifier, ContentReader reader,
+    NetworkClock clock)
 {
     /// <summary>The first segment of their paths. No bucket can have this name.</summary>
     public const string Prefix = "_walrus";
@@ -90,6 +91,25 @@ internal sealed class ManagementEndpoints(
     {
         await snapshots.RestoreAsync(request.Aborted);
         await DescribeSnapshotAsync(request);
+    }
+
+    public Task GetProgressAsync(S3Request request) =>
+        request.Response.WriteAsJsonAsync(new S3RestoreBody(snapshots.RestoredRows), S3Json.Default.S3RestoreBody);
+
+    /// <summary>Answers the stored bytes of those extents that still exist. <c>walrus backup</c> asks for the ones in quilts.</summary>
+    public async Task ReadExtentsAsync(S3Request request)
+    {
+        long[] ids = [.. (request.Parameter("ids") ?? "").Split(',').Select(static text => long.TryParse(text, out long id) ? id : 0)];
+        if (ids.Length > S3ExtentBody.MaxCount || ids.Any(static id => id <= 0))
+            throw S3Exception.InvalidArgument($"The parameter ids takes 1 to {S3ExtentBody.MaxCount} positive numbers, with commas.");
+
+        List<Extent> extents = await catalog.QueryAsync(db => db.FindExtentsAsync(ids));
+        if (extents.Sum(static extent => extent.Length) > S3ExtentBody.MaxBytes)
+            throw S3Exception.InvalidArgument($"These extents have more than {S3ExtentBody.MaxBytes} bytes. Ask for fewer.");
+
+        byte[]?[] bytes = await reader.TryReadStoredAsync(extents, request.Aborted);
+        S3ExtentBody[] answer = [.. extents.Zip(bytes, static (extent, stored) => new S3ExtentBody(extent.Id, stored))];
+        await request.Response.WriteAsJsonAsync(answer, S3Json.Default.S3ExtentBodyArray);
     }
 
     /// <summary>Answers one line of JSON for each page of keys. Only the last has <c>isComplete</c>, so a broken run cannot pass.</summary>

@@ -1,0 +1,89 @@
+using System.Diagnostics;
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Tests.Catalog;
+
+/// <summary>A catalog of many small files, loaded over itself as a backup and as a snapshot.</summary>
+public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
+{
+    private const string Owner = "account a of network n";
+    private const int FileBytes = 100, FilesPerQuilt = 250;
+
+    [Fact]
+    public Task Rows_are_loaded_without_tracking_which_then_resumes() => LoadAsync(names: 10_000);
+
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task A_million_names_load_within_two_minutes() =>
+        Assert.All(await LoadAsync(names: 1_000_000), static time => Assert.True(time < TimeSpan.FromMinutes(2), $"{time}"));
+
+    /// <summary>Returns the time of both loads.</summary>
+    private async Task<TimeSpan[]> LoadAsync(int names)
+    {
+        string database = await networks.Postgres.CreateDatabaseAsync($"bulk_{names}");
+        using PostgresEngine engine = new(database);
+        await WriteAsync(engine, db => SeedAsync(db, engine, names));
+        CatalogBackup catalog = CatalogBackup.ForPostgres(database);
+        using MemoryStream rows = new();
+        CatalogExport export = (await catalog.ExportAsync(write => write(rows), static write => write(Stream.Null), static _ => { }))!;
+        Assert.Equal((names, names), (export.Summary.Objects, export.Packed.Count));
+
+        // The last copy is of an extent that had this id in another history.
+        IEnumerable<ExtentCopy> files = export.Packed.Select((extent, index) =>
+            new ExtentCopy(extent.Id, index == names - 1 ? extent.Created + 1 : extent.Created, extent.Blob, new byte[FileBytes]));
+        List<long> progress = [];
+        rows.Position = 0;
+        long start = Stopwatch.GetTimestamp();
+        Assert.Equal(names - 1, await catalog.ImportAsync(Owner, rows, files, progress.Add));
+        TimeSpan backup = Stopwatch.GetElapsedTime(start);
+        Assert.Equal(2L * names, progress[^1]);
+        await AssertLoadedAsync(engine, names, pending: names - 1);
+
+        rows.Position = 0;
+        start = Stopwatch.GetTimestamp();
+        await WriteAsync(engine, db => SnapshotFormat.LoadAsync(db, rows));
+        TimeSpan snapshot = Stopwatch.GetElapsedTime(start);
+        await AssertLoadedAsync(engine, names, pending: 0);
+        output.WriteLine($"{names:N0} names: {backup.TotalSeconds:F1} s with their packed files, {snapshot.TotalSeconds:F1} s from a snapshot");
+        return [backup, snapshot];
+    }
+
+    private static Task AssertLoadedAsync(PostgresEngine engine, long names, long pending) => WriteAsync(engine, async db =>
+    {
+        Assert.Equal(names, await db.CountObjectsAsync());
+        Assert.Equal(pending * FileBytes, await db.NumberAsync("SELECT sum(length(data)) FROM extent WHERE blob IS NULL"));
+        Assert.Equal((names - pending) * FileBytes, await db.NumberAsync("SELECT sum(live) FROM blob"));
+        Assert.False((await SnapshotState.ReadAsync(db)).HasChanges);
+        db.Execute("UPDATE bucket SET created = 1");
+        Assert.True((await SnapshotState.ReadAsync(db)).HasChanges);
+    });
+
+    private static async Task SeedAsync(SqlSession db, PostgresEngine engine, int names)
+    {
+        await CatalogSchema.MigrateAsync(db, engine, Owner);
+        await db.RunScriptAsync(
+            $$"""
+            SET LOCAL session_replication_role = replica;
+            INSERT INTO bucket VALUES (1, 'photos', 'root', 0, 0);
+            INSERT INTO blob (id, bucket, object_id, blob_id, units, end_epoch, size, live, touched, state)
+            SELECT 10 + n, 1, sha256(int4send(n)), sha256(int8send(n)), 6, 53, {{FileBytes * FilesPerQuilt}}, {{FileBytes * FilesPerQuilt}}, 0, 0
+            FROM generate_series(0, {{names / FilesPerQuilt - 1}}) n;
+            INSERT INTO extent (id, bucket, refs, length, created, sealed_key, blob, first_column, end_column)
+            SELECT 100000 + 2 * n, 1, 1, {{FileBytes}}, n, sha512(int4send(n)), 10 + n / {{FilesPerQuilt}}, 1, 2
+            FROM generate_series(0, {{names - 1}}) n;
+            INSERT INTO object (id, bucket, key, modified, size, etag, algorithm, checksum, headers, parts, first_extent)
+            SELECT 100001 + 2 * n, 1, convert_to('photos/' || md5(n::text) || '.jpg', 'UTF8'), n, 84, md5(n::text), 'CRC32', 'AAAAAA==',
+                '[]', sha256(int4send(n)), 100000 + 2 * n
+            FROM generate_series(0, {{names - 1}}) n;
+            UPDATE state SET last_id = (SELECT max(id) FROM object)
+            """);
+    }
+
+    private static async Task WriteAsync(PostgresEngine engine, Func<SqlSession, Task> write)
+    {
+        await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
+        db.AllowLongStatements();
+        await write(db);
+        await db.CommitAsync();
+    }
+}
