@@ -62,7 +62,7 @@ public static partial class WalrusBuilderExtensions
     public static IResourceBuilder<WalrusResource> AddWalrus(this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port) =>
         builder.AddWalrus(name, accessKey: null, secretKey: null, port);
 
-    /// <summary>Adds a private S3 bucket. A running AppHost creates it, and <c>WaitFor</c> waits for that; a published application has to create it itself.</summary>
+    /// <summary>Adds a private S3 bucket. It is created whenever it is missing, and <c>WaitFor</c> waits for that.</summary>
     /// <param name="builder">The network.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
     /// <param name="bucketName">The name in S3; null: that of the resource, in lower case.</param>
@@ -82,6 +82,7 @@ public static partial class WalrusBuilderExtensions
         }
 
         IResourceBuilder<WalrusBucketResource> bucket = builder.ApplicationBuilder.AddResource(new WalrusBucketResource(name, bucketName, builder.Resource));
+        builder.Resource.Buckets.Add(bucketName);
         if (builder.Resource.IsPublishedAsConnectionString)
             ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(bucket);
         builder.ApplicationBuilder.Services.AddHealthChecks().AddCheck($"{name}_bucket", new BucketHealthCheck(bucket.Resource));
@@ -144,6 +145,8 @@ public static partial class WalrusBuilderExtensions
         variables["Walrus__Nodes"] = Text(resource.Nodes);
         variables["Walrus__Shards"] = Text(resource.Shards);
         (variables["Walrus__S3AccessKey"], variables["Walrus__S3SecretKey"]) = resource.RootKey!.Value;
+        if (resource.Buckets.Count > 0)
+            variables["Walrus__S3Buckets"] = string.Join(',', resource.Buckets);
         if (context.ExecutionContext.IsPublishMode)
             (variables["Walrus__Data"], variables["Walrus__Bind"], variables["Walrus__Dev"]) = (ContainerData, "0.0.0.0", "false");
         else

@@ -19,6 +19,8 @@ public sealed class WalrusResource([ResourceName] string name, string workingDir
 
     internal bool IsPublishedAsConnectionString { get; set; }
 
+    internal List<string> Buckets { get; } = [];
+
     internal int Nodes { get; set; } = 10;
 
     internal int Shards { get; set; } = 100;

@@ -30,6 +30,8 @@ internal static class S3Services
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<ISpaceReclaimer, SpaceReclaimer>().AddSingleton<Verifier>().AddSingleton<S3Health>();
         services.AddHostedService<MaintenanceDriver>();
+        if (options.Settings.Buckets.Count > 0)
+            services.AddHostedService<DeclaredBuckets>();
 
         services.AddSingleton<Authenticator>().AddSingleton<BucketEndpoints>().AddSingleton<ListEndpoints>().AddSingleton<ReadEndpoints>();
         services.AddSingleton<PartReceiver>().AddSingleton<WriteEndpoints>().AddSingleton<MultipartEndpoints>();

@@ -45,7 +45,8 @@ public sealed class AddWalrusTests : IDisposable
         Assert.NotNull(await walrus.FindAsync((await walrus.StoreAsync(new MemoryStream([1]))).BlobId));
         S3Probe s3 = new(environment["Walrus__Data"]);
         Assert.Equal("generated", s3.Variables["AWS_SECRET_ACCESS_KEY"]);
-        await s3.SendAsync(HttpMethod.Put, "/photos");
+        // The bucket exists, and S3 can pay for a blob.
+        await s3.SendAsync(HttpMethod.Put, "/photos/large", new byte[70_000]);
     }
 
     [Fact]

@@ -101,6 +101,7 @@ internal sealed class OptionParser(IConfiguration configuration)
     {
         Domains = Get(OptionTable.S3Domain),
         Region = Get(OptionTable.S3Region),
+        Buckets = Get(OptionTable.S3Buckets) ?? [],
         InlineBytes = Get(OptionTable.S3Inline),
         RootKey = (Get(OptionTable.S3AccessKey), Get(OptionTable.S3SecretKey)) switch
         {

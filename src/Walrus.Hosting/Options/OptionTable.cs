@@ -7,6 +7,7 @@ using Walrus.Gateway.Payments;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
 using Walrus.S3;
+using Walrus.S3.Model;
 using static Walrus.Hosting.Options.ValueFormats;
 
 namespace Walrus.Hosting.Options;
@@ -180,6 +181,9 @@ internal static class OptionTable
     public static readonly TypedOption<long> S3Inline = Add(
         "s3-inline", Size(min: 0, S3Settings.MaxInlineBytes), S3Defaults.InlineBytes,
         "files up to this size stay in the database until they are packed into quilts; 0: none");
+    public static readonly TypedOption<IReadOnlyList<string>?> S3Buckets = Optional(
+        "s3-buckets", CommaList.Where("bucket names such as photos,backups", static names => names.All(Bucket.IsValidName)), "none",
+        "private buckets that are created at the start if they are missing");
     public static readonly TypedOption<string?> S3AccessKey = Optional(
         "s3-access-key", HeaderWord, "derived from buckets.key", "id of the root key of S3");
     public static readonly TypedOption<string?> S3SecretKey = Optional(

@@ -6,13 +6,14 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
     private const string NamingRules = "Use 3 to 63 lower-case letters, digits, hyphens and dots, with a letter or digit at both ends "
         + "and around each dot. It must not look like an IP address.";
 
-    public static string RequireValidName(string name)
+    public static string RequireValidName(string name) =>
+        IsValidName(name) ? name : throw new S3Exception(400, "InvalidBucketName", $"Invalid bucket name '{name}'. {NamingRules}");
+
+    public static bool IsValidName(string name)
     {
         string[] labels = name.Split('.');
         bool isAddress = labels.Length == 4 && labels.All(static label => label.All(char.IsAsciiDigit));
-        return name.Length is >= 3 and <= 63 && !isAddress && labels.All(IsLabel)
-            ? name
-            : throw new S3Exception(400, "InvalidBucketName", $"Invalid bucket name '{name}'. {NamingRules}");
+        return name.Length is >= 3 and <= 63 && !isAddress && labels.All(IsLabel);
     }
 
     private static bool IsLabel(string label) =>

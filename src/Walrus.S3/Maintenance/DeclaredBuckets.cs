@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Hosting;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// Creates the buckets that the operator has declared, before S3 listens. If that fails, the process starts anyway, reports it in
+/// <c>/health</c> and keeps trying.
+/// </summary>
+internal sealed class DeclaredBuckets(
+    S3Options options, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, NetworkClock clock)
+    : BackgroundService
+{
+    private const string TaskName = "create buckets";
+
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(5);
+
+    private bool _exist;
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await replica.WaitForPositionAsync(1, cancellationToken);
+        await TryCreateAsync(cancellationToken);
+        await base.StartAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using PeriodicTimer timer = new(RetryPeriod, clock.Underlying);
+        while (!_exist && await timer.WaitForNextTickAsync(stoppingToken))
+            await TryCreateAsync(stoppingToken);
+    }
+
+    private async Task TryCreateAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // A database that was lost must stay empty, so that it can be restored.
+            await snapshots.RequireCurrentAsync(cancellationToken);
+            await catalog.WriteAsync(InsertMissingAsync, cancellationToken);
+            _exist = true;
+            health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            health.NoteTask(TaskName, BlobTable.NoBucket, failure.Message);
+        }
+    }
+
+    private async Task InsertMissingAsync(SqlSession db)
+    {
+        foreach (string name in options.Settings.Buckets)
+        {
+            if (await db.FindBucketAsync(name) is null)
+                await db.InsertBucketAsync(new Bucket(Id: 0, name, AccessKeys.RootUser, IsPublic: false, clock.Underlying.GetUtcNow()));
+        }
+    }
+}
