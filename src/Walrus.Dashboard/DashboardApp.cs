@@ -11,6 +11,7 @@ using Walrus.Dashboard.Development;
 using Walrus.Dashboard.Explorer;
 using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Pages;
+using Walrus.Dashboard.SignIn;
 using Walrus.Dashboard.Watching;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -41,6 +42,8 @@ public static class DashboardApp
         services.AddHostedService(static viewer => viewer.GetRequiredService<NetworkTrends>());
         // Nothing that the pages protect outlives the process: a browser that comes back reloads them.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
+        if (options.SignIn is { } signIn)
+            SignInGate.AddTo(services, process, signIn);
         services.AddRazorComponents().AddInteractiveServerComponents(static circuits =>
         {
             circuits.DisconnectedCircuitRetentionPeriod = Retention;
@@ -95,6 +98,7 @@ public static class DashboardApp
             static pages => pages.UseStatusCodePagesWithReExecute("/not-found"));
         // Behind what changes paths.
         app.UseRouting();
+        app.Services.GetService<SignInGate>()?.Use(app);
         if (options.IsDevelopment)
             app.UseDevelopers();
         app.UseAntiforgery();

@@ -1,4 +1,5 @@
 using Walrus.Dashboard.Buckets;
+using Walrus.Dashboard.SignIn;
 
 namespace Walrus.Dashboard;
 
@@ -19,6 +20,9 @@ public sealed record DashboardOptions(int? GatewayPort)
     public string BasePath { get; init; } = "/";
 
     internal S3Location S3 { get; init; } = new();
+
+    /// <summary>Null if the pages are open to all.</summary>
+    internal SignInOptions? SignIn { get; init; }
 
     /// <summary>Address of the gateway for a browser that reached the dashboard under <paramref name="address"/>; null without one.</summary>
     public string? GatewayUrl(string address) => Gateway?.ToString().TrimEnd('/')

@@ -106,7 +106,9 @@ public static class GatewayApi
         TokenGate? gate = options.Tokens is { } tokens ? new TokenGate(tokens, time) : null;
         StoreGuard guard = new(services.GetRequiredService<ILogger<PublisherEndpoints>>());
         string name = GatewayName.Of(options.SpoolFolder);
-        UploadForwarder? others = services.GetService<FindGateway>() is { } find ? new UploadForwarder(name, find, intake) : null;
+        UploadForwarder? others = services.GetService<FindGateway>() is { } find
+            ? new UploadForwarder(name, find, intake, services.GetService<TrustGateways>())
+            : null;
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(() => others?.Dispose());
         ResumableUploads uploads = new(Path.Combine(options.SpoolFolder, "uploads"), name, space, time);
         ResumableEndpoints resumable = new(publisher, intake, uploads, guard, gate, others);

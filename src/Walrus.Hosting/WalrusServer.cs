@@ -3,16 +3,12 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
-using Walrus.Hosting.S3;
-using Walrus.Hosting.Transport;
-using Walrus.Ledger;
-using Walrus.S3.Content;
+using Walrus.Hosting.Tls;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
@@ -137,6 +133,7 @@ public static class WalrusServer
         ImpliedSettings.AddTo(builder.Configuration, options);
         KeyedAzureClients.Add(builder);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
+        ListenerTls? tls = AddTls(builder.Services, options);
         builder.UseOrleans(silo =>
         {
             if (!options.IsCluster)
@@ -144,12 +141,24 @@ public static class WalrusServer
             else
                 silo.UseWalrusCluster(options, builder.Configuration);
             silo.UseWalrusRoles(process.Parts.Nodes, options.IsCluster && process.Parts.Gateway is { } gateway
-                ? ClusterGateways.Describe(gateway.SpoolFolder, new IPEndPoint(options.Bind, options.GatewayPort))
+                ? ClusterGateways.Describe(gateway.SpoolFolder, new IPEndPoint(options.Bind, options.GatewayPort), tls?.Internal.Fingerprint)
                 : null);
         });
         if (options.Roles.HasFlag(ServerRoles.Gateway))
-            builder.Services.AddSingleton<IGatewayListener>(new SocketGatewayListener(new(options.Bind, options.GatewayPort)));
+            builder.Services.AddSingleton<IGatewayListener>(new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = tls });
         builder.AddWalrus(process.Parts);
+    }
+
+    private static ListenerTls? AddTls(IServiceCollection services, ServerOptions options)
+    {
+        // Also without a certificate of its own, a gateway forwards uploads to those that have one.
+        services.AddSingleton(ClusterGateways.Trust);
+        if (options.Tls is not { } files)
+            return null;
+        ListenerTls tls = new(files, TimeProvider.System);
+        services.AddSingleton(tls);
+        services.AddHostedService(process => ActivatorUtilities.CreateInstance<CertificateWatch>(process, TimeProvider.System));
+        return tls;
     }
 
     private static string ServiceOf(ServerRoles roles) => (roles & ~(ServerRoles.Dashboard | ServerRoles.S3)) switch
@@ -171,70 +180,4 @@ public static class WalrusServer
             : options.DashboardPort ?? ServerOptions.DefaultDashboardPort;
         return $"{Environment.MachineName}:{port}";
     }
-}
-
-/// <summary>The first screen: addresses, a funded account, three lines to paste, and that it is ready.</summary>
-internal static class StartBanner
-{
-    private const int ShardsOfPublicNetworks = 1000;
-
-    public static void Print(TextWriter console, ServerOptions options, ServerProcess process, IServiceProvider services)
-    {
-        if (services.GetService<DashboardHost>()?.Url is { } dashboard)
-            console.WriteLine($"dashboard            {dashboard.ToString().TrimEnd('/')}");
-        if (process.Parts.Nodes is { Count: > 0 } nodes)
-            console.WriteLine($"storage nodes        {UrlOf(nodes[0])}{(nodes.Count > 1 ? $" … {UrlOf(nodes[^1])}" : "")}");
-        if (options.Dev && !ServerOwner.IsKnown)
-            console.WriteLine("development controls open to every local connection: behind a proxy, start with --dev false");
-        if (services.GetRequiredService<LedgerReplica>().Read(machine => ExplainNoChallenges(machine, options)) is { } reason)
-            console.WriteLine($"challenges           {reason}");
-        if (process.S3Obstacle is { } obstacle)
-            console.WriteLine($"s3                   off: {obstacle}");
-        if (process.Parts.S3 is { } s3)
-            PrintS3(console, options, s3, services);
-        if (process.Parts.Gateway is not null)
-            PrintGateway(console, options, process);
-        console.WriteLine("ready");
-    }
-
-    private static string? ExplainNoChallenges(LedgerMachine machine, ServerOptions options) =>
-        options.Dev && machine.ChallengeSettings.NeedsShortChallenges
-            ? "Storage challenges begin within two epochs, with smaller samples to fit these short ones."
-            : machine.ExplainNoChallenges();
-
-    private static void PrintS3(TextWriter console, ServerOptions options, S3Parts s3, IServiceProvider services)
-    {
-        (S3Host host, BlobAccount account) = (services.GetRequiredService<S3Host>(), services.GetRequiredService<BlobAccount>());
-        console.WriteLine($"s3                   {host.Url!.ToString().TrimEnd('/')}");
-
-        // Output that is redirected may be a log, which must not hold a key that outlives the process.
-        console.WriteLine(options is { Dev: true, S3Settings.RootKey: null } && (options.KeysFolder is null || !Console.IsOutputRedirected)
-            ? $"s3 key               export {string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"))}"
-            : $"s3 key               {(s3.EnvironmentFile is { } file ? $"in {file}; " : "")}`walrus s3 env` prints the exports");
-        string? key = options.ClusterSecret is not null ? "the cluster secret" : options.KeysFolder is { } keys ? Path.Combine(keys, "buckets.key") : null;
-        if (!s3.IsTemporary && !account.WasUsed && key is not null)
-            console.WriteLine($"s3 backup            keep a copy of {key}: no bucket can be read without it");
-        if (!options.Dev && account.Balance == 0)
-            console.WriteLine($"s3 account           has no WAL yet: {account.FundingCommand}");
-    }
-
-    private static void PrintGateway(TextWriter console, ServerOptions options, ServerProcess process)
-    {
-        string gateway = $"http://{options.Bind}:{options.GatewayPort}", token = options.Tokens is null ? "" : "-H \"Authorization: Bearer $TOKEN\" ";
-        console.WriteLine($"publisher, aggregator {gateway}");
-        console.WriteLine($"ledger               {gateway}/v1/ledger/info");
-        if (process.Parts.Founding.Genesis is { Shards: not ShardsOfPublicNetworks and var shards })
-            console.WriteLine($"blob ids             of networks with {shards} shards; public ones have {ShardsOfPublicNetworks} (--shards {ShardsOfPublicNetworks})");
-        console.WriteLine($"data                 {options.DataFolder ?? "in memory, gone with this process"}");
-        if (process.Development is { } account)
-            console.WriteLine($"development account  {account.Address}{(account.KeyFile is { } file ? $", key in {file}" : "")}");
-        console.WriteLine();
-        console.WriteLine("try:");
-        console.WriteLine($"  echo hello, walrus > hello.txt && curl -T hello.txt {token}'{gateway}/v1/blobs?epochs=5'");
-        console.WriteLine($"  curl {gateway}/v1/blobs/<the blobId printed above>");
-        console.WriteLine(options.Dev ? $"  curl -X POST {gateway}/dev/v1/nodes/0/stop" : $"  curl {gateway}/v1/ledger/info");
-        console.WriteLine();
-    }
-
-    private static string UrlOf(HostedNode node) => node.Node.Url.ToString().TrimEnd('/');
 }

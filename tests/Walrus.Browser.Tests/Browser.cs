@@ -38,6 +38,8 @@ public sealed class Browser : IAsyncLifetime
         IBrowserContext context = await _browser!.NewContextAsync(new()
         {
             BaseURL = address.ToString(),
+            // Tests have an authority of their own.
+            IgnoreHTTPSErrors = address.Scheme == Uri.UriSchemeHttps,
             ColorScheme = scheme,
             ViewportSize = new() { Width = width, Height = height },
             ReducedMotion = ReducedMotion.Reduce,

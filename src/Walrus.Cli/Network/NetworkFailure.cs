@@ -14,8 +14,7 @@ internal static class NetworkFailure
 {
     private const string NotReached = "Is the network running? `walrus up` starts one on this machine. Choose another gateway with --url or WALRUS_URL.";
 
-    /// <summary>The advice after a failed TLS handshake.</summary>
-    public const string CheckCertificate = "Use https:// only with a server that has a certificate, and use a host name that is in it. "
+    private const string CheckCertificate = "Use https:// only with a server that has a certificate, and use a host name that is in it. "
         + "To trust a private authority, name its PEM file in SSL_CERT_FILE (Linux) or add it to the system's trust store.";
 
     /// <summary>The failure that an exception means, or null if the network has nothing to do with it.</summary>
@@ -26,8 +25,7 @@ internal static class NetworkFailure
         WalrusException { InnerException: { } cause } when Explain(cause) is { } explained => explained,
         WalrusException failed => new(failed.Message, failed.IsTransient ? "`walrus health` shows which storage nodes are down." : "Check the arguments of the command."),
         LedgerApiException { Reason: LedgerApiException.NotAGateway } other => new(other.Message, "Name the gateway with --url or WALRUS_URL."),
-        LedgerApiException or GatewayUnreachableException when exception.GetBaseException() is AuthenticationException =>
-            new(exception.Message, CheckCertificate),
+        LedgerApiException or GatewayUnreachableException when AdviseOnTls(exception) is { } advice => new(exception.Message, advice),
         LedgerApiException { Code: null } silent => new(silent.Message, NotReached),
         LedgerApiException { Reason: { } reason } refused => LedgerFailure.Find(reason) ?? new($"{refused.Message} ({reason})", "Nothing was spent. Check the options of the command, or try again later."),
         LedgerApiException refused => new(refused.Message, "Nothing was spent. Check the options of the command, or try again later."),
@@ -42,6 +40,9 @@ internal static class NetworkFailure
         ReadPaymentException failed => new(failed.Message, "Deposits that were not spent stay in the read balance: `walrus read-balance show`."),
         _ => null,
     };
+
+    /// <summary>The advice after a failed TLS handshake; null for other failures.</summary>
+    public static string? AdviseOnTls(Exception failure) => failure.GetBaseException() is AuthenticationException ? CheckCertificate : null;
 
     /// <summary>The failure that an exception means, of the network or of this machine; null if it is a fault of this program.</summary>
     public static CommandFailedException? ExplainAny(Exception exception) =>

@@ -136,7 +136,7 @@ internal static class S3Command
             }
             catch (S3ClientException failure)
             {
-                throw new CommandFailedException(failure.Message, NextAfter(failure.Code));
+                throw new CommandFailedException(failure.Message, NetworkFailure.AdviseOnTls(failure) ?? NextAfter(failure.Code));
             }
         });
 

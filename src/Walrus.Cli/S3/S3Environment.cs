@@ -45,7 +45,15 @@ internal sealed class S3Environment
 
         // Older versions of rclone would ask for private objects, which a public bucket refuses.
         ("RCLONE_CONFIG_WALRUS_ACL", "bucket-owner-full-control"),
+        .. TrustedAuthorities,
     ];
+
+    // walrus and the tools written in Go read SSL_CERT_FILE.
+    // The AWS command and boto3 read this one; AWS_CA_BUNDLE breaks older rclones.
+    private (string, string)[] TrustedAuthorities =>
+        _endpoint.Scheme == Uri.UriSchemeHttps && Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { Length: > 0 } file
+            ? [("REQUESTS_CA_BUNDLE", Path.GetFullPath(file))]
+            : [];
 
     public static Uri? FindEndpoint(string text) => NetworkOptions.Find(text) is { PathAndQuery: "/", UserInfo: "", Fragment: "" } url ? url : null;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Http;
@@ -72,7 +73,9 @@ internal sealed class S3Locator
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
-            throw new CommandFailedException($"The connection to the gateway at {gateway} failed: {broken.GetBaseException().Message.TrimEnd('.')}.", Choices);
+            throw new CommandFailedException(
+                $"The connection to the gateway at {gateway} failed: {broken.GetBaseException().Message.TrimEnd('.')}.",
+                NetworkFailure.AdviseOnTls(broken) ?? Choices);
         }
     }
 }

@@ -87,7 +87,8 @@ public sealed class LedgerClient(HttpClient http)
         try
         {
             HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
-            string? sign = FindSignOfOtherServer(request, answer);
+            answer.RequestMessage ??= request;
+            string? sign = FindSignOfOtherServer(answer);
             if (sign is null && answer.IsSuccessStatusCode)
                 return answer;
             using (answer)
@@ -104,9 +105,9 @@ public sealed class LedgerClient(HttpClient http)
     }
 
     /// <summary>A gateway explains every 404 in JSON or plain text, and its ledger API sends neither XML nor web pages.</summary>
-    private static string? FindSignOfOtherServer(HttpRequestMessage request, HttpResponseMessage answer)
+    internal static string? FindSignOfOtherServer(HttpResponseMessage answer)
     {
-        bool asksForInfo = request.RequestUri?.OriginalString.EndsWith(InfoPath, StringComparison.Ordinal) == true;
+        bool asksForInfo = answer.RequestMessage?.RequestUri?.OriginalString.EndsWith(InfoPath, StringComparison.Ordinal) == true;
         return ((int)answer.StatusCode, answer.Content.Headers.ContentType?.MediaType) switch
         {
             ( < 500, "application/xml") => "it answers like an S3 server",

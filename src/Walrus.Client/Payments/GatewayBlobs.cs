@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using Walrus.Client.Buffers;
 using Walrus.Client.Http;
+using Walrus.Client.Ledger;
 using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Encoding;
@@ -82,8 +83,14 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         }
     }
 
-    private static BlobRefusedException Refusal(BlobId blob, HttpResponseMessage answer, ErrorEnvelope? envelope) =>
-        new(blob, envelope is null ? $"HTTP status {(int)answer.StatusCode}" : $"{envelope.Message} ({envelope.Reason})") { Code = envelope?.Reason };
+    private BlobRefusedException Refusal(BlobId blob, HttpResponseMessage answer, ErrorEnvelope? envelope)
+    {
+        if (envelope is not null)
+            return new(blob, $"{envelope.Message} ({envelope.Reason})") { Code = envelope.Reason };
+        string status = $"HTTP status {(int)answer.StatusCode}";
+        bool isOther = LedgerClient.FindSignOfOtherServer(answer) is not null;
+        return new(blob, isOther ? $"{status}; {http.BaseAddress} is not a Walrus gateway" : status);
+    }
 
     private async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {

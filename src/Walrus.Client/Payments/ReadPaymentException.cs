@@ -1,3 +1,4 @@
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Payments;
@@ -7,7 +8,7 @@ public class ReadPaymentException(string message, Exception? inner = null) : Exc
 
 /// <summary>The gateway cannot be reached.</summary>
 public sealed class GatewayUnreachableException(Uri? gateway, Exception inner)
-    : ReadPaymentException($"The gateway at {gateway} cannot be reached: {inner.Message}", inner);
+    : ReadPaymentException($"The gateway at {gateway} cannot be reached: {ConnectionFailure.Describe(inner)}", inner);
 
 /// <summary>The gateway does not give a blob, whether it is paid for or not.</summary>
 /// <param name="blob">The blob.</param>

@@ -46,3 +46,11 @@ lost.addEventListener('components-reconnect-state-changed', async event => {
   }
   location.reload();
 });
+
+// When the session has ended, no connection will succeed. Loading the page again leads to the sign-in page.
+lost.addEventListener('components-reconnect-state-changed', async event => {
+  if (event.detail.state !== 'retrying' || !document.querySelector('form[action="sign-out"]')) return;
+  try {
+    if ((await fetch('_blazor/initializers', { cache: 'no-store' })).status === 401) location.reload();
+  } catch { /* The server is away. */ }
+});

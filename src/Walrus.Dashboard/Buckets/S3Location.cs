@@ -8,6 +8,9 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
     /// <summary>Finds the S3 of this process, which starts after the dashboard; null if the process has none.</summary>
     public Func<Uri?>? FindLocal { get; init; }
 
+    /// <summary>Makes a handler accept the certificate of this process's S3; null without TLS.</summary>
+    public Action<SocketsHttpHandler>? TrustLocal { get; init; }
+
     public Uri? Endpoint => FindLocal is null ? PublicUrl : FindLocal();
 
     /// <summary>The reason why there is no endpoint.</summary>
@@ -15,11 +18,21 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
         : Obstacle is not null ? $"S3 is off: {Obstacle.TrimEnd('.')}."
         : "This process does not serve S3. Add s3 to its --roles, or name the server that does with --s3-url.";
 
+    /// <summary>A handler for the dashboard's own calls to the endpoint.</summary>
+    public SocketsHttpHandler CreateHandler()
+    {
+        bool isRemote = FindLocal is null && Endpoint is { IsLoopback: false };
+        SocketsHttpHandler handler = new() { AllowAutoRedirect = false, UseCookies = false, UseProxy = isRemote };
+        if (FindLocal is not null)
+            TrustLocal?.Invoke(handler);
+        return handler;
+    }
+
     /// <summary>The address for a browser that reached the dashboard at <paramref name="dashboard"/>.</summary>
     public Uri? ForBrowser(string dashboard) => PublicUrl
         ?? (Endpoint is { } local && Uri.TryCreate(dashboard, UriKind.Absolute, out Uri? page) ? new UriBuilder(local) { Host = page.Host }.Uri : null);
 
     /// <summary>The same for a content security policy. A page that loads while S3 starts cannot know its port yet.</summary>
     public string? PolicySource(string dashboard) => ForBrowser(dashboard)?.GetLeftPart(UriPartial.Authority)
-        ?? (FindLocal is not null && Uri.TryCreate(dashboard, UriKind.Absolute, out Uri? page) ? $"http://{page.Host}:*" : null);
+        ?? (FindLocal is not null && Uri.TryCreate(dashboard, UriKind.Absolute, out Uri? page) ? $"{page.Scheme}://{page.Host}:*" : null);
 }

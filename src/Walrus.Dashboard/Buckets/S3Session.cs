@@ -13,7 +13,7 @@ internal sealed class S3Session(DashboardOptions options, NavigationManager navi
 {
     private const string Entry = "s3-key";
 
-    private readonly SocketsHttpHandler _network = new() { AllowAutoRedirect = false, UseCookies = false, UseProxy = options.S3.Endpoint is { IsLoopback: false } && options.S3.FindLocal is null };
+    private readonly SocketsHttpHandler _network = options.S3.CreateHandler();
     private (S3Client Client, S3StatusBody Status)? _user;
 
     public bool IsSignedIn => _user is not null;

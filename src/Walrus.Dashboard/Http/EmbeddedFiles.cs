@@ -36,7 +36,7 @@ public static class EmbeddedFiles
                 return Results.Bytes(file.Content, file.ContentType);
             http.Response.Headers.ContentEncoding = "br";
             return Results.Bytes(file.Packed, file.ContentType);
-        });
+        }).AllowAnonymous();
 
     private sealed class EmbeddedFile
     {

@@ -19,7 +19,8 @@ internal static class SecurityHeaders
         string?[] parts = [Policy, options.GatewayUrl(page) is { } gateway ? new Uri(gateway).GetLeftPart(UriPartial.Authority) : null, options.S3.PolicySource(page)];
         headers.ContentSecurityPolicy = string.Join(' ', parts.OfType<string>());
         headers.XContentTypeOptions = "nosniff";
-        headers["Referrer-Policy"] = "no-referrer";
+        // With no-referrer, the forms for signing in and out would not name their origin.
+        headers["Referrer-Policy"] = options.SignIn is null ? "no-referrer" : "same-origin";
         return next(http);
     });
 }

@@ -6,19 +6,23 @@ using Walrus.Gateway.Publishing;
 
 namespace Walrus.Gateway.Resuming;
 
+/// <summary>Makes a handler accept the certificates of the cluster's other gateways.</summary>
+internal delegate void TrustGateways(SocketsHttpHandler handler);
+
 /// <summary>
 /// Hands a request to the gateway that has the upload: its bytes rest where its first part was sent, and a load balancer may send the others anywhere.
 /// </summary>
 /// <param name="self">The name of this gateway.</param>
 /// <param name="find">Finds the others.</param>
 /// <param name="intake">Takes in the parts that pass through.</param>
-internal sealed class UploadForwarder(string self, FindGateway find, UploadIntake intake) : IDisposable
+/// <param name="trust">Null to trust the system's authorities.</param>
+internal sealed class UploadForwarder(string self, FindGateway find, UploadIntake intake, TrustGateways? trust = null) : IDisposable
 {
     private const string Prefix = "Upload-";
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
     private static readonly string[] Passed = ["Cache-Control", "Content-Length", "Content-Type", "Retry-After"];
 
-    private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false, ConnectTimeout = ConnectTimeout });
+    private readonly HttpMessageInvoker _http = new(CreateHandler(trust));
 
     /// <summary>Has the gateway that has the upload answer; false when no other can have it.</summary>
     public async Task<bool> TryAnswerAsync(HttpContext http, string upload, UploadBody body)
@@ -44,6 +48,13 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
     }
 
     public void Dispose() => _http.Dispose();
+
+    private static SocketsHttpHandler CreateHandler(TrustGateways? trust)
+    {
+        SocketsHttpHandler handler = new() { UseProxy = false, AllowAutoRedirect = false, UseCookies = false, ConnectTimeout = ConnectTimeout };
+        trust?.Invoke(handler);
+        return handler;
+    }
 
     private async Task PassAsync(HttpContext http, Uri upload, UploadBody body)
     {

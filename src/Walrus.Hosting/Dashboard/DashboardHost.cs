@@ -2,8 +2,6 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -14,6 +12,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
+using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.ServiceDefaults;
 
@@ -24,6 +23,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
 {
     private const long MaxBodySize = 1 << 20;
 
+    private readonly ListenerTls? _tls = services.GetService<ListenerTls>();
     private WebApplication? _application;
     private Task<WebApplication>? _prepared;
 
@@ -47,8 +47,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
             _application = await ListenAsync(Build(new IPEndPoint(parts.Endpoint.Address, port: 0)), cancellationToken);
         }
 
-        string address = _application.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single();
-        Url = parts.PublicUrl ?? new Uri(address);
+        Url = parts.PublicUrl ?? Listeners.UrlOf(parts.Endpoint.Address, new Uri(_application.Urls.Single()).Port, _tls);
     }
 
     /// <inheritdoc/>
@@ -76,14 +75,18 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         builder.Services.AddWalrusDashboard(services, parts.Options with
         {
             GatewayPort = parts.GatewayPort,
-            S3 = parts.Options.S3 with { FindLocal = services.GetService<S3Host>() is { } s3 ? () => s3.LocalUrl : null },
+            S3 = parts.Options.S3 with
+            {
+                FindLocal = services.GetService<S3Host>() is { } s3 ? () => s3.LocalUrl : null,
+                TrustLocal = _tls is null ? null : InternalTls.Pin(_tls.Internal.Fingerprint.Equals),
+            },
             IsDevelopment = services.GetRequiredService<DevelopmentMode>().IsOn,
             BasePath = parts.PublicUrl is { } url ? $"{url.AbsolutePath.TrimEnd('/')}/" : "/",
         });
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.MaxRequestBodySize = MaxBodySize;
-            kestrel.ListenOnSocket(endpoint);
+            kestrel.ListenOnSocket(endpoint, _tls is null ? null : _tls.Use);
         });
         WebApplication application = builder.Build();
         IEndpointRouteBuilder routes = application.MapDefaultEndpoints().MapWalrusDashboard();

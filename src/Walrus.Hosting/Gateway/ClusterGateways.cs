@@ -2,34 +2,49 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Walrus.Gateway.Resuming;
+using Walrus.Hosting.Tls;
 
 namespace Walrus.Hosting.Gateway;
 
-/// <summary>Finds the gateways of a cluster: each process puts its gateway's name and address into its silo's metadata.</summary>
+/// <summary>
+/// Finds the gateways of a cluster. Each process puts its gateway's name and address into its silo's metadata, and with TLS the fingerprint
+/// of its <see cref="InternalTls"/>.
+/// </summary>
 internal static class ClusterGateways
 {
     /// <summary>Key of the metadata.</summary>
     public const string MetadataKey = "gateway";
 
     /// <summary>The metadata value for a gateway.</summary>
-    public static string Describe(string spoolFolder, IPEndPoint endpoint) => $"{GatewayName.Of(spoolFolder)} {endpoint}";
+    public static string Describe(string spoolFolder, IPEndPoint endpoint, string? fingerprint = null) =>
+        $"{GatewayName.Of(spoolFolder)} {endpoint} {fingerprint}".TrimEnd();
 
     /// <summary>Finds the gateways of the silos that are active.</summary>
-    public static FindGateway Among(IServiceProvider services)
-    {
-        ISiloStatusOracle silos = services.GetRequiredService<ISiloStatusOracle>();
-        ISiloMetadataCache metadata = services.GetRequiredService<ISiloMetadataCache>();
-        return name => silos.GetApproximateSiloStatuses(onlyActive: true).Keys
-            .Select(silo => metadata.GetSiloMetadata(silo).Metadata.TryGetValue(MetadataKey, out string? gateway) ? Find(name, gateway, silo.Endpoint.Address) : null)
-            .FirstOrDefault(static found => found is not null);
-    }
+    public static FindGateway Among(IServiceProvider services) => name =>
+        Active(services).Select(found => Find(name, found.Gateway, found.Silo)).FirstOrDefault(static url => url is not null);
+
+    /// <summary>Trusts the certificates of those gateways, and no other.</summary>
+    public static TrustGateways Trust(IServiceProvider services) =>
+        new(InternalTls.Pin(shown => Active(services).Any(found => found.Gateway.Split(' ') is [_, _, string known] && known == shown)));
 
     /// <summary>Where the gateway of a silo listens, if it has this name. One that listens on every address is reached where its silo is.</summary>
     internal static Uri? Find(string name, string gateway, IPAddress silo)
     {
-        if (gateway.Split(' ') is not [string known, string address] || known != name || !IPEndPoint.TryParse(address, out IPEndPoint? endpoint))
+        if (gateway.Split(' ') is not [string known, string address, .. var fingerprint] || known != name)
+            return null;
+        if (!IPEndPoint.TryParse(address, out IPEndPoint? endpoint))
             return null;
         bool isEvery = endpoint.Address.Equals(IPAddress.Any) || endpoint.Address.Equals(IPAddress.IPv6Any);
-        return new Uri($"http://{(isEvery ? new IPEndPoint(silo, endpoint.Port) : endpoint)}");
+        return new Uri($"{(fingerprint is [] ? "http" : "https")}://{(isEvery ? new IPEndPoint(silo, endpoint.Port) : endpoint)}");
+    }
+
+    private static IEnumerable<(string Gateway, IPAddress Silo)> Active(IServiceProvider services)
+    {
+        ISiloMetadataCache metadata = services.GetRequiredService<ISiloMetadataCache>();
+        foreach (SiloAddress silo in services.GetRequiredService<ISiloStatusOracle>().GetApproximateSiloStatuses(onlyActive: true).Keys)
+        {
+            if (metadata.GetSiloMetadata(silo).Metadata.TryGetValue(MetadataKey, out string? gateway))
+                yield return (gateway, silo.Endpoint.Address);
+        }
     }
 }

@@ -14,6 +14,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
+using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.ServiceDefaults;
 
@@ -26,7 +27,7 @@ public interface IGatewayListener
     void Configure(IWebHostBuilder web);
 }
 
-/// <summary>The gateway on a socket, cleartext HTTP/1.1 (HTTP API 3).</summary>
+/// <summary>The gateway on a socket.</summary>
 public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListener
 {
     // What the ledger API takes is far shorter; uploads have a limit of their own.
@@ -39,6 +40,9 @@ public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListene
     // keeps for a connection may take at this rate.
     private static readonly MinDataRate Answers = new(bytesPerSecond: 240, gracePeriod: TimeSpan.FromMinutes(1));
 
+    /// <summary>Null for cleartext.</summary>
+    internal ListenerTls? Tls { get; init; }
+
     /// <inheritdoc/>
     public void Configure(IWebHostBuilder web) => web.ConfigureKestrel(kestrel =>
     {
@@ -49,7 +53,7 @@ public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListene
         kestrel.ResponseHeaderEncodingSelector = static _ => Encoding.UTF8;
         // An upload may be slow or pause; how long is an option.
         kestrel.Limits.MinRequestBodyDataRate = null;
-        kestrel.ListenOnSocket(endpoint);
+        kestrel.ListenOnSocket(endpoint, Tls is null ? null : Tls.Use);
     });
 }
 

@@ -38,6 +38,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             NodeBasePort = Get(OptionTable.NodeBasePort),
             NodePort = Get(OptionTable.NodePort),
             Bind = bind,
+            Tls = new AccessOptions(configuration).ReadTls(roles),
             IsBindGiven = Get(OptionTable.Bind) is not null,
             ClusterSecret = secret,
             ClusterAddress = secret is null ? null : ReadClusterAddress(),
@@ -93,6 +94,7 @@ internal sealed class OptionParser(IConfiguration configuration)
     private DashboardOptions ReadDashboard(ServerRoles roles, GatewaySettings gateway) => new(GatewayPort: null)
     {
         Gateway = Get(OptionTable.GatewayUrl),
+        SignIn = new AccessOptions(configuration).ReadSignIn(),
         // A gateway in another process may require tokens.
         TakesToken = gateway.Tokens is not null || !roles.HasFlag(ServerRoles.Gateway),
     };

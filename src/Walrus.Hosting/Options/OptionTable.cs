@@ -1,6 +1,7 @@
 using System.Net;
 using Walrus.Client.Founding;
 using Walrus.Core.Parameters;
+using Walrus.Dashboard.SignIn;
 using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Payments;
@@ -32,6 +33,10 @@ internal static class OptionTable
     private static readonly ValueFormat<ClusterSecret?> Secret =
         new(Client.Founding.ClusterSecret.Expected, Client.Founding.ClusterSecret.TryParse) { IsSecret = true };
 
+    private static readonly ValueFormat<string?> SignInSecret = (Text with { IsSecret = true }).Where(
+        $"one line of at least {SignInOptions.MinSecretLength} characters",
+        static text => text.Length >= SignInOptions.MinSecretLength && !text.Any(char.IsControl));
+
     public static IReadOnlyList<ServerOption> All => Declared;
 
     // The process
@@ -53,6 +58,10 @@ internal static class OptionTable
         "seed", WholeNumber, "random", "seeds the keys of a development network, so that a run can be repeated");
     public static readonly TypedOption<bool?> Dev = Optional(
         "dev", Flag, "on for loopback and all roles", "funded development account, faucet, fault and clock controls").AsGuard();
+    public static readonly TypedOption<string?> TlsCert = Optional(
+        "tls-cert", FilePath, "none: cleartext",
+        "PEM file with the certificate and its chain, for gateway, S3 and dashboard; reloaded when it changes").AsGuard();
+    public static readonly TypedOption<string?> TlsKey = Optional("tls-key", FilePath, "none", "PEM file with its private key").AsGuard();
 
     // The network and its ledger
 
@@ -166,6 +175,22 @@ internal static class OptionTable
         "dashboard-url", Url, "from bind and port", "URL at which browsers reach the dashboard behind a proxy; it may have a path");
     public static readonly TypedOption<Uri?> GatewayUrl = Optional(
         "gateway-url", Url, "the dashboard's host and the gateway's port", "URL at which browsers reach the gateway behind a proxy");
+    public static readonly TypedOption<bool?> DashboardSignIn = Optional(
+        "dashboard-sign-in", Flag, "on with a token or OpenID Connect", "viewers must sign in; by itself, it prints a login link").AsGuard();
+    public static readonly TypedOption<string?> DashboardToken = Optional(
+        "dashboard-token", SignInSecret, "a new one at each start", "token for signing in; set Walrus__DashboardToken").AsGuard();
+    public static readonly TypedOption<Uri?> OidcAuthority = Optional(
+        "oidc-authority", Url.Where("an https URL, or http on loopback", static url => url.Scheme == "https" || url.IsLoopback), "none",
+        "issuer URL of the OpenID Connect provider at which viewers sign in").AsGuard();
+    public static readonly TypedOption<string?> OidcClientId = Optional(
+        "oidc-client-id", Text, "none", "the dashboard's client id at the provider").AsGuard();
+    public static readonly TypedOption<string?> OidcClientSecret = Optional(
+        "oidc-client-secret", SignInSecret, "none", "the dashboard's client secret; set Walrus__OidcClientSecret").AsGuard();
+    public static readonly TypedOption<IReadOnlyList<string>?> OidcAllow = Optional(
+        "oidc-allow", CommaList.Where("a comma list of claim=value", static rules => rules.Count > 0 && rules.All(IsClaimRule)), "none",
+        "claims of which a viewer needs one, such as groups=ops; sub=* admits every account of the provider").AsGuard();
+    public static readonly TypedOption<IReadOnlyList<string>> OidcScopes = Add<IReadOnlyList<string>>(
+        "oidc-scopes", CommaList, ["profile", "email"], "scopes to request besides openid");
 
     // S3
 
@@ -214,6 +239,8 @@ internal static class OptionTable
     }
 
     private static string ShowRoles(ServerRoles? roles) => $"{roles}".ToLowerInvariant();
+
+    private static bool IsClaimRule(string rule) => rule.Split('=', 2, StringSplitOptions.TrimEntries) is [not "", not ""];
 
     private static bool IsHostName(string name) => Uri.CheckHostName(name) == UriHostNameType.Dns;
 

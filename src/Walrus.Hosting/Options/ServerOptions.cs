@@ -5,6 +5,7 @@ using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Hosting.Nodes;
+using Walrus.Hosting.Tls;
 using Walrus.Node;
 using Walrus.S3;
 
@@ -107,6 +108,9 @@ public sealed record ServerOptions
 
     /// <summary>Address of all listeners.</summary>
     public required IPAddress Bind { get; init; }
+
+    /// <summary>The certificate of the gateway, S3 and the dashboard; null for cleartext.</summary>
+    internal PemFiles? Tls { get; init; }
 
     /// <summary>Name of the one storage node of this process; null when <see cref="NodeIndex"/> names it, or when it hosts all of them.</summary>
     public required string? NodeName { get; init; }

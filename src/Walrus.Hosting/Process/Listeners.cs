@@ -1,17 +1,26 @@
 using System.Net;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Tls;
 
 namespace Walrus.Hosting.Process;
 
 /// <summary>Where the roles of a process listen.</summary>
 internal sealed class Listeners(ServerOptions options)
 {
+    /// <summary>An address at which this machine reaches a listener. Clients cannot dial the wildcards 0.0.0.0 and [::].</summary>
+    public static IPAddress Reachable(IPAddress bind) => bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
+
+    /// <summary>The URL to give to users of a listener.</summary>
+    public static Uri UrlOf(IPAddress bind, int port, ListenerTls? tls) => tls is null
+        ? new Uri($"http://{new IPEndPoint(Reachable(bind), port)}")
+        : new UriBuilder(Uri.UriSchemeHttps, tls.HostFor(Reachable(bind)), port).Uri;
+
     public IPEndPoint Dashboard => new(options.Bind, options.DashboardPort ?? ServerOptions.DefaultDashboardPort);
 
     public IPEndPoint Node(int index) => new(options.Bind, options.NodePort ?? options.NodeBasePort + index);
 
     /// <summary>The URL of a node whose operator gave none.</summary>
-    public Uri DefaultNodeUrl(int index) => new($"http://{Node(index)}");
+    public Uri DefaultNodeUrl(int index) => UrlOf(options.Bind, Node(index).Port, tls: null);
 
     /// <summary>The URL of a node in a network that this process founds.</summary>
     public Uri NodeUrl(int index) => options.PublicUrl is { } own && index == options.NodeIndex ? own : DefaultNodeUrl(index);

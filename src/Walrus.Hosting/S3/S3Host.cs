@@ -15,6 +15,7 @@ using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.S3.Protocol;
 using Walrus.S3.Protocol.Endpoints;
@@ -30,7 +31,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     public Uri? LocalUrl { get; private set; }
 
     /// <summary>The address for clients.</summary>
-    public Uri? Url => parts.PublicUrl ?? LocalUrl;
+    public Uri? Url { get; private set; } = parts.PublicUrl;
 
     /// <summary>The variables that SDKs and tools read.</summary>
     public IReadOnlyList<(string Name, string Value)> Variables =>
@@ -56,8 +57,9 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
             await (_application = Build(new IPEndPoint(endpoint.Address, port: 0))).StartAsync(cancellationToken);
         }
 
-        bool isEveryAddress = endpoint.Address.Equals(IPAddress.Any) || endpoint.Address.Equals(IPAddress.IPv6Any);
-        LocalUrl = new Uri($"http://{new IPEndPoint(isEveryAddress ? IPAddress.Loopback : endpoint.Address, new Uri(_application.Urls.Single()).Port)}");
+        Uri listening = new(_application.Urls.Single());
+        LocalUrl = new Uri($"{listening.Scheme}://{new IPEndPoint(Listeners.Reachable(endpoint.Address), listening.Port)}");
+        Url = parts.PublicUrl ?? Listeners.UrlOf(endpoint.Address, listening.Port, services.GetService<ListenerTls>());
         if (parts.EnvironmentFile is { } file)
             await WriteEnvironmentAsync(file);
     }
@@ -100,7 +102,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         builder.Services.AddSingleton(services.GetRequiredService<IMeterFactory>());
         builder.WebHost.UseKestrelCore();
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
-        new SocketGatewayListener(endpoint).Configure(builder.WebHost);
+        new SocketGatewayListener(endpoint) { Tls = services.GetService<ListenerTls>() }.Configure(builder.WebHost);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.MaxConcurrentConnections = parts.Options.Gateway.Limits.Connections;

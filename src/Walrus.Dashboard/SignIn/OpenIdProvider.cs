@@ -1,0 +1,141 @@
+using System.Security.Claims;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.OpenIdConnect;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Walrus.Client.Text;
+using Walrus.Grains.Health;
+
+namespace Walrus.Dashboard.SignIn;
+
+/// <summary>Signs viewers in at an OpenID Connect provider, with ASP.NET Core's handler: the code flow with PKCE.</summary>
+internal sealed partial class OpenIdProvider(
+    OpenIdSignIn options, IOptionsMonitor<OpenIdConnectOptions> handlers, HealthBoard health, ILogger<OpenIdProvider> logger) : BackgroundService
+{
+    private const string Scheme = OpenIdConnectDefaults.AuthenticationScheme;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly Problem Unreachable = new("sign_in_provider_unreachable");
+
+    public static void AddTo(AuthenticationBuilder authentication, IServiceProvider process, OpenIdSignIn options)
+    {
+        IServiceCollection services = authentication.AddOpenIdConnect().Services;
+        services.AddOptions<OpenIdConnectOptions>(Scheme).Configure<SessionKeys>((handler, keys) => Configure(handler, keys, options));
+        services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<OpenIdProvider>(viewer, options, process.GetRequiredService<HealthBoard>()));
+        services.AddHostedService(static viewer => viewer.GetRequiredService<OpenIdProvider>());
+    }
+
+    /// <summary>Sends the browser to the provider, which sends it back to <paramref name="target"/>.</summary>
+    public async Task ChallengeAsync(HttpContext http, string target)
+    {
+        try
+        {
+            await http.ChallengeAsync(Scheme, new AuthenticationProperties { RedirectUri = target, IsPersistent = true });
+        }
+        catch (Exception failure) when (!http.RequestAborted.IsCancellationRequested)
+        {
+            Fail(http, failure, target);
+        }
+    }
+
+    /// <summary>Fetches the provider's configuration at the start, so that a wrong URL shows before the first viewer comes.</summary>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (await DiscoverAsync(stoppingToken) is { } reason)
+        {
+            health.Report(Unreachable, $"The OpenID provider {options.Authority} cannot be used: {reason} Check --oidc-authority.");
+            await Task.Delay(Timeout, stoppingToken);
+        }
+
+        health.Report(Unreachable, null);
+    }
+
+    private static void Configure(OpenIdConnectOptions handler, SessionKeys keys, OpenIdSignIn options)
+    {
+        (handler.Authority, handler.ClientId, handler.ClientSecret) = (options.Authority.AbsoluteUri, options.ClientId, options.ClientSecret);
+        handler.RequireHttpsMetadata = !options.Authority.IsLoopback;
+        handler.BackchannelTimeout = Timeout;
+        handler.DataProtectionProvider = keys.Provider;
+
+        // The default, a cross-site POST, needs cookies that browsers send only over HTTPS.
+        (handler.ResponseType, handler.ResponseMode) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query);
+        SignInGate.Restrict(handler.CorrelationCookie, options);
+        SignInGate.Restrict(handler.NonceCookie, options);
+        // Sessions are not tied to the provider's, so a link to these paths must not end one.
+        handler.RemoteSignOutPath = handler.SignedOutCallbackPath = PathString.Empty;
+
+        handler.Scope.Clear();
+        foreach (string scope in options.Scopes.Prepend(OpenIdConnectScope.OpenId).Distinct())
+            handler.Scope.Add(scope);
+        (handler.MapInboundClaims, handler.GetClaimsFromUserInfoEndpoint) = (false, true);
+        handler.ClaimActions.Clear();
+        foreach (string claim in options.Allowed.Select(static rule => rule.Claim).Append("email_verified").Distinct())
+            handler.ClaimActions.MapJsonKey(claim, claim);
+
+        handler.Events.OnRedirectToIdentityProvider = static redirect => Of(redirect.HttpContext).UsePublicUrl(redirect);
+        handler.Events.OnTicketReceived = static ticket => Of(ticket.HttpContext).Admit(ticket);
+        handler.Events.OnRemoteFailure = static failed =>
+        {
+            Of(failed.HttpContext).Fail(failed.HttpContext, failed.Failure!, failed.Properties?.RedirectUri);
+            failed.HandleResponse();
+            return Task.CompletedTask;
+        };
+    }
+
+    private static OpenIdProvider Of(HttpContext http) => http.RequestServices.GetRequiredService<OpenIdProvider>();
+
+    private Task UsePublicUrl(RedirectContext redirect)
+    {
+        if (options.PublicUrl is { } url)
+            redirect.ProtocolMessage.RedirectUri = $"{url.GetLeftPart(UriPartial.Path).TrimEnd('/')}{redirect.Options.CallbackPath}";
+        return Task.CompletedTask;
+    }
+
+    private Task Admit(TicketReceivedContext ticket)
+    {
+        ClaimsPrincipal user = ticket.Principal!;
+        if (options.Admits(user))
+        {
+            ticket.Principal = SignInGate.CreateSession();
+            return Task.CompletedTask;
+        }
+
+        string claims = string.Join(", ", user.Claims.Select(static claim => claim.Type).Distinct());
+        Log.Refused(logger, $"{user.FindFirstValue("sub")}".Visible(), claims.Visible());
+        SignInGate.ShowPage(ticket.HttpContext, ticket.ReturnUri, SignInError.NotAllowed);
+        ticket.HandleResponse();
+        return Task.CompletedTask;
+    }
+
+    private void Fail(HttpContext http, Exception failure, string? target)
+    {
+        Log.Failed(logger, failure.GetBaseException().Message.Visible());
+        SignInGate.ShowPage(http, target, SignInError.Failed);
+    }
+
+    private async Task<string?> DiscoverAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            OpenIdConnectConfiguration found = await handlers.Get(Scheme).ConfigurationManager!.GetConfigurationAsync(cancellationToken);
+            return string.IsNullOrEmpty(found.AuthorizationEndpoint) ? "its configuration has no authorization endpoint." : null;
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            return $"{failure.GetBaseException().Message.Visible().TrimEnd('.')}.";
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Warning, "Dashboard sign-in refused: no claim of user {User} matches --oidc-allow. The provider sent {Claims}.")]
+        public static partial void Refused(ILogger logger, string user, string claims);
+
+        [LoggerMessage(2, LogLevel.Warning, "Dashboard sign-in failed: {Reason}")]
+        public static partial void Failed(ILogger logger, string reason);
+    }
+}

@@ -1,0 +1,60 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Xml.Linq;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption.ConfigurationModel;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.Repositories;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Walrus.Dashboard.SignIn;
+
+/// <summary>
+/// The data protection key that seals session cookies. It derives from the sign-in secret, so sessions survive a restart and work at every
+/// dashboard with the same options, without shared storage.
+/// </summary>
+internal sealed class SessionKeys : IXmlRepository, IDisposable
+{
+    private readonly byte[] _material;
+    private readonly ServiceProvider _services;
+
+    public SessionKeys(SignInOptions options)
+    {
+        _material = Encoding.UTF8.GetBytes(options.KeyMaterial);
+        // Blazor's own key stays random: viewers know the token, and must not be able to forge the state of components.
+        ServiceCollection services = new();
+        services.AddDataProtection().SetApplicationName("walrus-dashboard").DisableAutomaticKeyGeneration();
+        services.Configure<KeyManagementOptions>(keys => keys.XmlRepository = this);
+        _services = services.BuildServiceProvider();
+    }
+
+    public IDataProtectionProvider Provider => _services.GetRequiredService<IDataProtectionProvider>();
+
+    /// <summary>Browsers share cookies between the ports of a host, so the dashboards of different networks need different names.</summary>
+    public string CookieName => $"walrus-session-{Convert.ToHexStringLower(Derive("cookie name", 4))}";
+
+    public IReadOnlyCollection<XElement> GetAllElements()
+    {
+        using Secret secret = new(Derive("session key", 64));
+        XmlSerializedDescriptorInfo key = new AuthenticatedEncryptorDescriptor(new AuthenticatedEncryptorConfiguration(), secret).ExportToXml();
+        return
+        [
+            new XElement(
+                "key",
+                new XAttribute("id", new Guid(Derive("key id", 16))),
+                new XAttribute("version", 1),
+                new XElement("creationDate", DateTimeOffset.UnixEpoch),
+                new XElement("activationDate", DateTimeOffset.UnixEpoch),
+                new XElement("expirationDate", DateTimeOffset.UnixEpoch.AddYears(1000)),
+                new XElement(
+                    "descriptor", new XAttribute("deserializerType", key.DeserializerType.AssemblyQualifiedName!), key.SerializedDescriptorElement)),
+        ];
+    }
+
+    public void StoreElement(XElement element, string friendlyName) => throw new NotSupportedException("The session key is derived.");
+
+    public void Dispose() => _services.Dispose();
+
+    private byte[] Derive(string purpose, int length) =>
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, _material, length, info: Encoding.UTF8.GetBytes($"walrus-dashboard/1/{purpose}"));
+}

@@ -1,0 +1,220 @@
+using System.Collections.Concurrent;
+using System.Security.Claims;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Extensions;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.ServiceDefaults;
+
+namespace Walrus.Dashboard.SignIn;
+
+/// <summary>
+/// Lets only signed-in viewers through. Everything is closed unless it is marked anonymous: the sign-in page, its assets, and the probes.
+/// </summary>
+internal sealed class SignInGate(SignInOptions options)
+{
+    private const string Cookies = CookieAuthenticationDefaults.AuthenticationScheme;
+    private const string SessionClaim = "session";
+
+    private static readonly TimeSpan SessionLength = TimeSpan.FromHours(12);
+    private static readonly PathString[] Probes = [DefaultEndpoints.Health, DefaultEndpoints.Alive, DefaultEndpoints.Metrics];
+
+    // Sessions that were signed out, until their cookies expire. Other tabs still send the cookie for a moment.
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _revoked = new();
+
+    private event Action<string>? SignedOut;
+
+    public static void AddTo(IServiceCollection services, IServiceProvider process, SignInOptions options)
+    {
+        services.AddSingleton(new SignInGate(options));
+        services.AddSingleton(_ => new SessionKeys(options));
+        AuthenticationBuilder authentication = services.AddAuthentication(Cookies).AddCookie();
+        services.AddOptions<CookieAuthenticationOptions>(Cookies).Configure<SessionKeys>((session, keys) =>
+        {
+            session.DataProtectionProvider = keys.Provider;
+            session.Cookie.Name = keys.CookieName;
+            (session.ExpireTimeSpan, session.SlidingExpiration) = (SessionLength, false);
+            Restrict(session.Cookie, options);
+        });
+        if (options is OpenIdSignIn openId)
+            OpenIdProvider.AddTo(authentication, process, openId);
+    }
+
+    /// <summary>Keeps a cookie from other sites, and from cleartext where viewers use TLS.</summary>
+    public static void Restrict(CookieBuilder cookie, SignInOptions options)
+    {
+        cookie.SameSite = SameSiteMode.Lax;
+        cookie.SecurePolicy = options.PublicUrl?.Scheme == Uri.UriSchemeHttps ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest;
+    }
+
+    /// <summary>A new session. It holds none of a provider's claims, which can outgrow a cookie.</summary>
+    public static ClaimsPrincipal CreateSession() => new(new ClaimsIdentity([new(SessionClaim, RandomNumberGenerator.GetHexString(32))], Cookies));
+
+    /// <summary>Sends the browser to the sign-in page.</summary>
+    public static void ShowPage(HttpContext http, string? target, SignInError? error = null)
+    {
+        QueryBuilder query = [];
+        if (target is not null)
+            query.Add("to", target);
+        if (error is not null)
+            query.Add("error", $"{error}");
+        http.Response.Redirect($"{http.Request.PathBase}/sign-in{query}");
+    }
+
+    /// <summary>Adds the gate and its routes. Call it after routing.</summary>
+    public void Use(WebApplication app)
+    {
+        app.UseAuthentication();
+        app.Use(GuardAsync);
+        RouteGroupBuilder open = app.MapGroup("").AllowAnonymous();
+        open.MapGet("/sign-in", RenderPageAsync);
+        open.MapPost("/sign-out", SignOutAsync);
+        if (options is TokenSignIn token)
+            open.MapPost("/sign-in", http => CheckTokenAsync(http, token));
+        else
+            open.MapGet("/sign-in/openid", http => http.RequestServices.GetRequiredService<OpenIdProvider>().ChallengeAsync(http, TargetOf(http)));
+    }
+
+    private async Task GuardAsync(HttpContext http, RequestDelegate next)
+    {
+        if (!IsFromOwnOrigin(http.Request))
+        {
+            await RefuseAsync(http, StatusCodes.Status403Forbidden, "Pages of other origins are refused. Behind a proxy, set --dashboard-url.");
+        }
+        else if (Probes.Contains(http.Request.Path) || http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null)
+        {
+            await next(http);
+        }
+        else if (await FindSessionAsync(http) is { } session)
+        {
+            await ServeAsync(http, next, session);
+        }
+        else if (HttpMethods.IsGet(http.Request.Method) && http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal))
+        {
+            ShowPage(http, http.Request.GetEncodedPathAndQuery());
+        }
+        else
+        {
+            await RefuseAsync(http, StatusCodes.Status401Unauthorized, "Sign in first.");
+        }
+    }
+
+    private async Task<Session?> FindSessionAsync(HttpContext http) =>
+        await http.AuthenticateAsync() is { Principal: { } viewer, Properties.ExpiresUtc: { } end }
+        && viewer.FindFirstValue(SessionClaim) is { } id && !_revoked.ContainsKey(id)
+            ? new Session(id, end)
+            : null;
+
+    /// <summary>A live connection is one long request. It ends with its session.</summary>
+    private async Task ServeAsync(HttpContext http, RequestDelegate next, Session session)
+    {
+        TimeSpan left = session.End - TimeProvider.System.GetUtcNow();
+        using CancellationTokenSource expiry = new(TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, SessionLength.Ticks)));
+        TaskCompletionSource signedOut = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        SignedOut += Notice;
+        try
+        {
+            Task serving = next(http);
+            if (await Task.WhenAny(serving, signedOut.Task.WaitAsync(expiry.Token)) != serving)
+                http.Abort();
+            await serving;
+        }
+        finally
+        {
+            SignedOut -= Notice;
+        }
+
+        void Notice(string ended)
+        {
+            if (ended == session.Id)
+                signedOut.TrySetResult();
+        }
+    }
+
+    /// <summary>Browsers send the cookie also for stored pages on the gateway's port, and WebSockets ignore the same-origin policy.</summary>
+    private bool IsFromOwnOrigin(HttpRequest request)
+    {
+        string?[] own = ["", $"{request.Scheme}://{request.Host}", $"https://{request.Host}", options.PublicUrl?.GetLeftPart(UriPartial.Authority)];
+        return own.Contains(request.Headers.Origin.ToString(), StringComparer.OrdinalIgnoreCase);
+    }
+
+    private Task RenderPageAsync(HttpContext http)
+    {
+        http.Response.Headers.CacheControl = "no-store";
+        string? error = Enum.TryParse(http.Request.Query["error"], out SignInError known) ? Explain(known) : null;
+        var page = new { Target = TargetOf(http), Provider = (options as OpenIdSignIn)?.Authority.Authority, Error = error };
+        return new RazorComponentResult<SignInPage>(page).ExecuteAsync(http);
+    }
+
+    private static async Task CheckTokenAsync(HttpContext http, TokenSignIn token)
+    {
+        if (!token.Accepts(await ReadTokenAsync(http.Request)))
+        {
+            ShowPage(http, TargetOf(http), SignInError.WrongToken);
+            return;
+        }
+
+        await http.SignInAsync(CreateSession(), new AuthenticationProperties { IsPersistent = true });
+        http.Response.Redirect(TargetOf(http));
+    }
+
+    private static async Task<string> ReadTokenAsync(HttpRequest request)
+    {
+        try
+        {
+            return request.HasFormContentType ? (await request.ReadFormAsync())["token"].ToString().Trim() : "";
+        }
+        catch (Exception malformed) when (malformed is InvalidDataException or IOException)
+        {
+            return "";
+        }
+    }
+
+    private async Task SignOutAsync(HttpContext http)
+    {
+        foreach (KeyValuePair<string, DateTimeOffset> expired in _revoked.Where(static ended => ended.Value < TimeProvider.System.GetUtcNow()))
+            _revoked.TryRemove(expired);
+        if (await FindSessionAsync(http) is { } session)
+        {
+            _revoked[session.Id] = session.End;
+            SignedOut?.Invoke(session.Id);
+        }
+
+        await http.SignOutAsync(Cookies);
+        ShowPage(http, target: null);
+    }
+
+    /// <summary>The page to show after signing in. It is never on another site.</summary>
+    private static string TargetOf(HttpContext http)
+    {
+        string target = http.Request.Query["to"].ToString();
+        bool isLocal = target.StartsWith('/') && RedirectHttpResult.IsLocalUrl(target) && !target.AsSpan().ContainsAnyExceptInRange('!', '~');
+        return isLocal ? target : $"{http.Request.PathBase}/";
+    }
+
+    private static Task RefuseAsync(HttpContext http, int status, string reason) => Results.Text(reason, statusCode: status).ExecuteAsync(http);
+
+    private static string? Explain(SignInError error) => error switch
+    {
+        SignInError.WrongToken => "This token is not valid.",
+        SignInError.NotAllowed => "Your account is not allowed to use this dashboard. Ask its operator.",
+        SignInError.Failed => "Signing in failed. Try again; the server's log has the reason.",
+        _ => null,
+    };
+
+    private sealed record Session(string Id, DateTimeOffset End);
+}
+
+/// <summary>The reason why a viewer is back on the sign-in page.</summary>
+internal enum SignInError
+{
+    WrongToken,
+    NotAllowed,
+    Failed,
+}

@@ -1,0 +1,68 @@
+using Microsoft.Extensions.Configuration;
+using Walrus.Dashboard.SignIn;
+using Walrus.Hosting.Tls;
+
+namespace Walrus.Hosting.Options;
+
+/// <summary>Reads the options for TLS and sign-in. They come in groups, and an incomplete group never leaves a listener open.</summary>
+internal sealed class AccessOptions(IConfiguration configuration)
+{
+    private static readonly ServerOption[] OpenId =
+    [
+        OptionTable.OidcAuthority.Option, OptionTable.OidcClientId.Option, OptionTable.OidcClientSecret.Option, OptionTable.OidcAllow.Option,
+    ];
+
+    /// <summary>The PEM files, checked; null for cleartext. A host with only storage nodes need not have the files.</summary>
+    public PemFiles? ReadTls(ServerRoles roles)
+    {
+        (string? certificate, string? key) = (Get(OptionTable.TlsCert), Get(OptionTable.TlsKey));
+        if (certificate is null != key is null)
+            throw new OptionException("--tls-cert and --tls-key: give both, or neither.");
+        if (certificate is null || roles == ServerRoles.Node)
+            return null;
+        PemFiles files = new(Path.GetFullPath(certificate), Path.GetFullPath(key!));
+        PemCertificate.Read(files, TimeProvider.System.GetUtcNow());
+        return files;
+    }
+
+    /// <summary>Null for a dashboard that is open to all.</summary>
+    public SignInOptions? ReadSignIn()
+    {
+        (bool? isOn, string? token, Uri? url) = (Get(OptionTable.DashboardSignIn), Get(OptionTable.DashboardToken), Get(OptionTable.DashboardUrl));
+        bool usesOpenId = OpenId.Append(OptionTable.OidcScopes.Option).Any(IsGiven);
+        if (isOn != true && token is null && !usesOpenId)
+            return null;
+        if (isOn == false)
+            throw new OptionException("--dashboard-sign-in false: other options ask for sign-in. Remove --dashboard-token and --oidc-….");
+        if (token is not null && usesOpenId)
+            throw new OptionException("--dashboard-token: viewers sign in with a token or with OpenID Connect, not both.");
+        if (url is not null && (SharesOrigin(url, Get(OptionTable.GatewayUrl)) || SharesOrigin(url, Get(OptionTable.S3Url))))
+        {
+            throw new OptionException(
+                $"--dashboard-url {url}: a stored web page could use a viewer's session. Give the dashboard a host or port of its own.");
+        }
+
+        return usesOpenId ? ReadOpenId(url) : new TokenSignIn(token) { PublicUrl = url };
+    }
+
+    private static bool SharesOrigin(Uri url, Uri? other) => url.GetLeftPart(UriPartial.Authority) == other?.GetLeftPart(UriPartial.Authority);
+
+    private OpenIdSignIn ReadOpenId(Uri? url)
+    {
+        if (OpenId.FirstOrDefault(option => !IsGiven(option)) is { } missing)
+            throw new OptionException($"OpenID Connect needs --{missing.Name}: {missing.Meaning}.");
+        return new OpenIdSignIn
+        {
+            PublicUrl = url,
+            Authority = Get(OptionTable.OidcAuthority)!,
+            ClientId = Get(OptionTable.OidcClientId)!,
+            ClientSecret = Get(OptionTable.OidcClientSecret)!,
+            Scopes = Get(OptionTable.OidcScopes),
+            Allowed = [.. from rule in Get(OptionTable.OidcAllow)! let parts = rule.Split('=', 2) select (parts[0].Trim(), parts[1].Trim())],
+        };
+    }
+
+    private bool IsGiven(ServerOption option) => configuration[option.Key] is not null;
+
+    private T Get<T>(TypedOption<T> option) => option.From(configuration);
+}

@@ -1,0 +1,109 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Dashboard.SignIn;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Dashboard;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
+using Walrus.Hosting.Tls;
+using Walrus.Hosting.Transport;
+using Walrus.Ledger;
+using Walrus.S3.Content;
+using Walrus.ServiceDefaults;
+
+namespace Walrus.Hosting;
+
+/// <summary>The first screen: addresses, a funded account, three lines to paste, and that it is ready.</summary>
+internal static class StartBanner
+{
+    private const int ShardsOfPublicNetworks = 1000;
+
+    public static void Print(TextWriter console, ServerOptions options, ServerProcess process, IServiceProvider services)
+    {
+        if (services.GetService<DashboardHost>()?.Url is { } dashboard)
+            PrintDashboard(console, dashboard.ToString().TrimEnd('/'), options.DashboardOptions.SignIn);
+        if (process.Parts.Nodes is { Count: > 0 } nodes)
+            console.WriteLine($"storage nodes        {UrlOf(nodes[0])}{(nodes.Count > 1 ? $" … {UrlOf(nodes[^1])}" : "")}");
+        if (options.Dev && !ServerOwner.IsKnown)
+            console.WriteLine("development controls open to every local connection: behind a proxy, start with --dev false");
+        if (services.GetRequiredService<LedgerReplica>().Read(machine => ExplainNoChallenges(machine, options)) is { } reason)
+            console.WriteLine($"challenges           {reason}");
+        if (process.S3Obstacle is { } obstacle)
+            console.WriteLine($"s3                   off: {obstacle}");
+        if (process.Parts.S3 is { } s3)
+            PrintS3(console, options, s3, services);
+        if (!IPAddress.IsLoopback(options.Bind))
+            PrintCleartext(console, options, process.Parts);
+        if (process.Parts.Gateway is not null)
+            PrintGateway(console, options, process, Listeners.UrlOf(options.Bind, options.GatewayPort, services.GetService<ListenerTls>()));
+        console.WriteLine("ready");
+    }
+
+    private static string? ExplainNoChallenges(LedgerMachine machine, ServerOptions options) =>
+        options.Dev && machine.ChallengeSettings.NeedsShortChallenges
+            ? "Storage challenges begin within two epochs, with smaller samples to fit these short ones."
+            : machine.ExplainNoChallenges();
+
+    private static void PrintDashboard(TextWriter console, string url, SignInOptions? signIn)
+    {
+        console.WriteLine($"dashboard            {url}");
+        // The output may be a log, which must not hold a token that outlives the process.
+        if (signIn is TokenSignIn token)
+            console.WriteLine($"sign-in              {url}/sign-in#{(token.IsTemporary ? token.Token : "<your token>")}");
+    }
+
+    private static void PrintCleartext(TextWriter console, ServerOptions options, ProcessParts parts)
+    {
+        (string Role, bool IsCleartext, string Option)[] listeners =
+        [
+            ("gateway", parts.Gateway is not null && options.Tls is null, "--tls-cert"),
+            ("S3", parts.S3 is not null && options.Tls is null, "--tls-cert"),
+            ("dashboard", parts.Dashboard is not null && options.Tls is null, "--tls-cert"),
+            ("storage nodes", parts.Nodes.Count > 0 && options.NodeTls != true, "--node-tls"),
+        ];
+        listeners = Array.FindAll(listeners, static listener => listener.IsCleartext);
+        string roles = string.Join(", ", listeners.Select(static listener => listener.Role));
+        string remedy = string.Join(" and ", listeners.Select(static listener => listener.Option).Distinct());
+        if (listeners.Length > 0)
+            console.WriteLine($"cleartext            other machines reach {options.Bind} without TLS ({roles}); see {remedy}");
+    }
+
+    private static void PrintS3(TextWriter console, ServerOptions options, S3Parts s3, IServiceProvider services)
+    {
+        (S3Host host, BlobAccount account) = (services.GetRequiredService<S3Host>(), services.GetRequiredService<BlobAccount>());
+        console.WriteLine($"s3                   {host.Url!.ToString().TrimEnd('/')}");
+
+        // Output that is redirected may be a log, which must not hold a key that outlives the process.
+        console.WriteLine(options is { Dev: true, S3Settings.RootKey: null } && (options.KeysFolder is null || !Console.IsOutputRedirected)
+            ? $"s3 key               export {string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"))}"
+            : $"s3 key               {(s3.EnvironmentFile is { } file ? $"in {file}; " : "")}`walrus s3 env` prints the exports");
+        string? key = options.ClusterSecret is not null ? "the cluster secret" : options.KeysFolder is { } keys ? Path.Combine(keys, "buckets.key") : null;
+        if (!s3.IsTemporary && !account.WasUsed && key is not null)
+            console.WriteLine($"s3 backup            keep a copy of {key}: no bucket can be read without it");
+        if (!options.Dev && account.Balance == 0)
+            console.WriteLine($"s3 account           has no WAL yet: {account.FundingCommand}");
+    }
+
+    private static void PrintGateway(TextWriter console, ServerOptions options, ServerProcess process, Uri url)
+    {
+        string gateway = url.GetLeftPart(UriPartial.Authority);
+        string token = options.Tokens is null ? "" : "-H \"Authorization: Bearer $TOKEN\" ";
+        console.WriteLine($"publisher, aggregator {gateway}");
+        console.WriteLine($"ledger               {gateway}/v1/ledger/info");
+        if (process.Parts.Founding.Genesis is { Shards: not ShardsOfPublicNetworks and var shards })
+            console.WriteLine($"blob ids             of networks with {shards} shards; public ones have {ShardsOfPublicNetworks} (--shards {ShardsOfPublicNetworks})");
+        console.WriteLine($"data                 {options.DataFolder ?? "in memory, gone with this process"}");
+        if (process.Development is { } account)
+            console.WriteLine($"development account  {account.Address}{(account.KeyFile is { } file ? $", key in {file}" : "")}");
+        console.WriteLine();
+        console.WriteLine("try:");
+        console.WriteLine($"  echo hello, walrus > hello.txt && curl -T hello.txt {token}'{gateway}/v1/blobs?epochs=5'");
+        console.WriteLine($"  curl {gateway}/v1/blobs/<the blobId printed above>");
+        bool hasControls = options.Dev && url.IsLoopback;
+        console.WriteLine(hasControls ? $"  curl -X POST {gateway}/dev/v1/nodes/0/stop" : $"  curl {gateway}/v1/ledger/info");
+        console.WriteLine();
+    }
+
+    private static string UrlOf(HostedNode node) => node.Node.Url.ToString().TrimEnd('/');
+}

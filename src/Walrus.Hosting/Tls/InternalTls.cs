@@ -1,0 +1,72 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Walrus.Hosting.Tls;
+
+/// <summary>
+/// TLS for the calls that a cluster makes to its own listeners: from the dashboard to S3, and from one gateway to another. They dial IP
+/// addresses, which the operator's certificate rarely covers. So they ask for a certificate that the process made at its start, and pin it.
+/// </summary>
+internal sealed class InternalTls
+{
+    /// <summary>The name by which a caller asks for this certificate.</summary>
+    public const string ServerName = "walrus-internal.invalid";
+
+    public InternalTls()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        X509Certificate2 certificate = new CertificateRequest($"CN={ServerName}", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
+        Context = SslStreamCertificateContext.Create(PemCertificate.ForServing(certificate), additionalCertificates: null, offline: true);
+        Fingerprint = FingerprintOf(certificate);
+    }
+
+    public SslStreamCertificateContext Context { get; }
+
+    public string Fingerprint { get; }
+
+    /// <summary>Makes a handler accept an https server only if <paramref name="isTrusted"/> knows its fingerprint.</summary>
+    public static Action<SocketsHttpHandler> Pin(Predicate<string> isTrusted) => handler => handler.ConnectCallback = async (to, cancellationToken) =>
+    {
+        Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(to.DnsEndPoint, cancellationToken);
+            NetworkStream stream = new(socket, ownsSocket: true);
+            // A handler that gets an SslStream does no handshake of its own.
+            bool isSecure = to.InitialRequestMessage.RequestUri!.Scheme == Uri.UriSchemeHttps;
+            return isSecure ? await AuthenticateAsync(stream, isTrusted, cancellationToken) : stream;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    };
+
+    private static async Task<Stream> AuthenticateAsync(Stream stream, Predicate<string> isTrusted, CancellationToken cancellationToken)
+    {
+        SslStream tls = new(stream);
+        SslClientAuthenticationOptions options = new()
+        {
+            TargetHost = ServerName,
+            CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
+            RemoteCertificateValidationCallback = (_, shown, _, _) => shown is not null && isTrusted(FingerprintOf(shown)),
+        };
+        try
+        {
+            await tls.AuthenticateAsClientAsync(options, cancellationToken);
+            return tls;
+        }
+        catch (Exception failure) when (failure is AuthenticationException or IOException or OperationCanceledException)
+        {
+            await tls.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static string FingerprintOf(X509Certificate certificate) => certificate.GetCertHashString(HashAlgorithmName.SHA256);
+}

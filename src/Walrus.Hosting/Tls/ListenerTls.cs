@@ -1,0 +1,113 @@
+using System.Buffers;
+using System.Globalization;
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Walrus.Client.Http;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Tls;
+
+/// <summary>
+/// TLS for the gateway, S3 and the dashboard. Each handshake takes the certificate that is current, so a renewal touches no open connection.
+/// </summary>
+internal sealed class ListenerTls(PemFiles files, TimeProvider time)
+{
+    private const int StreamsPerConnection = 32;
+    private const int StreamWindow = 1 << 20;
+
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
+    private static readonly byte[] UseHttps = FormatRefusal();
+
+    private volatile PemCertificate _current = PemCertificate.Read(files, time.GetUtcNow());
+
+    public PemFiles Files => files;
+
+    /// <summary>The certificate that new connections get.</summary>
+    public X509Certificate2 Certificate => _current.Leaf;
+
+    /// <summary>The certificate for calls from this process and the others of its cluster.</summary>
+    public InternalTls Internal { get; } = new();
+
+    /// <summary>Switches to the files if they have changed.</summary>
+    /// <exception cref="OptionException">They are unusable. The previous certificate stays.</exception>
+    public void Reload() => _current = PemCertificate.Read(files, time.GetUtcNow(), _current);
+
+    /// <summary>Adds TLS to a listener.</summary>
+    public void Use(ListenOptions listener)
+    {
+        // Uploads that wait for their turn are not read. They must not use up the window of those that share their connection.
+        Http2Limits http2 = listener.KestrelServerOptions.Limits.Http2;
+        http2.MaxStreamsPerConnection = StreamsPerConnection;
+        http2.InitialStreamWindowSize = StreamWindow;
+        http2.InitialConnectionWindowSize = StreamsPerConnection * StreamWindow;
+
+        listener.Use(next => connection => RequireTlsAsync(connection, next));
+        listener.UseHttps(new TlsHandshakeCallbackOptions
+        {
+            HandshakeTimeout = HandshakeTimeout,
+            OnConnection = handshake => ValueTask.FromResult(new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = handshake.ClientHelloInfo.ServerName == InternalTls.ServerName ? Internal.Context : _current.Context,
+            }),
+        });
+    }
+
+    /// <summary>A host that clients can verify: the address if the certificate covers it, otherwise a name from the certificate.</summary>
+    public string HostFor(IPAddress address)
+    {
+        X509Certificate2 certificate = Certificate;
+        string[] local = IPAddress.IsLoopback(address) ? [$"{address}", "localhost"] : [$"{address}"];
+        IEnumerable<string> named = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(static names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static ip => $"{ip}")))
+            .Where(static name => Uri.CheckHostName(name) != UriHostNameType.Unknown);
+        return local.Where(host => certificate.MatchesHostname(host)).Concat(named).FirstOrDefault($"{address}");
+    }
+
+    /// <summary>Answers cleartext HTTP with the reason. A failed handshake would only close the connection.</summary>
+    private static async Task RequireTlsAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        switch (await PeekAsync(connection.Transport.Input))
+        {
+            case >= (byte)'A' and <= (byte)'Z':
+                await connection.Transport.Output.WriteAsync(UseHttps);
+                break;
+            case not null:
+                await next(connection);
+                break;
+        }
+    }
+
+    /// <summary>The first byte; null if the client leaves or stays silent, as TCP probes do.</summary>
+    private static async Task<byte?> PeekAsync(PipeReader input)
+    {
+        using CancellationTokenSource silence = new(HandshakeTimeout);
+        try
+        {
+            ReadOnlySequence<byte> received = (await input.ReadAsync(silence.Token)).Buffer;
+            byte? first = received.IsEmpty ? null : received.FirstSpan[0];
+            input.AdvanceTo(received.Start);
+            return first;
+        }
+        catch (Exception gone) when (gone is OperationCanceledException or IOException)
+        {
+            return null;
+        }
+    }
+
+    private static byte[] FormatRefusal()
+    {
+        ErrorEnvelope error = new(ErrorStatus.InvalidArgument, "HTTPS_REQUIRED", ErrorDomains.Daemon, "this port speaks TLS: use https://");
+        byte[] body = error.ToJsonUtf8();
+        string head = string.Create(
+            CultureInfo.InvariantCulture,
+            $"HTTP/1.1 400 Use HTTPS\r\nContent-Type: application/json\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n");
+        return [.. Encoding.ASCII.GetBytes(head), .. body];
+    }
+}

@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Configuration;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Tests.Tls;
+
+/// <summary>A mistake in the options for TLS or sign-in stops the start. It never leaves a listener open.</summary>
+public sealed class AccessOptionTests
+{
+    private const string Secret = "0123456789abcdef";
+    private const string Client = $"OidcClientId=walrus OidcClientSecret={Secret}";
+
+    [Theory]
+    [InlineData("TlsCert=a.pem", "give both")]
+    [InlineData("TlsCert= TlsKey=", "the value is empty")]
+    [InlineData("TlsCert=missing.pem TlsKey=missing.pem", "missing.pem")]
+    [InlineData("DashboardToken=", "the value is empty")]
+    [InlineData("DashboardToken=hunter2", "--dashboard-token: expected one line of at least 16 characters.")]
+    [InlineData($"DashboardToken={Secret} DashboardSignIn=false", "--dashboard-sign-in false")]
+    [InlineData($"DashboardToken={Secret} OidcAuthority=https://id.example {Client} OidcAllow=sub=*", "not both")]
+    [InlineData($"{Client} OidcAllow=sub=*", "needs --oidc-authority")]
+    [InlineData($"OidcAuthority=https://id.example {Client}", "needs --oidc-allow")]
+    [InlineData($"OidcAuthority=http://id.example {Client} OidcAllow=sub=*", "an https URL")]
+    [InlineData($"OidcAuthority=https://id.example {Client} OidcAllow=admins", "claim=value")]
+    [InlineData("DashboardSignIn=true DashboardUrl=https://w.example/admin GatewayUrl=https://w.example", "stored web page")]
+    [InlineData("DashboardSignIn=true DashboardUrl=https://w.example/admin S3Url=https://w.example", "stored web page")]
+    public void It_is_refused_with_the_cause(string settings, string cause)
+    {
+        IConfiguration configuration = new ConfigurationBuilder().AddCommandLine([.. settings.Split(' ').Select(static one => $"--Walrus:{one}")]).Build();
+
+        Assert.Contains(cause, Assert.Throws<OptionException>(() => ServerOptions.From(configuration)).Message);
+    }
+}

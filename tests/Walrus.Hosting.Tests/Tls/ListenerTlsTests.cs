@@ -1,0 +1,113 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Grains.Health;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Tls;
+using Walrus.Hosting.Transport;
+using Walrus.Servers;
+
+namespace Walrus.Hosting.Tests.Tls;
+
+public sealed class ListenerTlsTests : IDisposable
+{
+    private readonly TestAuthority _authority = new();
+    private readonly TemporaryFolder _folder = new();
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
+    private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+
+    public void Dispose()
+    {
+        _folder.Dispose();
+        _services.Dispose();
+    }
+
+    [Fact]
+    public void Unusable_files_are_refused_with_the_cause()
+    {
+        IssuedCertificate good = _authority.Issue(), rsa = _authority.Issue(isRsa: true);
+        (IssuedCertificate Files, string Option, string Cause)[] mistakes =
+        [
+            (_authority.Issue(daysLeft: -1), "--tls-cert", "expired on"),
+            (_authority.Issue(daysLeft: 91), "--tls-cert", "not valid before"),
+            (_authority.Issue(usage: "1.3.6.1.5.5.7.3.2"), "--tls-cert", "serverAuth"),
+            (good with { Chain = good.Key }, "--tls-cert", "no PEM certificate"),
+            (good with { Chain = good.Chain[..^100] }, "--tls-cert", "incomplete"),
+            (good with { Chain = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----" }, "--tls-cert", "damaged"),
+            (good with { Key = good.Chain }, "--tls-key", "no PEM private key"),
+            (good with { Key = good.Key.Replace("PRIVATE", "ENCRYPTED PRIVATE") }, "--tls-key", "password"),
+            (good with { Key = _authority.Issue().Key }, "--tls-key", "does not match"),
+            (good with { Key = rsa.Key }, "--tls-key", "does not match"),
+            (rsa with { Key = _authority.Issue(isRsa: true).Key }, "--tls-key", "does not match"),
+        ];
+
+        foreach ((IssuedCertificate files, string option, string cause) in mistakes)
+            Assert.Matches($"^{option} {_folder.Path}.*{cause}", Assert.Throws<OptionException>(() => Open(files)).Message);
+        Assert.Contains("a folder", Assert.Throws<OptionException>(() => new ListenerTls(new(_folder.Path, _folder.Path), _time)).Message);
+    }
+
+    [Fact]
+    public void A_failed_reload_keeps_the_certificate_and_an_overdue_renewal_is_reported()
+    {
+        IssuedCertificate first = _authority.Issue(), second = _authority.Issue(isRsa: true, daysLeft: 90);
+        ListenerTls tls = Open(first);
+        using HealthBoard board = new(_time, _services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+        using CertificateWatch watch = new(tls, board, _time);
+
+        (second with { Key = first.Key }).Install(_folder.Path);
+        Assert.Equal((first.Thumbprint, ""), CheckAfter(TimeSpan.Zero));
+        Assert.Equal((first.Thumbprint, "certificate_reload_failed"), CheckAfter(TimeSpan.FromMinutes(1)));
+        second.Install(_folder.Path);
+        Assert.Equal((second.Thumbprint, ""), CheckAfter(TimeSpan.FromDays(75)));
+        Assert.Equal((second.Thumbprint, "certificate_expiring"), CheckAfter(TimeSpan.FromDays(2)));
+        Assert.Equal((second.Thumbprint, "certificate_expired"), CheckAfter(TimeSpan.FromDays(14)));
+
+        (string, string) CheckAfter(TimeSpan time)
+        {
+            _time.Advance(time);
+            watch.Check();
+            return (tls.Certificate.Thumbprint, string.Join(' ', board.Check().Select(static active => active.Problem.Name)));
+        }
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1", "127.0.0.1")]
+    [InlineData("localhost", "localhost")]
+    [InlineData("walrus.example", "walrus.example")]
+    [InlineData("*.walrus.example", "127.0.0.1")]
+    public void The_printed_host_is_one_that_the_certificate_covers(string name, string host) =>
+        Assert.Equal(host, Open(_authority.Issue(name)).HostFor(IPAddress.Loopback));
+
+    [Fact]
+    public async Task The_cluster_reaches_a_listener_by_address_and_only_with_its_fingerprint()
+    {
+        ListenerTls tls = Open(_authority.Issue("walrus.example"));
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.ListenOnSocket(new(IPAddress.Loopback, 0), tls.Use));
+        await using WebApplication application = builder.Build();
+        application.Run(static http => http.Response.WriteAsync(http.Request.Scheme));
+        await application.StartAsync();
+
+        Assert.Equal("https", await AskAsync(tls.Internal.Fingerprint));
+        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(new InternalTls().Fingerprint));
+
+        async Task<string> AskAsync(string fingerprint)
+        {
+            SocketsHttpHandler handler = new() { UseProxy = false };
+            InternalTls.Pin(fingerprint.Equals)(handler);
+            using HttpClient http = new(handler);
+            return await http.GetStringAsync(application.Urls.Single());
+        }
+    }
+
+    private ListenerTls Open(IssuedCertificate certificate)
+    {
+        certificate.Install(_folder.Path);
+        return new ListenerTls(new PemFiles(_folder.File("tls.crt"), _folder.File("tls.key")), _time);
+    }
+}
