@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Walrus.Cli.Accounts;
+using Walrus.Cli.Backups;
 using Walrus.Cli.Benchmarks;
 using Walrus.Cli.Blobs;
 using Walrus.Cli.Configuration;
@@ -111,6 +112,8 @@ internal static class CommandLine
             GenesisCommand.Create(console),
             NodeCommand.Create(console),
             NodeAdminCommand.Create(console),
+            BackupCommands.CreateBackup(console),
+            BackupCommands.CreateRestore(console),
             TokenCommand.Create(console)),
         new("For developers",
             JsonCommand.Create(console),

@@ -3,6 +3,8 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Backups;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
@@ -35,6 +37,9 @@ public static class WalrusServer
     /// <returns>0 when it was asked to stop, 2 when an option or a file keeps it from starting, 1 when another start may help.</returns>
     public static async Task<int> RunAsync(string[] args, Action<IHostApplicationBuilder>? configure = null)
     {
+        if (BackupCommands.IsAskedFor(args))
+            return await BackupCommands.RunAsync(args);
+
         // Before anything else: until then a signal ends the process at once.
         using StopRequest stop = new();
         return await new ServerCommand().RunAsync(args, given => ServeAsync(given, configure, stop));

@@ -10,6 +10,8 @@ namespace Walrus.Cli.S3;
 /// <summary><c>walrus s3</c>: the settings for S3 tools, and the tasks that those tools have no command for.</summary>
 internal static class S3Command
 {
+    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(3);
+
     public static Command Create(CommandConsole console) => new("s3", "Sets up S3 tools, and manages keys, buckets and snapshots.")
     {
         Env(console),
@@ -91,9 +93,16 @@ internal static class S3Command
     private static Command Restore(CommandConsole console) =>
         new Command("restore", "Rebuilds a lost or outdated database from the newest snapshot.").Calls(console, async (s3, _, cancellationToken) =>
         {
-            if (console.ErrorIsTerminal)
-                await console.Error.WriteLineAsync("Reading the snapshot from the storage nodes. With many objects this takes a while.");
-            return Describe(await s3.RestoreAsync(cancellationToken));
+            Task<S3SnapshotBody> restoring = s3.RestoreAsync(cancellationToken);
+            while (await Task.WhenAny(restoring, Task.Delay(ProgressPeriod, console.Clock, CancellationToken.None)) != restoring)
+            {
+                // A server of an earlier release reports no progress, and any other failure ends the restore too.
+                Task<S3RestoreBody> asking = s3.GetRestoreProgressAsync(cancellationToken);
+                if (await Task.WhenAny(restoring, asking) == asking && asking.IsCompletedSuccessfully)
+                    await console.Error.WriteLineAsync(await asking is { Rows: > 0 and var rows } ? $"Restored {rows:N0} rows" : "Reading the snapshot");
+            }
+
+            return Describe(await restoring);
         });
 
     private static Command Verify(CommandConsole console)

@@ -52,6 +52,20 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 
     public Task<S3SnapshotBody> RestoreAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/restore", cancellationToken);
 
+    public async Task<S3RestoreBody> GetRestoreProgressAsync(CancellationToken cancellationToken) =>
+        ReadJson(await SendAsync(HttpMethod.Get, "/_walrus/restore", [], cancellationToken), S3Json.Default.S3RestoreBody, static _ => true);
+
+    /// <summary>The stored bytes of those extents that exist.</summary>
+    public async Task<S3ExtentBody[]> ReadExtentsAsync(IEnumerable<long> ids, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, "/_walrus/extents", new() { ["ids"] = string.Join(',', ids) });
+
+        // Base64 adds a third.
+        byte[] body = await ExchangeAsync(
+            request, PageTimeout, static (content, _, stop) => ReadAllAsync(content, 2 * S3ExtentBody.MaxBytes, stop), cancellationToken);
+        return ReadJson(body, S3Json.Default.S3ExtentBodyArray, static _ => true);
+    }
+
     /// <summary>Checks every key of one bucket or of all, and passes on the results as they arrive.</summary>
     public async Task VerifyAsync(string? bucket, Action<S3VerifiedBody> found, CancellationToken cancellationToken)
     {
@@ -156,11 +170,11 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     }
 
     private Task<byte[]> SendAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellationToken) =>
-        ExchangeAsync(request, timeout, static (content, _, stop) => ReadAllAsync(content, stop), cancellationToken);
+        ExchangeAsync(request, timeout, static (content, _, stop) => ReadAllAsync(content, MaxAnswerBytes, stop), cancellationToken);
 
-    private static async Task<byte[]> ReadAllAsync(HttpContent content, CancellationToken cancellationToken)
+    private static async Task<byte[]> ReadAllAsync(HttpContent content, int maxBytes, CancellationToken cancellationToken)
     {
-        await content.LoadIntoBufferAsync(MaxAnswerBytes, cancellationToken);
+        await content.LoadIntoBufferAsync(maxBytes, cancellationToken);
         return await content.ReadAsByteArrayAsync(cancellationToken);
     }
 
@@ -178,7 +192,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             using HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             if (answer.IsSuccessStatusCode)
                 return await read(answer.Content, () => limit.CancelAfter(timeout), either.Token);
-            byte[] body = await ReadAllAsync(answer.Content, either.Token);
+            byte[] body = await ReadAllAsync(answer.Content, MaxAnswerBytes, either.Token);
             throw ReadXml(body, "Error") is { } error && error.Element("Code") is { } code
                 ? new S3ClientException(code.Value, error.Element("Message")?.Value ?? "The request was refused.")
                 : Foreign($"HTTP {(int)answer.StatusCode}");

@@ -4,6 +4,7 @@ using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Backups;
 
@@ -47,8 +48,8 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
         if (aside is null)
             return null;
 
-        List<BlobClient> segments = await _container.GetBlobsAsync(cancellationToken: cancellationToken)
-            .Where(static blob => blob.Name != Note && !blob.Name.Contains('/', StringComparison.Ordinal))
+        string journal = new AzureJournalOptions().Prefix;
+        List<BlobClient> segments = await _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, journal, cancellationToken)
             .Select(blob => _container.GetBlobClient(blob.Name))
             .ToListAsync(cancellationToken);
         foreach (BlobClient segment in segments)

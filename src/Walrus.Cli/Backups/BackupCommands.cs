@@ -1,0 +1,69 @@
+using System.CommandLine;
+using Walrus.Cli.Development;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+
+namespace Walrus.Cli.Backups;
+
+/// <summary><c>walrus backup</c> and <c>walrus restore</c>. The server's program does the work: it knows the options and the stores.</summary>
+internal static class BackupCommands
+{
+    public static Command CreateBackup(CommandConsole console) => Forward(
+        console,
+        new Command("backup", "Writes the keys, the ledger and S3's names into one archive, while the server runs."),
+        Flag.Create("--without-packed", "Leave out the bytes of S3 files that are packed in quilts."));
+
+    public static Command CreateRestore(CommandConsole console) => Forward(
+        console,
+        new Command("restore", "Puts a backup into the stores of a stopped server."),
+        new Option<string>("--only") { Description = "Restore one part.", HelpName = "keys|ledger|names" }
+            .Accept(static text => text is "keys" or "ledger" or "names", "keys, ledger or names"),
+        Flag.Create("--replace", "Move an existing ledger, existing names and different keys aside."),
+        Flag.Create("--without-packed", "Leave S3 files in their quilts; safe if no object was deleted or overwritten since the backup."));
+
+    private static Command Forward(CommandConsole console, Command command, params Option<string>[] options)
+    {
+        Argument<string> file = new("FILE") { Description = "The archive. It holds secret keys." };
+        Argument<string[]> serverOptions = new("SERVER_OPTIONS")
+        {
+            Description = "The server's own options, such as --data DIR or --journal postgres. Its environment variables apply too.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        Option<string> server = new("--server") { Description = "The server's file; the one beside this command if not given.", HelpName = "FILE" };
+        command.Arguments.Add(file);
+        command.Arguments.Add(serverOptions);
+        foreach (Option option in options.Append(server))
+            command.Options.Add(option);
+
+        command.SetAction(parsed =>
+        {
+            IEnumerable<string> own = options.Append(SharedOptions.Json).SelectMany(option => Repeat(parsed, option));
+            string[] arguments = [command.Name, parsed.GetRequiredValue(file), .. parsed.GetValue(serverOptions) ?? [], .. own];
+            return Run(console, parsed.GetValue(server) ?? DevelopmentServer.Find(AppContext.BaseDirectory), arguments);
+        });
+        return command;
+    }
+
+    private static string[] Repeat(ParseResult parsed, Option<string> option) =>
+        option.Arity.MinimumNumberOfValues > 0 && parsed.GetValue(option) is { } value ? [option.Name, value]
+        : parsed.Has(option) ? [option.Name]
+        : [];
+
+    private static int Run(CommandConsole console, string server, string[] arguments)
+    {
+        if (!File.Exists(server))
+            throw new CommandFailedException($"There is no file '{server}'.", "Correct --server.");
+
+        using Interruption interruption = new();
+        using ServerRun run = new(server, arguments);
+        using CancellationTokenRegistration stop = interruption.Token.Register(run.Stop);
+        foreach (string line in run.Lines())
+        {
+            console.Out.WriteLine(line);
+            console.Out.Flush();
+        }
+
+        int code = run.Wait();
+        return code is ExitCodes.Done or ExitCodes.WrongUsage ? code : ExitCodes.Failed;
+    }
+}

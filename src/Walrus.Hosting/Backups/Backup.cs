@@ -1,0 +1,165 @@
+using System.Globalization;
+using Walrus.Client.Founding;
+using Walrus.Core.Bcs;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
+using Walrus.Ledger.Journals;
+using Walrus.Ledger.Networks;
+using Walrus.S3.Catalog;
+using Walrus.Storage.Clusters;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>A backup that was written. <c>Gap</c> explains missing packed files; <c>IsFaulty</c> is set if they should be there.</summary>
+internal sealed record BackupResult(BackupManifest Manifest, string? Gap, bool IsFaulty);
+
+/// <summary>
+/// Writes everything that cannot be rebuilt into one archive, while the servers run. The names are read first, in one transaction, and the
+/// ledger after them: it then knows every blob that they name. Decision 0027 explains why the bytes of packed files are included.
+/// </summary>
+internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressLog progress)
+{
+    private const string SameOptions = "Give this command the options and connection strings of the server.";
+
+    public bool SkipsPackedFiles { get; init; }
+
+    public async Task<BackupResult> WriteAsync(string path, CancellationToken cancellationToken)
+    {
+        LedgerStore? store = LedgerStore.Of(options);
+        Genesis genesis = await FindGenesisAsync(store, cancellationToken);
+        string network = NetworkId.Of(genesis).ToString();
+        DateTimeOffset taken = time.GetUtcNow();
+
+        using BackupArchive.Writer archive = new(path);
+        CatalogExport? names = await SaveNamesAsync(archive, network, cancellationToken);
+        SavedLedger? ledger = store is null
+            ? null
+            : await archive.AddAsync(BackupArchive.Ledger, content => SaveLedgerAsync(store, content, cancellationToken));
+        await archive.AddAsync(BackupArchive.Genesis, BcsFormat.ToBytes(genesis));
+        int keys = await SaveKeysAsync(archive, cancellationToken);
+        if (options.ClusterSecret is { } secret)
+            await SaveClusterAsync(archive, secret, cancellationToken);
+
+        (SavedNames? saved, string? gap, bool isFaulty) = (null, null, false);
+        if (names is not null)
+        {
+            PackedFileCopy copy = await archive.AddAsync(
+                BackupArchive.PackedFiles, content => SavePackedFilesAsync(names, content, cancellationToken));
+            CatalogSummary catalog = names.Summary;
+            saved = new SavedNames(catalog.Owner, catalog.Version, catalog.Buckets, catalog.Objects, copy.Copied, copy.Missing);
+            (gap, isFaulty) = (copy.Gap, copy.IsFaulty);
+        }
+
+        BackupManifest manifest = new(BackupArchive.Format, taken, network, keys, options.ClusterSecret is not null, ledger, saved);
+        await archive.FinishAsync(manifest);
+        return new BackupResult(manifest, gap, isFaulty);
+    }
+
+    /// <summary>Refuses a ledger that the server would refuse, such as the one that stayed behind after a move to PostgreSQL.</summary>
+    private async Task<Genesis> FindGenesisAsync(LedgerStore? store, CancellationToken cancellationToken)
+    {
+        if (options.Ledger is not null)
+            return await OptionFiles.ReadGenesisAsync(options.GenesisFile!, cancellationToken);
+        if (store is null)
+            throw new BackupException("The ledger is kept in memory, so there is nothing to back up.");
+        if (!await store.HasJournalAsync(cancellationToken))
+            throw new BackupException($"There is no ledger in {store.Place}. {SameOptions}");
+
+        await new LedgerComparison(options).CheckAsync(cancellationToken);
+        await using ILedgerJournal journal = store.OpenJournal();
+        return await LedgerFounding.FindAsync(journal, cancellationToken)
+            ?? throw new BackupException($"The ledger in {store.Place} is empty. {SameOptions}");
+    }
+
+    private async Task<CatalogExport?> SaveNamesAsync(BackupArchive.Writer archive, string network, CancellationToken cancellationToken)
+    {
+        CatalogBackup? catalog = S3Parts.OpenCatalog(options);
+        CatalogExport? export = catalog is null ? null : await catalog.ExportAsync(
+            write => archive.AddAsync(BackupArchive.Names, write),
+            write => archive.AddAsync(BackupArchive.PendingFiles, write),
+            rows => progress.Report($"Saved {rows:N0} rows of S3's names", cancellationToken));
+        if (export?.Summary.BelongsTo(network) == false)
+            throw new BackupException($"S3's names in {catalog!.Place} belong to another network. {SameOptions}");
+
+        using RunningS3? server = RunningS3.Find(options, time);
+        if (export is null && server is not null && await server.HasBucketsAsync(cancellationToken))
+            throw new BackupException($"The running server has buckets, but their names are not in {catalog?.Place ?? "this place"}. {SameOptions}");
+        return export;
+    }
+
+    /// <summary>Each record is written behind its length. The journal verifies its checksums as it reads.</summary>
+    private async Task<SavedLedger> SaveLedgerAsync(LedgerStore store, Stream content, CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = store.OpenJournal();
+        await using BinaryWriter writer = new(content, System.Text.Encoding.UTF8, leaveOpen: true);
+        long records = 0;
+        await foreach (JournalRecord record in journal.ReadAsync(0, cancellationToken))
+        {
+            writer.Write(record.Bytes.Length);
+            writer.Write(record.Bytes.Span);
+            if (++records % 1000 == 0)
+                progress.Report($"Saved {records:N0} records of the ledger", cancellationToken);
+        }
+
+        for (long position = records - 1; position > 0; position--)
+        {
+            JournalRecord record = (await journal.FindAsync(position, cancellationToken))!.Value;
+            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Block.Header: var last })
+                return new SavedLedger(records, last.Height, last.Epoch.Value);
+        }
+
+        return new SavedLedger(records, Block: 0, Epoch: 0);
+    }
+
+    private async Task<int> SaveKeysAsync(BackupArchive.Writer archive, CancellationToken cancellationToken)
+    {
+        string[] files = Directory.Exists(options.KeysFolder) ? Directory.GetFiles(options.KeysFolder, "*.key") : [];
+        if (files.Length == 0 && options is { ClusterSecret: null, Seed: null })
+            throw new BackupException($"There are no keys in {options.KeysFolder ?? "a folder"}. {SameOptions}");
+
+        foreach (string file in files.Order(StringComparer.Ordinal))
+            await archive.AddAsync(BackupArchive.KeyPrefix + Path.GetFileName(file), await File.ReadAllBytesAsync(file, cancellationToken));
+        return files.Length;
+    }
+
+    /// <summary>A cluster with a secret keeps its genesis and any imported keys in the database, sealed with that secret.</summary>
+    private async Task SaveClusterAsync(BackupArchive.Writer archive, ClusterSecret secret, CancellationToken cancellationToken)
+    {
+        await using ClusterRegistry registry = new(options.RegistryConnection!, secret);
+        SealedFounding founding = (await registry.ReadAsync(cancellationToken)).Founding ?? throw ClusterRegistry.NotImported;
+        await archive.AddAsync(BackupArchive.Cluster, founding.Seal());
+    }
+
+    private async Task<PackedFileCopy> SavePackedFilesAsync(CatalogExport names, Stream content, CancellationToken cancellationToken)
+    {
+        if (names.Packed.Count == 0)
+            return new PackedFileCopy(0, 0);
+        if (SkipsPackedFiles)
+            return new PackedFileCopy(0, names.Packed.Count, "--without-packed was given");
+
+        using RunningS3? server = RunningS3.Find(options, time);
+        return server is null
+            ? new PackedFileCopy(0, names.Packed.Count, "this data folder has no s3.env, so it is not that of an S3 server", IsFaulty: true)
+            : await server.CopyAsync(names, content, progress, cancellationToken);
+    }
+}
+
+/// <summary>Prints how far long work has come, every few seconds. A report is also the point at which that work can be cancelled.</summary>
+internal sealed class ProgressLog(TextWriter output, TimeProvider time)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
+
+    private long _last = time.GetTimestamp();
+
+    public void Report(FormattableString line, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (time.GetElapsedTime(_last) < Period)
+            return;
+        _last = time.GetTimestamp();
+        output.WriteLine(line.ToString(CultureInfo.InvariantCulture));
+    }
+}

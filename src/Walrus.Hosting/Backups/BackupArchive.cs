@@ -1,0 +1,181 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Walrus.Core.Files;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>A backup or restore was refused or has failed. The message is for the user.</summary>
+internal sealed class BackupException(string message, Exception? cause = null) : Exception(message, cause);
+
+/// <summary>The contents of a backup. <c>Ledger</c> is null for a process that follows the ledger of another cluster.</summary>
+internal sealed record BackupManifest(
+    int Format, DateTimeOffset Taken, string Network, int Keys, bool NeedsClusterSecret, SavedLedger? Ledger, SavedNames? Names);
+
+internal sealed record SavedLedger(long Records, ulong Block, uint Epoch);
+
+/// <summary><c>PackedFiles</c> counts the files in quilts whose bytes the backup has, and <c>MissingFiles</c> the others.</summary>
+internal sealed record SavedNames(string Owner, long Version, long Buckets, long Objects, long PackedFiles, long MissingFiles);
+
+/// <summary>
+/// A backup file that has been verified. It is a ZIP archive whose entry <c>SHA256SUMS</c> covers all others, so standard tools can check
+/// it and extract a key. docs/reference/storage-format.md describes the entries.
+/// </summary>
+internal sealed class BackupArchive : IDisposable
+{
+    public const int Format = 1;
+    public const string KeyPrefix = "keys/", Genesis = "genesis.bin", Cluster = "cluster", Ledger = "ledger";
+    public const string Names = "s3/names", PendingFiles = "s3/pending-files", PackedFiles = "s3/packed-files";
+
+    private const string ManifestName = "backup.json", Checksums = "SHA256SUMS";
+    private const int BufferBytes = 64 << 10;
+
+    public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+
+    private readonly ZipArchive _zip;
+
+    private BackupArchive(ZipArchive zip, BackupManifest manifest) => (_zip, Manifest) = (zip, manifest);
+
+    public BackupManifest Manifest { get; }
+
+    /// <summary>The file names of the keys.</summary>
+    public IEnumerable<string> Keys => _zip.Entries
+        .Where(static entry => entry.FullName.StartsWith(KeyPrefix, StringComparison.Ordinal))
+        .Select(static entry => entry.FullName[KeyPrefix.Length..]);
+
+    /// <summary>Opens a backup and verifies every byte of its contents.</summary>
+    /// <exception cref="BackupException">The file is missing, damaged, or of a newer format.</exception>
+    public static async Task<BackupArchive> OpenAsync(string path, CancellationToken cancellationToken)
+    {
+        if (!File.Exists(path))
+            throw new BackupException($"There is no file '{path}'.");
+
+        ZipArchive? zip = null;
+        try
+        {
+            zip = await ZipFile.OpenReadAsync(path, cancellationToken);
+            await VerifyAsync(zip, cancellationToken);
+            BackupArchive archive = new(zip, await ReadManifestAsync(zip, cancellationToken));
+            if (archive.Keys.FirstOrDefault(static name => Path.GetFileName(name) != name || name is "" or "." or "..") is not null)
+                throw new InvalidDataException("The name of a key is not a file name.");
+            zip = null;
+            return archive;
+        }
+        catch (Exception damage) when (damage is InvalidDataException or EndOfStreamException or JsonException or NotSupportedException)
+        {
+            throw new BackupException($"'{path}' is damaged, incomplete or not a backup: {damage.Message}", damage);
+        }
+        finally
+        {
+            zip?.Dispose();
+        }
+    }
+
+    public Stream Open(string entry) => new BufferedStream(Find(_zip, entry).Open(), BufferBytes);
+
+    public byte[] Read(string entry)
+    {
+        using Stream source = Open(entry);
+        using MemoryStream bytes = new();
+        source.CopyTo(bytes);
+        return bytes.ToArray();
+    }
+
+    public void Dispose() => _zip.Dispose();
+
+    private static async Task VerifyAsync(ZipArchive zip, CancellationToken cancellationToken)
+    {
+        using StreamReader list = new(Find(zip, Checksums).Open());
+        HashSet<string> expected = [.. (await list.ReadToEndAsync(cancellationToken)).Split('\n', StringSplitOptions.RemoveEmptyEntries)];
+        foreach (ZipArchiveEntry entry in zip.Entries.Where(static entry => entry.FullName != Checksums))
+        {
+            await using Stream content = await entry.OpenAsync(cancellationToken);
+            if (!expected.Remove(ChecksumLine(await SHA256.HashDataAsync(content, cancellationToken), entry.FullName)))
+                throw new InvalidDataException("An entry does not match its checksum.");
+        }
+
+        if (expected.Count > 0)
+            throw new InvalidDataException("An entry is missing.");
+    }
+
+    private static async Task<BackupManifest> ReadManifestAsync(ZipArchive zip, CancellationToken cancellationToken)
+    {
+        await using Stream content = await Find(zip, ManifestName).OpenAsync(cancellationToken);
+        return await JsonSerializer.DeserializeAsync<BackupManifest>(content, Json, cancellationToken) switch
+        {
+            { Format: Format, Network: not null } manifest => manifest,
+            { Format: > Format and int newer } =>
+                throw new BackupException($"The backup has format {newer}, but this release reads only {Format}. Use the newer release."),
+            _ => throw new InvalidDataException($"{ManifestName} is incomplete."),
+        };
+    }
+
+    private static ZipArchiveEntry Find(ZipArchive zip, string entry) =>
+        zip.GetEntry(entry) ?? throw new InvalidDataException($"The entry {entry} is missing.");
+
+    private static string ChecksumLine(byte[] hash, string entry) => $"{Convert.ToHexStringLower(hash)}  {entry}";
+
+    /// <summary>Writes a backup that only its owner can read. The file gets its name when it is complete and durable.</summary>
+    internal sealed class Writer : IDisposable
+    {
+        private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+        private readonly string _path;
+        private readonly FileStream _file;
+        private readonly ZipArchive _zip;
+        private readonly StringBuilder _checksums = new();
+
+        public Writer(string path)
+        {
+            _path = Path.GetFullPath(path);
+            if (Path.Exists(_path))
+                throw new BackupException($"'{path}' already exists. Choose a new file name.");
+
+            DurableFile.CreateFolder(Path.GetDirectoryName(_path)!);
+            FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
+            if (!OperatingSystem.IsWindows())
+                options.UnixCreateMode = OwnerOnly;
+            _file = new FileStream($"{_path}.{Path.GetRandomFileName()}.part", options);
+            _zip = new ZipArchive(_file, ZipArchiveMode.Create, leaveOpen: true);
+        }
+
+        public async Task<T> AddAsync<T>(string name, Func<Stream, Task<T>> write)
+        {
+            ZipArchiveEntry entry = _zip.CreateEntry(name, name == Ledger ? CompressionLevel.Fastest : CompressionLevel.NoCompression);
+
+            // An extracted key is as private as the original.
+            entry.ExternalAttributes = (int)OwnerOnly << 16;
+            using SHA256 hash = SHA256.Create();
+            T result;
+            await using (BufferedStream content = new(new CryptoStream(await entry.OpenAsync(), hash, CryptoStreamMode.Write), BufferBytes))
+                result = await write(content);
+            _checksums.Append(ChecksumLine(hash.Hash!, name)).Append('\n');
+            return result;
+        }
+
+        public Task AddAsync(string name, byte[] bytes) => AddAsync(name, async content =>
+        {
+            await content.WriteAsync(bytes);
+            return bytes.Length;
+        });
+
+        public async Task FinishAsync(BackupManifest manifest)
+        {
+            await AddAsync(ManifestName, JsonSerializer.SerializeToUtf8Bytes(manifest, Json));
+            await AddAsync(Checksums, Encoding.UTF8.GetBytes(_checksums.ToString()));
+            await _zip.DisposeAsync();
+            _file.Flush(flushToDisk: true);
+            await _file.DisposeAsync();
+            File.Move(_file.Name, _path, overwrite: false);
+            DurableFile.SyncFolder(Path.GetDirectoryName(_path)!);
+        }
+
+        /// <summary>Removes an unfinished file.</summary>
+        public void Dispose()
+        {
+            _file.Dispose();
+            File.Delete(_file.Name);
+        }
+    }
+}

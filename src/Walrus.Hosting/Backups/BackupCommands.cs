@@ -1,0 +1,140 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Hosting;
+using Walrus.Client.Text;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>
+/// <c>Walrus.Server backup</c> and <c>restore</c>, which <c>walrus</c> runs under the same names. They read the options and the
+/// configuration as the server does, so they find the same stores.
+/// </summary>
+internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<IConfigurationBuilder> configure)
+{
+    private const int Done = 0, Failed = 1, WrongUsage = 2;
+
+    private static readonly string[] ShownOptions = ["data", "keys", "genesis", "journal", "ledger-folder"];
+
+    private readonly Argument<string> _file = new("FILE") { Description = "The archive." };
+    private readonly Option<bool> _json = new("--json") { Description = "Print the result as JSON." };
+    private readonly Option<bool> _withoutPacked = new("--without-packed") { Description = "Leave out the bytes of S3 files in quilts." };
+    private readonly Option<bool> _replace = new("--replace") { Description = "Move an existing ledger, names or different keys aside." };
+    private readonly Option<string> _only =
+        new Option<string>("--only") { Description = "Restore one part." }.AcceptOnlyFromAmong("keys", "ledger", "names");
+
+    private readonly ProgressLog _progress = new(error, TimeProvider.System);
+
+    public static bool IsAskedFor(string[] args) => args is ["backup" or "restore", ..];
+
+    public static Task<int> RunAsync(string[] args) =>
+        new BackupCommands(Console.Out, Console.Error, static () => Host.CreateApplicationBuilder().Configuration).InvokeAsync(args);
+
+    public async Task<int> InvokeAsync(string[] args)
+    {
+        bool isBackup = args[0] == "backup";
+        Command command = isBackup
+            ? new("backup", "Writes the keys, the ledger and S3's names into one archive. The server may be running.") { _file }
+            : new("restore", "Puts a backup into the stores of a stopped server.") { _file, _only, _replace };
+        command.Options.Add(_withoutPacked);
+        command.Options.Add(_json);
+        ServerArguments server = new(command, static option => ShownOptions.Contains(option.Name));
+        command.SetAction((parsed, cancellationToken) => GuardAsync(() =>
+        {
+            ServerOptions options = ServerOptions.From(configure().AddInMemoryCollection(server.Given(parsed)).Build());
+            return isBackup ? BackUpAsync(options, parsed, cancellationToken) : RestoreAsync(options, parsed, cancellationToken);
+        }));
+
+        ParseResult result = new RootCommand { command }.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        if (result.Errors.Count == 0)
+            return await result.InvokeAsync(new InvocationConfiguration { Output = output, Error = error, EnableDefaultExceptionHandler = false });
+
+        await error.WriteLineAsync($"Error: {result.Errors[0].Message.Visible()} See --help.");
+        return WrongUsage;
+    }
+
+    private async Task<int> GuardAsync(Func<Task<int>> run)
+    {
+        try
+        {
+            return await run();
+        }
+        catch (Exception failure)
+        {
+            string cause = failure switch
+            {
+                BackupException => failure.Message,
+                OperationCanceledException => "Interrupted.",
+                _ => ServerFailure.Explain(failure),
+            };
+            await error.WriteLineAsync($"Error: {cause.Visible()}");
+            return Failed;
+        }
+    }
+
+    private async Task<int> BackUpAsync(ServerOptions options, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        string file = parsed.GetRequiredValue(_file);
+        Backup backup = new(options, TimeProvider.System, _progress) { SkipsPackedFiles = parsed.GetValue(_withoutPacked) };
+        (BackupManifest manifest, string? gap, bool isFaulty) = await backup.WriteAsync(file, cancellationToken);
+        Print(parsed, manifest,
+        [
+            ("backup", $"{file}, {new FileInfo(file).Length:N0} bytes"),
+            ("keys", manifest.Keys == 0 ? "no files" : $"{manifest.Keys} files"),
+            ("ledger", Describe(manifest.Ledger) ?? "none: another cluster orders it"),
+            ("s3", manifest.Names is { } names ? $"{Describe(names)}, packed files: {names.PackedFiles:N0}" : "no names"),
+        ]);
+
+        await error.WriteLineAsync("The archive holds secret keys. Only you can read it; keep it that way, on another machine.");
+        if (options.ClusterSecret is not null)
+            await error.WriteLineAsync("It does not hold the cluster secret. Keep a copy of that too.");
+        if (gap is not null)
+            await error.WriteLineAsync($"{(isFaulty ? "Error" : "Warning")}: {DescribeGap(manifest.Names!)} Cause: {gap.Visible().TrimEnd('.')}.");
+        return isFaulty ? Failed : Done;
+    }
+
+    private async Task<int> RestoreAsync(ServerOptions options, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        using BackupArchive archive = await BackupArchive.OpenAsync(parsed.GetRequiredValue(_file), cancellationToken);
+        Restore restore = new(options, archive, TimeProvider.System, _progress)
+        {
+            Only = parsed.GetValue(_only) is { } part ? Enum.Parse<BackupParts>(part, ignoreCase: true) : null,
+            Replaces = parsed.GetValue(_replace),
+            SkipsPackedFiles = parsed.GetValue(_withoutPacked),
+        };
+        RestoreResult result = await restore.RunAsync(cancellationToken);
+        BackupManifest backup = result.Backup;
+        Print(parsed, result,
+        [
+            ("backup", $"of {backup.Taken.ToString("u", CultureInfo.InvariantCulture)}"),
+            ("keys", result.Keys == 0 ? "unchanged" : $"{result.Keys} files in {options.KeysFolder}"),
+            ("ledger", result.Ledger is null ? "unchanged" : $"{Describe(backup.Ledger)}, in {result.Ledger}"),
+            ("s3", result.Names is null ? "names unchanged" : $"{Describe(backup.Names!)}, in {result.Names}"),
+            ("unpacked", $"{result.UnpackedFiles:N0} files, which the server will pack again"),
+            .. result.SetAside.Select(static place => ("moved aside", place)),
+        ]);
+
+        if (restore.Only != BackupParts.Keys && backup.Names is not null)
+            await error.WriteLineAsync("Start the server. Then 'walrus s3 verify' lists the objects that did not survive.");
+        return Done;
+    }
+
+    private static string? Describe(SavedLedger? ledger) => ledger is null ? null : $"up to block {ledger.Block}, epoch {ledger.Epoch}";
+
+    private static string Describe(SavedNames names) => $"buckets: {names.Buckets:N0}, objects: {names.Objects:N0}";
+
+    private static string DescribeGap(SavedNames names) =>
+        $"The backup has all names, but lacks the bytes of {names.MissingFiles:N0} packed files. "
+        + "A restore cannot bring back those whose quilt has been compacted by then.";
+
+    private void Print<T>(ParseResult parsed, T result, (string Name, string Value)[] fields)
+    {
+        if (parsed.GetValue(_json))
+            output.WriteLine(JsonSerializer.Serialize(result, BackupArchive.Json));
+        else
+            Array.ForEach(fields, field => output.WriteLine($"{field.Name,-12} {field.Value.Visible()}"));
+    }
+}

@@ -1,0 +1,272 @@
+using System.Globalization;
+using Walrus.Client.Founding;
+using Walrus.Core.Bcs;
+using Walrus.Core.Files;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
+using Walrus.Ledger.Networks;
+using Walrus.S3.Catalog;
+using Walrus.Storage;
+using Walrus.Storage.Clusters;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Backups;
+
+[Flags]
+internal enum BackupParts
+{
+    Keys = 1,
+    Ledger = 2,
+    Names = 4,
+}
+
+/// <summary>The outcome of a restore: where each part went, and where the data that it replaced are now.</summary>
+internal sealed record RestoreResult(BackupManifest Backup, int Keys, string? Ledger, string? Names, long UnpackedFiles, List<string> SetAside);
+
+/// <summary>
+/// Puts a backup into the stores that the options name, which need not be of the kind that it came from. All checks come before the first
+/// change, and nothing is deleted: what is in the way is moved aside.
+/// </summary>
+internal sealed class Restore(ServerOptions options, BackupArchive archive, TimeProvider time, ProgressLog progress)
+{
+    private const int RecordsPerAppend = 2000, BytesPerAppend = 2 << 20;
+
+    private readonly LedgerStore? _store = LedgerStore.Of(options);
+    private readonly string _aside = time.GetUtcNow().ToString("'replaced_'yyyyMMdd_HHmmssfff", CultureInfo.InvariantCulture);
+    private readonly List<string> _setAside = [];
+
+    /// <summary>The one part to restore; null restores all that the backup has.</summary>
+    public BackupParts? Only { get; init; }
+
+    public bool Replaces { get; init; }
+
+    public bool SkipsPackedFiles { get; init; }
+
+    private BackupManifest Manifest => archive.Manifest;
+
+    /// <summary>The existing data that a restore would replace.</summary>
+    private sealed record Obstacles(bool HasLedger, bool HasNames, List<string> OtherKeys);
+
+    public async Task<RestoreResult> RunAsync(CancellationToken cancellationToken)
+    {
+        CatalogBackup? catalog = S3Parts.OpenCatalog(options);
+        BackupParts parts = ChooseParts(catalog);
+        (bool withLedger, bool withNames) = (parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names));
+        SealedFounding? founding = await OpenFoundingAsync(cancellationToken);
+        Obstacles obstacles = await CheckAsync(parts, catalog, cancellationToken);
+
+        int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys) : 0;
+        if (withLedger)
+        {
+            Keep(await _store!.BeginRestoreAsync(obstacles.HasLedger ? _aside : null, cancellationToken));
+            await RestoreLedgerAsync(_store, cancellationToken);
+        }
+
+        long unpacked = withNames ? await RestoreNamesAsync(catalog!, obstacles.HasNames, cancellationToken)
+            : withLedger && catalog is not null ? await UnpackMovedFilesAsync(catalog, cancellationToken)
+            : 0;
+
+        if (options.ClusterSecret is { } secret)
+            await RestoreClusterAsync(secret, founding, parts, cancellationToken);
+
+        // Servers refuse to start until here, so none runs with one half of the backup.
+        if (withLedger)
+            await _store!.FinishRestoreAsync(time.GetUtcNow(), cancellationToken);
+        return new RestoreResult(Manifest, keys, withLedger ? _store!.Place : null, withNames ? catalog!.Place : null, unpacked, _setAside);
+    }
+
+    private BackupParts ChooseParts(CatalogBackup? catalog)
+    {
+        BackupParts saved = BackupParts.Keys | (Manifest.Ledger is null ? 0 : BackupParts.Ledger) | (Manifest.Names is null ? 0 : BackupParts.Names);
+        BackupParts parts = Only ?? saved;
+        if (!saved.HasFlag(parts))
+            throw Refuse($"The backup has no {(parts == BackupParts.Ledger ? "ledger" : "S3 names")}.");
+        if (parts.HasFlag(BackupParts.Keys) && options.KeysFolder is null)
+            throw Refuse("There is no place for the keys. Name a folder with --data or --keys.");
+        if (parts.HasFlag(BackupParts.Ledger) && _store is null)
+            throw Refuse("There is no place for the ledger. Use --journal local, postgres or azure, without --ledger.");
+        if (parts.HasFlag(BackupParts.Names) && catalog is null)
+            throw Refuse($"There is no place for S3's names. Set ConnectionStrings__{ServerOptions.S3Name}.");
+        if (parts.HasFlag(BackupParts.Names) && Manifest.Names!.Version > CatalogSchema.Version)
+            throw Refuse("The backup's names were written by a newer release. Use that one.");
+        return parts;
+    }
+
+    /// <summary>The sealed genesis and imported keys of a cluster with a secret; null for a network with key files.</summary>
+    private async Task<SealedFounding?> OpenFoundingAsync(CancellationToken cancellationToken)
+    {
+        if (options.ClusterSecret is not { } secret)
+        {
+            return Manifest.NeedsClusterSecret
+                ? throw Refuse($"The backup is of a cluster with a secret. Set {ClusterSecret.Variable}.")
+                : null;
+        }
+
+        await using ClusterRegistry registry = new(options.RegistryConnection!, secret);
+        if ((await registry.ReadAsync(cancellationToken)).Founding is { } existing)
+            RequireSameNetwork(NetworkId.Of(existing.Genesis), "the cluster's tables in the database");
+        return !Manifest.NeedsClusterSecret ? null : SealedFounding.TryOpen(secret, archive.Read(BackupArchive.Cluster))
+            ?? throw Refuse($"The backup is of a cluster with another secret. Check {ClusterSecret.Variable}.");
+    }
+
+    private async Task<Obstacles> CheckAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken)
+    {
+        foreach (LedgerTrace trace in await new LedgerTraces(options).ReadAsync(cancellationToken))
+            RequireSameNetwork(trace.Last?.Network, trace.Data);
+
+        // A missing key can be put back while the other roles of a server run.
+        (bool hasLedger, bool hasNames) = parts == BackupParts.Keys ? default : await CheckStoresAsync(parts, catalog, cancellationToken);
+        Obstacles found = new(hasLedger, hasNames, parts.HasFlag(BackupParts.Keys) ? [.. archive.Keys.Where(IsOtherKey)] : []);
+        List<string> inTheWay = [.. found.OtherKeys.Select(key => $"a different {key} in {options.KeysFolder}")];
+        if (hasLedger)
+            inTheWay.Add($"a ledger in {_store!.Place}");
+        if (hasNames)
+            inTheWay.Add($"a database of S3's names in {catalog!.Place}");
+        return inTheWay.Count == 0 || Replaces
+            ? found
+            : throw Refuse($"There is already {string.Join(", and ", inTheWay)}. With --replace, the restore moves existing data aside.");
+    }
+
+    private async Task<(bool HasLedger, bool HasNames)> CheckStoresAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken)
+    {
+        bool hasLedger = _store is not null && await _store.HasJournalAsync(cancellationToken);
+        if (await FindRunningServerAsync(hasLedger, cancellationToken) is { } user)
+            throw Refuse($"{user}. Stop all servers of this network first.");
+        if (hasLedger)
+            RequireSameNetwork(await FindNetworkAsync(_store!, cancellationToken), $"the records in {_store!.Place}");
+        else if (_store is not null && !parts.HasFlag(BackupParts.Ledger))
+            throw Refuse($"There is no ledger in {_store.Place}, and names are of no use without it. Leave out --only.");
+
+        CatalogSummary? names = null;
+        try
+        {
+            names = catalog is null ? null : await catalog.DescribeAsync();
+        }
+        catch (InvalidDataException) when (parts.HasFlag(BackupParts.Names))
+        {
+            return (hasLedger && parts.HasFlag(BackupParts.Ledger), HasNames: true);
+        }
+
+        if (names?.BelongsTo(Manifest.Network) == false)
+            throw Refuse($"S3's names in {catalog!.Place} belong to another network. Restore into an empty folder or database.");
+
+        // A server that starts without its database creates an empty one.
+        bool hasNames = names is not null && !(names.IsEmpty && names.Owner == Manifest.Names?.Owner);
+        return (hasLedger && parts.HasFlag(BackupParts.Ledger), hasNames && parts.HasFlag(BackupParts.Names));
+    }
+
+    /// <summary>A server whose ledger was deleted under it still has its sliver folders and its S3 port.</summary>
+    private async Task<string?> FindRunningServerAsync(bool hasLedger, CancellationToken cancellationToken)
+    {
+        if (hasLedger && await _store!.FindUserAsync(cancellationToken) is { } user)
+            return user;
+
+        using RunningS3? s3 = RunningS3.Find(options, time);
+        bool isRunning = new LedgerTraces(options).IsAnySliverFolderLocked() || (s3 is not null && await s3.IsRunningAsync(cancellationToken));
+        return isRunning ? $"A server is running in {options.DataFolder}" : null;
+    }
+
+    private static async Task<NetworkId?> FindNetworkAsync(LedgerStore store, CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = store.OpenJournal();
+        try
+        {
+            return await LedgerFounding.FindAsync(journal, cancellationToken) is { } genesis ? NetworkId.Of(genesis) : null;
+        }
+        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        {
+            return null;
+        }
+    }
+
+    private void RequireSameNetwork(NetworkId? found, string data)
+    {
+        if (found is { } network && network.ToString() != Manifest.Network)
+            throw Refuse($"The backup is of network {Manifest.Network}, but {data} belong to {network}. Restore into an empty folder or database.");
+    }
+
+    private static BackupException Refuse(string reason) => new($"{reason} Nothing was changed.");
+
+    private bool IsOtherKey(string name) =>
+        File.Exists(KeyFile(name)) && !File.ReadAllBytes(KeyFile(name)).SequenceEqual(archive.Read(BackupArchive.KeyPrefix + name));
+
+    private string KeyFile(string name) => Path.Combine(options.KeysFolder!, name);
+
+    /// <summary>Returns the number of keys that were missing or different.</summary>
+    private int RestoreKeys(List<string> otherKeys)
+    {
+        foreach (string file in otherKeys.Select(KeyFile))
+            File.Move(file, Keep($"{file}.{_aside}")!);
+
+        string[] missing = [.. archive.Keys.Where(name => !File.Exists(KeyFile(name)))];
+        foreach (string name in missing)
+            DurableFile.Create(KeyFile(name), archive.Read(BackupArchive.KeyPrefix + name), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        if (options.GenesisFile is { } genesis && !File.Exists(genesis))
+            DurableFile.Create(genesis, archive.Read(BackupArchive.Genesis));
+        return missing.Length;
+    }
+
+    /// <summary>A network with key files comes under the secret, so that its hosts need no files.</summary>
+    private async Task RestoreClusterAsync(ClusterSecret secret, SealedFounding? founding, BackupParts parts, CancellationToken cancellationToken)
+    {
+        await using ClusterRegistry registry = new(options.RegistryConnection!, secret);
+        if (founding is not null)
+            await registry.RestoreAsync(founding, cancellationToken);
+        else if (parts.HasFlag(BackupParts.Keys))
+            await registry.ImportAsync(options.KeysFolder!, BcsFormat.FromBytes<Genesis>(archive.Read(BackupArchive.Genesis)), cancellationToken);
+    }
+
+    private async Task RestoreLedgerAsync(LedgerStore store, CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = store.OpenJournal();
+        await journal.AcquireWriterAsync(cancellationToken);
+        using BinaryReader reader = new(archive.Open(BackupArchive.Ledger));
+        for (long head = 0, records = Manifest.Ledger!.Records; head < records;)
+        {
+            List<ReadOnlyMemory<byte>> batch = [];
+            for (long bytes = 0; bytes < BytesPerAppend && batch.Count < Math.Min(RecordsPerAppend, records - head); bytes += batch[^1].Length)
+                batch.Add(reader.ReadBytes(reader.ReadInt32()));
+            head = await journal.AppendAsync(head, batch, cancellationToken);
+            progress.Report($"Restored {head:N0} of {records:N0} records of the ledger", cancellationToken);
+        }
+    }
+
+    /// <summary>Any quilt may have been compacted since the backup, so all packed files come back as pending ones.</summary>
+    private async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
+    {
+        if (hasNames)
+            Keep(await catalog.MoveAsideAsync(_aside));
+        await using Stream rows = archive.Open(BackupArchive.Names);
+        return await catalog.ImportAsync(
+            Manifest.Names!.Owner, rows, ReadFiles(cancellationToken, BackupArchive.PackedFiles),
+            count => progress.Report($"Restored {count:N0} rows of S3's names", cancellationToken));
+    }
+
+    /// <summary>The restored ledger does not know the quilts into which files have moved since the backup.</summary>
+    private Task<long> UnpackMovedFilesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Manifest.Names is { } saved
+        ? catalog.UnpackMovedAsync(saved.Owner, ReadFiles(cancellationToken, BackupArchive.PendingFiles, BackupArchive.PackedFiles))
+        : Task.FromResult(0L);
+
+    private IEnumerable<ExtentCopy> ReadFiles(CancellationToken cancellationToken, params string[] entries)
+    {
+        long count = 0;
+        foreach (string entry in entries.Where(entry => entry != BackupArchive.PackedFiles || !SkipsPackedFiles))
+        {
+            using Stream content = archive.Open(entry);
+            foreach (ExtentCopy file in ExtentCopy.ReadAll(content))
+            {
+                progress.Report($"Restored {count++:N0} packed files", cancellationToken);
+                yield return file;
+            }
+        }
+    }
+
+    private string? Keep(string? aside)
+    {
+        if (aside is not null)
+            _setAside.Add(aside);
+        return aside;
+    }
+}

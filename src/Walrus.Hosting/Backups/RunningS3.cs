@@ -1,0 +1,137 @@
+using System.Net.Sockets;
+using Walrus.Client.S3;
+using Walrus.Hosting.Options;
+using Walrus.S3.Catalog;
+
+namespace Walrus.Hosting.Backups;
+
+/// <summary>The packed files that a backup has and lacks. <c>Gap</c> says why it lacks some.</summary>
+internal sealed record PackedFileCopy(long Copied, long Missing, string? Gap = null, bool IsFaulty = false);
+
+/// <summary>The S3 server of a data folder, at the address and with the key that it wrote into <c>s3.env</c>.</summary>
+internal sealed class RunningS3 : IDisposable
+{
+    private const int Attempts = 5;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3);
+
+    private readonly SocketsHttpHandler _network = new() { AllowAutoRedirect = false };
+    private readonly S3Client _client;
+    private readonly TimeProvider _time;
+
+    private RunningS3(Uri endpoint, string accessKey, string secretKey, TimeProvider time) =>
+        (_client, _time) = (new S3Client(_network, endpoint, accessKey, secretKey, time), time);
+
+    /// <summary>Returns null if no S3 server has ever started in this folder.</summary>
+    public static RunningS3? Find(ServerOptions options, TimeProvider time)
+    {
+        if (options.DataFolder is not { } data || Path.Combine(data, "s3.env") is var file && !File.Exists(file))
+            return null;
+
+        ILookup<string, string> lines = File.ReadLines(file).Select(static line => line.Split('=', 2)).ToLookup(static pair => pair[0], static pair => pair[^1]);
+        return Uri.TryCreate(Value("AWS_ENDPOINT_URL"), UriKind.Absolute, out Uri? endpoint)
+            ? new RunningS3(endpoint, Value("AWS_ACCESS_KEY_ID"), Value("AWS_SECRET_ACCESS_KEY"), time)
+            : null;
+
+        string Value(string name) => lines[name].FirstOrDefault("");
+    }
+
+    /// <summary>Whether it answers and accepts this folder's key. One that has lost its database answers with an error.</summary>
+    public async Task<bool> IsRunningAsync(CancellationToken cancellationToken) =>
+        await AskStatusAsync(cancellationToken) is (not null, _) or (_, { Code: "ServiceUnavailable" or "SlowDown" });
+
+    public async Task<bool> HasBucketsAsync(CancellationToken cancellationToken) =>
+        (await AskStatusAsync(cancellationToken)).Status?.Buckets.Length > 0;
+
+    /// <summary>Copies the stored bytes of packed files. A file that has been deleted since the names were read is not missed.</summary>
+    public async Task<PackedFileCopy> CopyAsync(CatalogExport names, Stream content, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        (S3StatusBody? status, S3ClientException? failure) = await AskStatusAsync(cancellationToken);
+        if (failure?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
+            return new PackedFileCopy(0, names.Packed.Count, "the server is not running");
+        if (status is null || !names.Summary.IsOwnedBy(status.Account))
+            return new PackedFileCopy(0, names.Packed.Count, failure?.Message ?? "another S3 server answers at its address", IsFaulty: true);
+
+        (long asked, long copied, long unreadable) = (0, 0, 0);
+        foreach (List<PackedExtent> batch in InBatches(names.Packed))
+        {
+            Dictionary<long, byte[]?> answer;
+            try
+            {
+                answer = await ReadAsync(batch, cancellationToken);
+            }
+            catch (S3ClientException refusal)
+            {
+                return new PackedFileCopy(copied, names.Packed.Count - asked + unreadable, refusal.Message, IsFaulty: true);
+            }
+
+            foreach (PackedExtent extent in batch.Where(extent => answer.ContainsKey(extent.Id)))
+            {
+                if (answer[extent.Id] is { } bytes && bytes.Length == extent.Length)
+                {
+                    new ExtentCopy(extent.Id, extent.Created, extent.Blob, bytes).WriteTo(content);
+                    copied++;
+                }
+                else
+                {
+                    unreadable++;
+                }
+            }
+
+            asked += batch.Count;
+            progress.Report($"Saved {asked:N0} of {names.Packed.Count:N0} packed files", cancellationToken);
+        }
+
+        return unreadable == 0
+            ? new PackedFileCopy(copied, 0)
+            : new PackedFileCopy(copied, unreadable, "the server cannot read them; run 'walrus s3 verify'", IsFaulty: true);
+    }
+
+    public void Dispose() => _network.Dispose();
+
+    private static IEnumerable<List<PackedExtent>> InBatches(IEnumerable<PackedExtent> extents)
+    {
+        (List<PackedExtent> batch, long bytes) = ([], 0);
+        foreach (PackedExtent extent in extents)
+        {
+            batch.Add(extent);
+            bytes += extent.Length;
+            if (batch.Count < S3ExtentBody.MaxCount && bytes < S3ExtentBody.MaxBytes / 4)
+                continue;
+            yield return batch;
+            (batch, bytes) = ([], 0);
+        }
+
+        if (batch.Count > 0)
+            yield return batch;
+    }
+
+    /// <summary>Asks again after a failure: a read can fail for a moment, for example during a storage challenge.</summary>
+    private async Task<Dictionary<long, byte[]?>> ReadAsync(List<PackedExtent> batch, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                S3ExtentBody[] answer = await _client.ReadExtentsAsync(batch.Select(static extent => extent.Id), cancellationToken);
+                return answer.ToDictionary(static extent => extent.Id, static extent => extent.Bytes);
+            }
+            catch (S3ClientException failure) when (attempt < Attempts && failure.Code is null or "SlowDown" or "ServiceUnavailable")
+            {
+                await Task.Delay(RetryPause, _time, cancellationToken);
+            }
+        }
+    }
+
+    private async Task<(S3StatusBody? Status, S3ClientException? Failure)> AskStatusAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await _client.GetStatusAsync(cancellationToken), null);
+        }
+        catch (S3ClientException failure)
+        {
+            return (null, failure);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+using System.Net;
+using System.Net.Http.Json;
+using Microsoft.Extensions.Configuration;
+using Walrus.Client.S3;
+using Walrus.Hosting.Backups;
+
+namespace Walrus.Server.Tests.Backups;
+
+/// <summary>A small network with S3 that can be stopped, backed up, restored and started again.</summary>
+internal sealed class BackupNetwork : IAsyncDisposable
+{
+    private readonly DataFolder _folder = new();
+    private readonly int _s3Port = ServerPorts.FindRow(1);
+    private readonly SocketsHttpHandler _connections = new();
+    private HostedServer? _server;
+
+    public ServerPorts Ports { get; } = ServerPorts.Find();
+
+    public string Data => PathOf("data");
+
+    /// <summary>The options beside the data folder and the ports. A change applies to the next start or command.</summary>
+    public List<string> Options { get; } = ["--nodes", "4", "--shards", "10"];
+
+    public Dictionary<string, string> Environment { get; } = [];
+
+    public HttpClient Gateway => _server!.Gateway;
+
+    public S3Client Management
+    {
+        get
+        {
+            (Uri endpoint, string accessKey, string secretKey) = RootKey;
+            return new S3Client(_connections, endpoint, accessKey, secretKey, TimeProvider.System);
+        }
+    }
+
+    private string[] Arguments =>
+        [.. ServerProcessHandle.Arguments(Ports, Data, ["--roles", "node,gateway,s3", "--dev", "true", "--s3-port", $"{_s3Port}", .. Options])];
+
+    private (Uri Endpoint, string AccessKey, string SecretKey) RootKey
+    {
+        get
+        {
+            Dictionary<string, string> variables = new S3Probe(Data).Variables;
+            return (new Uri(variables["AWS_ENDPOINT_URL"]), variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"]);
+        }
+    }
+
+    public string PathOf(string name) => Path.Combine(_folder.Path, name);
+
+    public async Task StartAsync() => _server = await HostedServer.StartAsync(Arguments, Environment);
+
+    public Task StopAsync() => Interlocked.Exchange(ref _server, null)!.StopAsync();
+
+    /// <summary>Runs <c>backup</c> or <c>restore</c> in this process, with the server's options.</summary>
+    public async Task<CommandRun> TryAsync(string command, string archive, params string[] more)
+    {
+        using StringWriter output = new(), error = new();
+        IEnumerable<KeyValuePair<string, string?>> settings =
+            Environment.Select(static pair => KeyValuePair.Create(pair.Key.Replace("__", ":", StringComparison.Ordinal), (string?)pair.Value));
+        BackupCommands commands = new(output, error, () => new ConfigurationBuilder().AddInMemoryCollection(settings));
+        int code = await commands.InvokeAsync([command, PathOf(archive), .. Arguments, .. more]);
+        return new CommandRun(code, output.ToString(), error.ToString());
+    }
+
+    /// <inheritdoc cref="TryAsync"/>
+    public async Task<CommandRun> RunAsync(string command, string archive, params string[] more)
+    {
+        CommandRun run = await TryAsync(command, archive, more);
+        Assert.True(run.ExitCode == 0, run.Error);
+        return run;
+    }
+
+    /// <summary>Moves the clock. S3's maintenance has run when this returns.</summary>
+    public async Task AdvanceAsync(TimeSpan time)
+    {
+        using HttpResponseMessage moved = await Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = (long)time.TotalSeconds });
+        Assert.True(moved.IsSuccessStatusCode, await moved.Content.ReadAsStringAsync());
+    }
+
+    public async Task CreateBucketsAsync()
+    {
+        await Management.CreateBucketAsync("private", isPublic: false, CancellationToken.None);
+        await Management.CreateBucketAsync("public", isPublic: true, CancellationToken.None);
+    }
+
+    public Task PutAsync(string path, byte[] bytes) => RequireAsync(HttpMethod.Put, path, bytes);
+
+    public Task DeleteAsync(string path) => RequireAsync(HttpMethod.Delete, path, body: null);
+
+    public async Task AssertReadsAsync(IEnumerable<KeyValuePair<string, byte[]>> objects)
+    {
+        foreach ((string path, byte[] bytes) in objects)
+            Assert.Equal(bytes, await RequireAsync(HttpMethod.Get, path, body: null));
+    }
+
+    public async Task<(HttpStatusCode Status, byte[] Body)> SendAsync(HttpMethod method, string path, byte[]? body = null)
+    {
+        (Uri endpoint, string accessKey, string secretKey) = RootKey;
+        using HttpClient http = new();
+        using HttpRequestMessage request = new S3Signer(endpoint, accessKey, secretKey, TimeProvider.System).CreateRequest(method, path, body: body);
+        using HttpResponseMessage response = await http.SendAsync(request);
+        return (response.StatusCode, await response.Content.ReadAsByteArrayAsync());
+    }
+
+    /// <summary>The keys that <c>walrus s3 verify</c> names, by their paths.</summary>
+    public async Task<Dictionary<string, S3FindingBody>> VerifyAsync()
+    {
+        List<S3VerifiedBody> pages = [];
+        await Management.VerifyAsync(bucket: null, pages.Add, CancellationToken.None);
+        return pages.SelectMany(static page => page.Findings).ToDictionary(static finding => $"/{finding.Bucket}/{finding.Key}");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_server is not null)
+            await _server.DisposeAsync();
+        _connections.Dispose();
+        _folder.Dispose();
+    }
+
+    private async Task<byte[]> RequireAsync(HttpMethod method, string path, byte[]? body)
+    {
+        (HttpStatusCode status, byte[] answer) = await SendAsync(method, path, body);
+        if (status >= HttpStatusCode.Ambiguous)
+            Assert.Fail($"{method} {path}: {status} {System.Text.Encoding.UTF8.GetString(answer)}");
+        return answer;
+    }
+}

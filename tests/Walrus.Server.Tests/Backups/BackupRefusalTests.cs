@@ -1,0 +1,140 @@
+using System.Security.Cryptography;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Server.Tests.Backups;
+
+/// <summary>Backups of the recorded data of an earlier release, which need no running server.</summary>
+public sealed class BackupRefusalTests : IAsyncLifetime
+{
+    private readonly BackupNetwork _network = new();
+    private CommandRun _backup = null!;
+
+    private string Archive => _network.PathOf("backup");
+
+    public async ValueTask InitializeAsync()
+    {
+        await UnpackAsync(OldNetwork.Buckets);
+
+        // The recorded address may be another test's by now.
+        string settings = Path.Combine(_network.Data, "s3.env");
+        await File.WriteAllLinesAsync(settings, [$"AWS_ENDPOINT_URL=http://127.0.0.1:{_network.Ports.Gateway}", .. File.ReadAllLines(settings)[1..]]);
+        _backup = await _network.RunAsync("backup", "backup");
+    }
+
+    [Fact]
+    public async Task A_backup_is_private_says_what_it_lacks_and_overwrites_nothing()
+    {
+        if (!OperatingSystem.IsWindows())
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Archive));
+        Assert.Contains("holds secret keys", _backup.Error, StringComparison.Ordinal);
+        Assert.Contains("lacks the bytes of 5 packed files", _backup.Error, StringComparison.Ordinal);
+        Assert.Contains("the server is not running", _backup.Error, StringComparison.Ordinal);
+        await AssertRefusedAsync("already exists", "backup", "backup");
+    }
+
+    [Fact]
+    public async Task Every_cut_and_every_changed_byte_is_refused_or_harmless()
+    {
+        byte[] whole = await File.ReadAllBytesAsync(Archive);
+        string original = await DigestAsync(Archive), damaged = _network.PathOf("damaged");
+
+        // The directory of the entries is at the end.
+        foreach (int position in Enumerable.Range(0, whole.Length).Where(index => index % (index > whole.Length - 3000 ? 7 : 211) == 0))
+        {
+            await File.WriteAllBytesAsync(damaged, whole[..position]);
+            await Assert.ThrowsAsync<BackupException>(() => DigestAsync(damaged));
+
+            byte[] changed = [.. whole];
+            changed[position] ^= 0x10;
+            await File.WriteAllBytesAsync(damaged, changed);
+            Exception? refusal = await Record.ExceptionAsync(async () => Assert.Equal(original, await DigestAsync(damaged)));
+            Assert.True(refusal is null or BackupException, $"Byte {position}: {refusal}");
+        }
+
+        await File.WriteAllBytesAsync(damaged, whole[..^1]);
+        await AssertRefusedAsync("is damaged", "restore", "damaged", "--replace");
+    }
+
+    [Fact]
+    public async Task Existing_data_is_replaced_only_on_request_and_is_kept()
+    {
+        string key = Path.Combine(_network.Data, "keys", "buckets.key"), secret = await File.ReadAllTextAsync(key);
+        await File.WriteAllTextAsync(key, "another key");
+        await File.WriteAllTextAsync(Path.Combine(_network.Data, "s3", "names.db"), "not a database, but long enough for a header");
+        await File.WriteAllTextAsync(Directory.GetFiles(Path.Combine(_network.Data, "ledger"), "*.journal")[0], "not a journal");
+        List<string> before = [.. ReadFiles().Values];
+        foreach (string part in new[] { "keys", "ledger", "names" })
+            await AssertRefusedAsync(part == "ledger" ? "are damaged" : "--replace", "restore", "backup", "--only", part);
+
+        await _network.RunAsync("restore", "backup", "--replace");
+        Assert.Empty(before.Except(ReadFiles().Values));
+        Assert.Equal(secret, await File.ReadAllTextAsync(key));
+        await _network.StartAsync();
+        Assert.Equal(66_000, (await _network.SendAsync(HttpMethod.Get, "/private/copy")).Body.Length);
+        await AssertRefusedWhileRunningAsync();
+    }
+
+    [Fact]
+    public async Task The_data_of_another_network_is_never_replaced()
+    {
+        Directory.Delete(_network.Data, recursive: true);
+        await UnpackAsync(OldNetwork.Stopped);
+        await AssertRefusedAsync("The backup is of network", "restore", "backup", "--replace");
+    }
+
+    [Fact]
+    public async Task No_server_starts_after_a_restore_that_was_interrupted()
+    {
+        // The names cannot be written, because a file has the name of their folder.
+        string names = Path.Combine(_network.Data, "s3");
+        Directory.Delete(names, recursive: true);
+        await File.WriteAllTextAsync(names, "");
+        Assert.Equal(1, (await _network.TryAsync("restore", "backup", "--replace")).ExitCode);
+        Assert.Contains("has not finished", (await Assert.ThrowsAsync<OptionException>(_network.StartAsync)).Message, StringComparison.Ordinal);
+
+        File.Delete(names);
+        await _network.RunAsync("restore", "backup", "--replace");
+        await _network.RunAsync("backup", "again");
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    private async Task AssertRefusedWhileRunningAsync()
+    {
+        Assert.Contains("running server", (await _network.TryAsync("restore", "backup", "--replace")).Error, StringComparison.Ordinal);
+        Directory.Move(Path.Combine(_network.Data, "ledger"), _network.PathOf("lost"));
+        Assert.Contains("server is running", (await _network.TryAsync("restore", "backup", "--replace")).Error, StringComparison.Ordinal);
+    }
+
+    private async Task UnpackAsync(string name)
+    {
+        using OldNetwork recorded = await OldNetwork.UnpackAsync("v3", name);
+        Directory.Move(recorded.Data, _network.Data);
+    }
+
+    private async Task AssertRefusedAsync(string reason, string command, string archive, params string[] options)
+    {
+        Dictionary<string, string> before = ReadFiles();
+        CommandRun run = await _network.TryAsync(command, archive, options);
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains(reason, run.Error, StringComparison.Ordinal);
+        Assert.Equal(before, ReadFiles());
+    }
+
+    /// <summary>The hash of each file, by its path.</summary>
+    private Dictionary<string, string> ReadFiles() => Directory.EnumerateFiles(_network.PathOf(""), "*", SearchOption.AllDirectories)
+        .ToDictionary(static file => file, static file => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file))));
+
+    /// <summary>Everything that a restore would read.</summary>
+    private static async Task<string> DigestAsync(string path)
+    {
+        using BackupArchive archive = await BackupArchive.OpenAsync(path, CancellationToken.None);
+        string[] entries =
+        [
+            .. archive.Keys.Select(static key => BackupArchive.KeyPrefix + key),
+            BackupArchive.Genesis, BackupArchive.Ledger, BackupArchive.Names, BackupArchive.PendingFiles, BackupArchive.PackedFiles,
+        ];
+        return $"{archive.Manifest} {string.Join(' ', entries.Select(entry => Convert.ToHexString(SHA256.HashData(archive.Read(entry)))))}";
+    }
+}

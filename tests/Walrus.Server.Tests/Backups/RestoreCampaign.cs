@@ -1,0 +1,188 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+using Walrus.Client.S3;
+
+namespace Walrus.Server.Tests.Backups;
+
+/// <summary>
+/// Mixes stores, overwrites and deletes with backups, restores, restarts and 120 epochs, on a network with little capacity. Every key
+/// reads back, or <c>walrus s3 verify</c> names it and the restore did not promise it. <c>WALRUS_TEST_SEEDS=4,5</c> chooses other seeds.
+/// </summary>
+[Trait("Category", "Campaign")]
+public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
+{
+    private const int Epochs = 120, KeysPerBucket = 20;
+
+    private static readonly string[] Buckets = ["private", "public"];
+
+    private readonly BackupNetwork _network = new();
+    private readonly List<(string File, Dictionary<string, Content> Objects)> _backups = [];
+    private Dictionary<string, Content> _objects = [];
+    private Random _random = null!;
+    private int _epochs, _backupsTaken, _restores, _named;
+    private long _bytesStored;
+
+    public static TheoryData<int> Seeds => [.. (Environment.GetEnvironmentVariable("WALRUS_TEST_SEEDS") ?? "1,2,3").Split(',')
+        .Select(static seed => int.Parse(seed, CultureInfo.InvariantCulture))];
+
+    /// <summary>One stored version of an object. It is promised until it is deleted, or a restore goes back to before it.</summary>
+    private sealed class Content(byte[] bytes)
+    {
+        public byte[] Bytes => bytes;
+
+        public bool IsPromised { get; set; } = true;
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task Every_key_reads_back_or_is_named(int seed)
+    {
+        _random = new Random(seed);
+        await FoundAsync();
+        await WriteAsync();
+        await BackUpAsync();
+        while (_epochs < Epochs)
+        {
+            await (_random.Next(100) switch
+            {
+                < 38 => WriteAsync(),
+                < 52 => AdvanceMinutesAsync(),
+                < 70 => AdvanceEpochsAsync(),
+                < 82 => BackUpAsync(),
+                < 86 => RestartAsync(),
+                _ => RestoreAsync(),
+            });
+        }
+
+        await CheckAsync();
+        output.WriteLine($"{_bytesStored:N0} bytes stored, {_backupsTaken} backups, {_restores} restores, {_named} findings");
+    }
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    private async Task FoundAsync()
+    {
+        string genesis = _network.PathOf("genesis.bin");
+        IEnumerable<string> nodes = Enumerable.Range(_network.Ports.NodeBase, 4)
+            .SelectMany(static port => new[] { "--node-url", $"http://127.0.0.1:{port}" });
+        CommandRun founded = await CommandRun.OfAsync(
+        [
+            "genesis", "--out", genesis, "--keys", Path.Combine(_network.Data, "keys"), "--n-shards", "10", "--epoch", "1d",
+            "--capacity", "40MB", "--development", .. nodes,
+        ]);
+        Assert.True(founded.ExitCode == 0, founded.Error);
+        _network.Options.AddRange("--genesis", genesis);
+        await _network.StartAsync();
+        await _network.CreateBucketsAsync();
+    }
+
+    /// <summary>The requests run together, so that larger files share quilts too. The first keys of a bucket are written only once.</summary>
+    private async Task WriteAsync()
+    {
+        string bucket = Buckets[_random.Next(Buckets.Length)];
+        List<Task> requests = [];
+        foreach (int index in Enumerable.Range(0, KeysPerBucket).Where(_ => _random.Next(2) == 0))
+        {
+            string path = $"/{bucket}/{index}";
+            if (_objects.GetValueOrDefault(path) is { IsPromised: true } && index < KeysPerBucket / 4)
+                continue;
+            if (_objects.Remove(path, out Content? old))
+                old.IsPromised = false;
+
+            // Equal bytes in a public bucket have equal blob ids.
+            byte[] bytes = old is not null && _random.Next(8) == 0 ? old.Bytes : NewBytes();
+            bool deletes = _random.Next(3) == 0;
+            requests.Add(deletes ? _network.DeleteAsync(path) : _network.PutAsync(path, (_objects[path] = new Content(bytes)).Bytes));
+            _bytesStored += deletes ? 0 : bytes.Length;
+        }
+
+        output.WriteLine($"{requests.Count} writes to {bucket}");
+        await Task.WhenAll(requests);
+    }
+
+    private byte[] NewBytes()
+    {
+        byte[] bytes = new byte[_random.Next(10) switch { < 6 => _random.Next(3000), < 9 => _random.Next(70_000, 150_000), _ => 400_000 }];
+        _random.NextBytes(bytes);
+        return bytes;
+    }
+
+    private Task AdvanceMinutesAsync()
+    {
+        int minutes = _random.GetItems([2, 6, 20, 45, 420], 1)[0];
+        output.WriteLine($"{minutes} minutes");
+        return _network.AdvanceAsync(TimeSpan.FromMinutes(minutes));
+    }
+
+    private async Task AdvanceEpochsAsync()
+    {
+        int epochs = _random.GetItems([1, 2, 3, 8, 28], 1)[0];
+        output.WriteLine($"{epochs} epochs");
+        await DevelopmentControls.AdvanceAsync(_network.Gateway, (uint)epochs);
+        _epochs += epochs;
+        await CheckAsync();
+    }
+
+    private async Task BackUpAsync()
+    {
+        string file = $"backup-{_backupsTaken++}";
+        CommandRun run = await _network.TryAsync("backup", file);
+        output.WriteLine($"{file}: exit code {run.ExitCode}");
+
+        // A backup reports the packed files that were lost before it.
+        bool lacksLostFiles = run.Error.Contains("walrus s3 verify", StringComparison.Ordinal) && (await _network.VerifyAsync()).Count > 0;
+        Assert.True(run.ExitCode == 0 || lacksLostFiles, run.Error);
+        _backups.Add((file, new Dictionary<string, Content>(_objects)));
+    }
+
+    private async Task RestartAsync()
+    {
+        output.WriteLine("restart");
+        await _network.StopAsync();
+        await _network.StartAsync();
+    }
+
+    private async Task RestoreAsync()
+    {
+        int chosen = Math.Max(_backups.Count - 1 - _random.GetItems([0, 0, 0, 1, 3], 1)[0], 0);
+        (string file, Dictionary<string, Content> saved) = _backups[chosen];
+        string[] only = _random.GetItems<string[]>([[], ["--only", "ledger"], ["--only", "names"]], 1)[0];
+        output.WriteLine($"restore {file} {string.Join(' ', only)}");
+        await _network.StopAsync();
+        await _network.RunAsync("restore", file, ["--replace", .. only]);
+        await _network.StartAsync();
+        _restores++;
+
+        // Later backups belong to the history that the restore has discarded.
+        _backups.RemoveRange(chosen + 1, _backups.Count - chosen - 1);
+        foreach (Content later in _objects.Values.Except(saved.Values))
+            later.IsPromised = false;
+        if (only is not [_, "ledger"])
+            _objects = new Dictionary<string, Content>(saved);
+        await CheckAsync();
+    }
+
+    private async Task CheckAsync()
+    {
+        foreach (string bucket in Buckets)
+        {
+            S3FolderPage listing = await _network.Management.ListFolderAsync(bucket, "", token: null, count: 1000, CancellationToken.None);
+            IEnumerable<string> expected = _objects.Keys.Where(path => path.StartsWith($"/{bucket}/", StringComparison.Ordinal));
+            Assert.Equal(expected.Order(StringComparer.Ordinal), listing.Objects.Select(item => $"/{bucket}/{item.Key}"));
+        }
+
+        Dictionary<string, S3FindingBody> findings = await _network.VerifyAsync();
+        _named += findings.Count;
+        foreach ((string path, Content content) in _objects)
+        {
+            (HttpStatusCode status, byte[] body) = await _network.SendAsync(HttpMethod.Get, path);
+            bool isRead = status == HttpStatusCode.OK;
+            string state = $"{path} ({content.Bytes.Length} bytes): {status} {(isRead ? "" : Encoding.UTF8.GetString(body))}; "
+                + $"verify says {findings.GetValueOrDefault(path)}";
+            Assert.True(!isRead || body.AsSpan().SequenceEqual(content.Bytes), $"Wrong bytes: {state}");
+            Assert.True(isRead || !content.IsPromised, $"A promise is broken: {state}");
+            Assert.True(isRead != findings.ContainsKey(path), $"The verdict is wrong: {state}");
+        }
+    }
+}
