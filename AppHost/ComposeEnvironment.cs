@@ -8,13 +8,13 @@ using Map = System.Collections.Generic.Dictionary<string, object>;
 namespace Walrus.AppHost;
 
 /// <summary>
-/// Publishes the application's containers for Docker Compose: the Compose file, a genesis with its keys, and the database's password.
+/// Publishes the application's containers for Docker Compose: the Compose file, the cluster's secret and the database's password.
 /// Publishing into the same folder again keeps the secrets, and so the network.
 /// </summary>
 internal sealed partial class ComposeEnvironment(NetworkSettings network) : Resource("compose"), IComputeEnvironmentResource
 {
     private const string Database = "postgres", Password = "${POSTGRES_PASSWORD:?is missing from .env}";
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private static readonly string[] GeneratedVariables = ["CLUSTER_SECRET", "POSTGRES_PASSWORD"];
 
     public static void Add(IDistributedApplicationBuilder builder, NetworkSettings network)
     {
@@ -26,50 +26,55 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
     private async Task PublishAsync(PipelineStepContext context)
     {
         string folder = context.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory();
-        string secrets = WriteSecrets(folder);
+        WriteSecrets(Directory.CreateDirectory(folder).FullName);
         Map services = [], volumes = [], files = [];
         (services[Database], volumes[Database]) = (DescribeDatabase(), new Map());
         foreach (ContainerResource container in context.Model.Resources.OfType<ContainerResource>())
         {
-            string[] own = ["genesis.bin", .. Directory.GetFiles(Path.Combine(secrets, "keys"), $"{container.Name}.*.key").Order().Select(static key => $"keys/{Path.GetFileName(key)}")];
-            if (ServesS3(container))
-                own = [.. own, "keys/buckets.key"];
-            services[container.Name] = await DescribeAsync(container, own, context);
+            string[] keys = FindOldKeys(folder, container);
+            services[container.Name] = await DescribeAsync(container, keys, context);
             foreach (ContainerMountAnnotation volume in container.Annotations.OfType<ContainerMountAnnotation>())
                 volumes[volume.Source!] = new Map();
-            foreach (string secret in own)
-            {
-                files[Path.GetFileName(secret)] = new { file = $"./secrets/{secret}" };
-                // Compose mounts a file with its mode, and the container's user is not its owner. The folder keeps other users of the host out.
-                SetMode(Path.Combine(secrets, secret), OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
-            }
+            foreach (string key in keys)
+                files[key] = new { file = $"./secrets/keys/{key}" };
         }
 
+        Map compose = new() { ["services"] = services, ["volumes"] = volumes };
+        if (files.Count > 0)
+            compose["secrets"] = files;
         string file = Path.Combine(folder, "docker-compose.yaml");
         ISerializer yaml = new SerializerBuilder().WithQuotingNecessaryStrings(quoteYaml1_1Strings: true).DisableAliases().Build();
-        await File.WriteAllTextAsync(file, yaml.Serialize(new { services, volumes, secrets = files }), context.CancellationToken);
+        await File.WriteAllTextAsync(file, yaml.Serialize(compose), context.CancellationToken);
         context.Summary.Add("Docker Compose", file);
     }
 
-    private string WriteSecrets(string folder)
+    /// <summary>Earlier releases published key files. A container that still has its own imports them into the cluster.</summary>
+    private static string[] FindOldKeys(string folder, ContainerResource container)
     {
-        string secrets = Directory.CreateDirectory(Path.Combine(folder, "secrets")).FullName;
-        SetMode(secrets, OwnerOnly | UnixFileMode.UserExecute);
-        File.WriteAllText(Path.Combine(secrets, ".gitignore"), "*\n");
-        NetworkFolder.Prepare(network with { Data = secrets });
-        string variables = Path.Combine(folder, ".env"), draft = Path.Combine(secrets, ".env");
-        string kept = File.Exists(variables) ? File.ReadAllText(variables) : network.Topology == Topology.Azure ? "TABLES=\nBLOBS=\n" : "";
-        if (!kept.Contains("POSTGRES_PASSWORD", StringComparison.Ordinal))
-        {
-            File.WriteAllText(draft, $"POSTGRES_PASSWORD={RandomNumberGenerator.GetHexString(48)}\n{kept}");
-            SetMode(draft, OwnerOnly);
-            File.Move(draft, variables, overwrite: true);
-        }
-
-        return secrets;
+        DirectoryInfo keys = new(Path.Combine(folder, "secrets", "keys"));
+        string[] patterns = container.GetEndpoint("s3").Exists ? [$"{container.Name}.*.key", "buckets.key"] : [$"{container.Name}.*.key"];
+        return keys.Exists ? [.. patterns.SelectMany(keys.EnumerateFiles).Select(static key => key.Name).Order()] : [];
     }
 
-    private async Task<Map> DescribeAsync(ContainerResource container, string[] secrets, PipelineStepContext context)
+    private void WriteSecrets(string folder)
+    {
+        string variables = Path.Combine(folder, ".env"), draft = $"{variables}.new";
+        string kept = File.Exists(variables) ? File.ReadAllText(variables) : network.Topology == Topology.Azure ? "TABLES=\nBLOBS=\n" : "";
+        string added = string.Concat(GeneratedVariables
+            .Where(name => !kept.Contains(name, StringComparison.Ordinal))
+            .Select(static name => $"{name}={RandomNumberGenerator.GetHexString(64)}\n"));
+        if (added.Length == 0)
+            return;
+        FileStreamOptions ownerOnly = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+            ownerOnly.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        File.Delete(draft);
+        using (StreamWriter writer = new(draft, ownerOnly))
+            writer.Write(added + kept);
+        File.Move(draft, variables, overwrite: true);
+    }
+
+    private async Task<Map> DescribeAsync(ContainerResource container, string[] keys, PipelineStepContext context)
     {
         IExecutionConfigurationResult configuration = await ExecutionConfigurationBuilder.Create(container).WithArgumentsConfig().WithEnvironmentVariablesConfig()
             .BuildAsync(context.ExecutionContext, context.Logger, context.CancellationToken);
@@ -77,8 +82,6 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             throw new DistributedApplicationException($"The settings of {container.Name} cannot be published.", failure);
         Dictionary<string, int?> ports = container.ResolveEndpoints().ToDictionary(static port => port.Endpoint.Name, static port => port.TargetPort.Value);
         IEnumerable<string> awaited = container.Annotations.OfType<WaitAnnotation>().Select(static wait => wait.Resource.Name);
-        if (network.Topology == Topology.Postgres || ServesS3(container))
-            awaited = awaited.Append(Database);
         Map service = new()
         {
             ["image"] = network.Image,
@@ -87,11 +90,11 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             ["command"] = configuration.Arguments.Select(argument => Resolve(argument.Value, ports)),
             ["environment"] = configuration.EnvironmentVariables.ToDictionary(static variable => variable.Key, variable => Resolve(variable.Value, ports)),
             ["volumes"] = container.Annotations.OfType<ContainerMountAnnotation>().Select(static volume => $"{volume.Source}:{volume.Target}"),
-            ["secrets"] = secrets.Select(secret => new { source = Path.GetFileName(secret), target = network.In(secret) }),
-            ["depends_on"] = awaited.ToDictionary(static name => name, static _ => new { condition = "service_healthy" }),
-            // The image has bash, but neither curl nor wget.
-            ["healthcheck"] = HealthCheck("bash", "-c", $@"exec 3<>/dev/tcp/127.0.0.1/{ports["http"]} && printf 'GET /health HTTP/1.0\r\n\r\n' >&3 && head -1 <&3 | grep -q ' 200 '"),
+            ["depends_on"] = awaited.Append(Database).ToDictionary(static name => name, static _ => new { condition = "service_healthy" }),
+            ["healthcheck"] = HealthCheck("bash", "-c", $"{AskForHealth(ports)} | grep -q ' 200 '"),
         };
+        if (keys.Length > 0)
+            service["secrets"] = keys.Select(key => new { source = key, target = $"{network.KeysFolder}/{key}" });
         // The gateway pays for every store and the dashboard has no login, so all ports start out on loopback.
         if (ports.ContainsKey("dashboard"))
             service["ports"] = new[] { Expose("http", "${GATEWAY_BIND:-127.0.0.1}"), Expose("dashboard", "127.0.0.1"), Expose("s3", "${S3_BIND:-127.0.0.1}") };
@@ -100,7 +103,14 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
         string Expose(string endpoint, string address) => $"{address}:{ports[endpoint]}:{ports[endpoint]}";
     }
 
-    private static bool ServesS3(ContainerResource container) => container.GetEndpoint("s3").Exists;
+    /// <summary>Prints the status line of <c>/health</c>. The image has bash and openssl, but neither curl nor wget.</summary>
+    private static string AskForHealth(Dictionary<string, int?> ports)
+    {
+        const string Request = @"printf 'GET /health HTTP/1.0\r\n\r\n'";
+        return ports.TryGetValue("node", out int? node)
+            ? $"{Request} | openssl s_client -quiet -connect 127.0.0.1:{node} 2>/dev/null | head -1"
+            : $"exec 3<>/dev/tcp/127.0.0.1/{ports["http"]} && {Request} >&3 && head -1 <&3";
+    }
 
     private Map DescribeDatabase() => new()
     {
@@ -119,16 +129,11 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
     private static string Resolve(string text, Dictionary<string, int?> ports) => ManifestExpression().Replace(text, match => match.Groups[1].Value.Split('.') switch
     {
         ["walrusdb" or "s3db", "connectionString"] => $"Host={Database};Username=postgres;Password={Password};Database=walrus;Maximum Pool Size=10",
+        ["cluster-secret", "value"] => "${CLUSTER_SECRET:?is missing from .env}",
         [string name, "connectionString"] => $"${{{name.ToUpperInvariant()}:?is missing from .env}}",
         [_, "bindings", string endpoint, "targetPort"] => $"{ports[endpoint]}",
         _ => throw new DistributedApplicationException($"{match.Value} has no value under Docker Compose."),
     });
-
-    private static void SetMode(string path, UnixFileMode mode)
-    {
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(path, mode);
-    }
 
     [GeneratedRegex(@"\{([\w.-]+)\}")]
     private static partial Regex ManifestExpression();

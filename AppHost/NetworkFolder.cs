@@ -42,7 +42,7 @@ internal static class NetworkFolder
                 Epoch = network.Epoch ?? UsualEpoch,
                 NodeUrls = [.. Enumerable.Range(0, network.Nodes).Select(index => new Uri(UrlOf(network, index)))],
                 Capacity = Capacity,
-                Development = !network.IsPublished,
+                Development = true,
             },
             new KeyRing(network.KeysFolder, seed: null));
         // Whole or not at all: every process believes what is there.
@@ -62,9 +62,9 @@ internal static class NetworkFolder
         void Require<T>(string name, T asked, T founded)
         {
             if (!Equals(asked, founded))
-                throw new SettingException($"Walrus:{name}: the network in {network.Data} was founded with {founded}, not {asked}. Use that value, or another folder ({(network.IsPublished ? "--output-path" : "Walrus:Data")}).");
+                throw new SettingException($"Walrus:{name}: the network in {network.Data} was founded with {founded}, not {asked}. Use that value, or another folder (Walrus:Data).");
         }
     }
 
-    private static string UrlOf(NetworkSettings network, int node) => $"http://{(network.IsPublished ? NetworkFounder.NodeName(node) : network.Bind)}:{network.NodePort(node)}";
+    private static string UrlOf(NetworkSettings network, int node) => $"http://{network.Bind}:{network.NodePort(node)}";
 }

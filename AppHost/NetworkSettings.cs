@@ -59,7 +59,7 @@ internal sealed record NetworkSettings
     /// <summary>Container image of the server, for publishing.</summary>
     public required string Image { get; init; }
 
-    /// <summary>Whether the processes are containers that reach each other by name.</summary>
+    /// <summary>Whether the processes are containers, which found their cluster from a secret.</summary>
     public bool IsPublished { get; init; }
 
     public string GenesisFile => In("genesis.bin");

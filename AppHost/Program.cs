@@ -28,16 +28,26 @@ catch (SettingException invalid)
 SharedPlace shared = SharedPlace.Add(builder, network);
 OrleansService cluster = builder.AddOrleans("walrus").WithClusterId("walrus").WithServiceId("walrus").WithClustering(shared.Members);
 
+// On this machine the AppHost writes a genesis and key files. Published processes found their cluster from one secret.
+IResourceBuilder<ParameterResource>? secret = network.IsPublished
+    ? builder.AddParameter("cluster-secret", new GenerateParameterDefault { MinLength = 48, Special = false }, secret: true)
+    : null;
+
 List<IResourceBuilder<ProjectResource>> nodes = [];
 for (int index = 0; index < network.Nodes; index++)
 {
-    nodes.Add(AddServer($"node-{index}", network.NodePort(index), "--roles", "node", "--node-index", Text(index), "--node-base-port", Text(network.NodeBasePort))
-        .WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = (url.Url + "/v1/health", "Health and shards")));
+    int port = network.NodePort(index);
+    IResourceBuilder<ProjectResource> node = AddServer(
+        $"node-{index}", "--roles", "node", "--node-index", Text(index), "--node-base-port", Text(network.NodeBasePort));
+    // A published node speaks TLS with its own key, which no proxy may terminate.
+    nodes.Add(network.IsPublished
+        ? node.WithEndpoint(port, port, scheme: "tcp", name: "node", isProxied: false)
+        : ServeHttp(node, port).WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = ($"{url.Url}/v1/health", "Health and shards")));
 }
 
 IResourceBuilder<ProjectResource> gateway = AddServer(
-    "gateway", network.GatewayPort,
-    "--roles", "gateway,dashboard,s3", "--gateway-port", Text(network.GatewayPort), "--dashboard-port", Text(network.DashboardPort))
+    "gateway", "--roles", "gateway,dashboard,s3", "--gateway-port", Text(network.GatewayPort), "--dashboard-port", Text(network.DashboardPort));
+ServeHttp(gateway, network.GatewayPort)
     .WithExternalHttpEndpoints()
     .WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = (url.Url + "/v1/ledger/info", "Ledger"))
     // Added after the line that opens endpoints to the world: the dashboard has no login.
@@ -51,7 +61,12 @@ if (network.S3Database is { } names)
     gateway.WithHttpEndpoint(network.S3Port, network.S3Port, "s3", "Walrus__S3Port", isProxied: false)
         .WithUrlForEndpoint("s3", static url => url.DisplayText = "S3");
     if (!shared.Connections.Any(connection => connection.Resource.Name == names))
-        gateway.WithReference(builder.AddConnectionString(names));
+    {
+        // Published nodes announce themselves in this database, since there is no other.
+        IResourceBuilder<IResourceWithConnectionString> database = builder.AddConnectionString(names);
+        foreach (IResourceBuilder<ProjectResource> server in network.IsPublished ? nodes.Append(gateway) : [gateway])
+            server.WithReference(database);
+    }
 }
 
 if (builder.ExecutionContext.IsRunMode)
@@ -67,21 +82,33 @@ else
 builder.Build().Run();
 return 0;
 
-IResourceBuilder<ProjectResource> AddServer(string name, int port, params string[] role)
+IResourceBuilder<ProjectResource> AddServer(string name, params string[] role)
 {
     IResourceBuilder<ProjectResource> server = builder.AddProject<Projects.Walrus_Server>(name)
         .PublishAsDockerFile(container => UseImage(container, name))
         .WithArgs(role)
-        .WithArgs("--data", network.In(name), "--genesis", network.GenesisFile, "--keys", network.KeysFolder)
+        .WithArgs("--data", network.In(name), "--keys", network.KeysFolder)
+        .WithArgs(FoundingOptions())
         .WithArgs([.. shared.Journal])
         .WithArgs("--bind", network.Bind, "--dev", builder.ExecutionContext.IsRunMode ? "true" : "false")
         .WithReference(cluster)
-        .WithHttpEndpoint(port: port, targetPort: port, isProxied: false)
-        .WithHttpHealthCheck("/health")
         .WithUrlForEndpoint("orleans-silo", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
         .WithUrlForEndpoint("orleans-gateway", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly);
+    if (secret is not null)
+        server.WithEnvironment("Walrus__ClusterSecret", secret);
     return shared.Connections.Aggregate(server, static (resource, connection) => resource.WithReference(connection));
 }
+
+string[] FoundingOptions()
+{
+    if (!network.IsPublished)
+        return ["--genesis", network.GenesisFile];
+    string[] epoch = network.Epoch is { } given ? ["--epoch", $"{(long)given.TotalMilliseconds}ms"] : [];
+    return ["--nodes", Text(network.Nodes), "--shards", Text(network.Shards), .. epoch];
+}
+
+static IResourceBuilder<ProjectResource> ServeHttp(IResourceBuilder<ProjectResource> server, int port) =>
+    server.WithHttpEndpoint(port: port, targetPort: port, isProxied: false).WithHttpHealthCheck("/health");
 
 // A manifest has volumes only for containers. The SDK makes the image, without a Dockerfile.
 void UseImage(IResourceBuilder<ContainerResource> container, string name)

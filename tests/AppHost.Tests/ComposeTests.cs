@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Walrus.Core.Bcs;
-using Walrus.Ledger.Networks;
 using Walrus.Server.Tests;
 using Walrus.Servers;
 using YamlDotNet.Serialization;
@@ -25,7 +23,7 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Every_service_has_a_volume_a_health_check_and_only_its_own_keys()
+    public async Task Every_service_has_a_volume_a_health_check_and_no_key_file()
     {
         JsonNode compose = await PublishAsync();
 
@@ -38,59 +36,60 @@ public sealed class ComposeTests : IAsyncDisposable
             Assert.NotNull(service["healthcheck"]);
             Assert.Equal(name == "gateway", service["ports"] is not null);
             Assert.All(Texts(service["command"]).Where(Path.IsPathRooted), path => Assert.StartsWith(volume[1] + "/", path, StringComparison.Ordinal));
-            Assert.All(service["secrets"]?.AsArray() ?? [], secret => Assert.Matches($@"^(genesis|{(name == "gateway" ? "gateway|buckets" : name)})\.", $"{secret!["source"]}"));
+            Assert.Null(service["secrets"]);
         }
 
-        string variables = await File.ReadAllTextAsync(In(".env"));
-        Assert.DoesNotContain(variables.Split('=')[1].Trim(), await File.ReadAllTextAsync(In("docker-compose.yaml")), StringComparison.Ordinal);
+        string variables = await File.ReadAllTextAsync(In(".env")), file = await File.ReadAllTextAsync(In("docker-compose.yaml"));
+        Assert.Matches("^CLUSTER_SECRET=[0-9A-F]{64}\nPOSTGRES_PASSWORD=[0-9A-F]+\n$", variables);
+        Assert.All(ReadVariables().Values, secret => Assert.DoesNotContain(secret, file, StringComparison.Ordinal));
         if (!OperatingSystem.IsWindows())
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(In("secrets")) | File.GetUnixFileMode(In(".env")));
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(In(".env")));
 
-        byte[] genesis = await File.ReadAllBytesAsync(In("secrets/genesis.bin"));
         await PublishAsync();
-        Assert.Equal(genesis, await File.ReadAllBytesAsync(In("secrets/genesis.bin")));
         Assert.Equal(variables, await File.ReadAllTextAsync(In(".env")));
     }
 
     [Fact]
-    public async Task On_Azure_only_the_gateway_needs_PostgreSQL_and_existing_variables_stay()
+    public async Task The_folder_of_an_earlier_release_keeps_its_variables_and_gives_each_service_only_its_own_keys()
     {
-        await File.WriteAllTextAsync(In(".env"), "TABLES=ours\nBLOBS=ours");
+        await File.WriteAllTextAsync(In(".env"), "POSTGRES_PASSWORD=ours\nTABLES=ours\nBLOBS=ours");
+        Directory.CreateDirectory(In("secrets/keys"));
+        foreach (string key in (string[])["node-0.account", "node-1.account", "gateway.account", "treasury.account", "buckets"])
+            await File.WriteAllTextAsync(In($"secrets/keys/{key}.key"), "");
         JsonNode services = (await PublishAsync("--Walrus:Topology=azure"))["services"]!;
 
-        Assert.Matches("^POSTGRES_PASSWORD=[0-9A-F]+\nTABLES=ours\nBLOBS=ours$", await File.ReadAllTextAsync(In(".env")));
-        Assert.StartsWith("Host=postgres;", $"{services["gateway"]!["environment"]!["ConnectionStrings__s3db"]}", StringComparison.Ordinal);
-        Assert.NotNull(services["gateway"]!["depends_on"]!["postgres"]);
-        Assert.DoesNotContain("postgres", services["node-0"]!.ToJsonString(), StringComparison.Ordinal);
+        Assert.Matches("^CLUSTER_SECRET=[0-9A-F]+\nPOSTGRES_PASSWORD=ours\nTABLES=ours\nBLOBS=ours$", await File.ReadAllTextAsync(In(".env")));
+        Assert.Equal(["/home/app/keys/node-0.account.key"], KeysOf("node-0"));
+        Assert.Equal(["/home/app/keys/buckets.key", "/home/app/keys/gateway.account.key"], KeysOf("gateway"));
+        Assert.All(["node-0", "gateway"], name =>
+            Assert.StartsWith("Host=postgres;", $"{services[name]!["environment"]!["ConnectionStrings__s3db"]}", StringComparison.Ordinal));
+
+        IEnumerable<string> KeysOf(string service) => services[service]!["secrets"]!.AsArray().Select(secret => $"{secret!["target"]}");
     }
 
     [Fact]
     [Trait("Category", "Cluster")]
-    public async Task The_commands_and_health_checks_run_as_processes()
+    public async Task The_commands_and_health_checks_run_as_processes_from_empty_volumes()
     {
         int port = ServerPorts.FindRow(5);
         JsonNode compose = await PublishAsync(
             "--Walrus:Nodes=2", "--Walrus:Shards=10", "--Walrus:Bind=127.0.0.1", $"--Walrus:NodeBasePort={port}", $"--Walrus:GatewayPort={port + 2}",
             $"--Walrus:DashboardPort={port + 3}", $"--Walrus:S3Port={port + 4}");
-        // Compose resolves the names of services; here they are all this machine.
-        Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(In("secrets/genesis.bin")));
-        Assert.Equal([$"http://node-0:{port}", $"http://node-1:{port + 1}"], genesis.Nodes.Select(node => node.Url));
-        genesis = genesis with { Nodes = [.. genesis.Nodes.Select(node => node with { Url = node.Url.Replace(node.Name, "127.0.0.1", StringComparison.Ordinal) })] };
-        await File.WriteAllBytesAsync(In("secrets/genesis.bin"), BcsFormat.ToBytes(genesis));
 
         await Task.WhenAll(StartAsync(compose, "node-0"), StartAsync(compose, "node-1"));
         await StartAsync(compose, "gateway");
 
-        using WalrusClient walrus = new(new Uri($"http://127.0.0.1:{port + 2}"), new() { TrustedGenesis = BcsFormat.ToBytes(genesis) });
+        using WalrusClient walrus = new(new Uri($"http://127.0.0.1:{port + 2}"));
         WalrusBlob blob = await walrus.StoreAsync(new MemoryStream("composed"u8.ToArray()));
         using StreamReader copy = new(await walrus.OpenReadAsync(blob.BlobId));
         Assert.Equal("composed", await copy.ReadToEndAsync());
 
         S3Probe s3 = new(In("gateway/home/app/gateway"));
         await s3.SendAsync(HttpMethod.Put, "/photos");
+        await s3.SendAsync(HttpMethod.Put, "/photos/large", new byte[70_000]);
         Assert.Equal($"http://127.0.0.1:{port + 4}", s3.Variables["AWS_ENDPOINT_URL"]);
         Assert.Contains($"${{S3_BIND:-127.0.0.1}}:{port + 4}:{port + 4}", Texts(compose["services"]!["gateway"]!["ports"]));
-        Assert.Equal(await File.ReadAllTextAsync(In("secrets/keys/buckets.key")), await File.ReadAllTextAsync(In("gateway/home/app/keys/buckets.key")));
+        Assert.Empty(Directory.GetFiles(_folder.Path, "*.key", SearchOption.AllDirectories));
     }
 
     /// <summary>Publishes, has Compose check the file against its schema, and returns the file.</summary>
@@ -105,15 +104,10 @@ public sealed class ComposeTests : IAsyncDisposable
     private async Task StartAsync(JsonNode compose, string name)
     {
         JsonNode service = compose["services"]![name]!;
-        foreach (JsonNode? secret in service["secrets"]!.AsArray())
-        {
-            string target = In($"{name}{secret!["target"]}");
-            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Copy(In($"{compose["secrets"]![$"{secret["source"]}"]!["file"]}"), target);
-        }
-
         Dictionary<string, string> environment = service["environment"].Deserialize<Dictionary<string, string>>()!;
         environment["ConnectionStrings__walrusdb"] = await _postgres.GetConnectionStringAsync();
+        Assert.StartsWith("${CLUSTER_SECRET:", environment["Walrus__ClusterSecret"], StringComparison.Ordinal);
+        environment["Walrus__ClusterSecret"] = ReadVariables()["CLUSTER_SECRET"];
         environment["Orleans__Endpoints__SiloPort"] = $"{ServerPorts.FindRow(1)}";
         environment["Orleans__Endpoints__GatewayPort"] = $"{ServerPorts.FindRow(1)}";
         string[] check = Texts(service["healthcheck"]!["test"])[1..];
@@ -138,6 +132,9 @@ public sealed class ComposeTests : IAsyncDisposable
         await process.WaitForExitAsync();
         return (process.ExitCode, string.Concat(output));
     }
+
+    private Dictionary<string, string> ReadVariables() =>
+        File.ReadLines(In(".env")).Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);
 
     private string In(string name) => Path.Combine(_folder.Path, name);
 

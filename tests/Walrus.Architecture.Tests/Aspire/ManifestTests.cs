@@ -21,6 +21,8 @@ public sealed class ManifestTests
             configuration[variable.Replace("__", ":", StringComparison.Ordinal)] = value;
         foreach (ServerOption option in ServerOption.All)
             configuration[option.Key] = Manifest.Argument(process, $"--{option.Name}");
+        Assert.Equal("{cluster-secret.value}", Manifest.Environment(process)["Walrus__ClusterSecret"]);
+        configuration["Walrus:ClusterSecret"] = Convert.ToBase64String(System.Security.Cryptography.RandomNumberGenerator.GetBytes(32));
         ServerOptions options = ServerOptions.From(configuration);
         Assert.True(options.IsCluster);
         Assert.False(options.Dev);
@@ -41,9 +43,10 @@ public sealed class ManifestTests
         Assert.Equal(name, volume.GetProperty("name").GetString());
         Assert.False(volume.GetProperty("readOnly").GetBoolean());
         Assert.All(
-            ["--data", "--genesis", "--keys"],
+            ["--data", "--keys"],
             option => Assert.StartsWith(volume.GetProperty("target").GetString() + "/", Manifest.Argument(process, option), StringComparison.Ordinal));
     }
 
-    private static bool IsExternal(JsonElement process) => process.GetProperty("bindings").GetProperty("http").TryGetProperty("external", out JsonElement external) && external.GetBoolean();
+    private static bool IsExternal(JsonElement process) => process.GetProperty("bindings").EnumerateObject()
+        .Any(static binding => binding.Value.TryGetProperty("external", out JsonElement external) && external.GetBoolean());
 }
