@@ -15,6 +15,7 @@ public sealed class ServiceUnitTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
+    [InlineData("walrus.service", "walrus.service")]
     [InlineData("walrus-node@.service", "walrus-node@0.service")]
     [InlineData("walrus-gateway.service", "walrus-gateway.service")]
     public async Task Systemd_and_the_server_know_everything_in_a_unit(string file, string instance)

@@ -1,0 +1,148 @@
+{{/* Most of these take a list: the root context, then the component's name. */}}
+
+{{- define "walrus.name" -}}
+{{ (first .).Release.Name }}-{{ index . 1 }}
+{{- end }}
+
+{{- define "walrus.selector" -}}
+app.kubernetes.io/name: walrus
+app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
+app.kubernetes.io/component: {{ index . 1 }}
+{{- end }}
+
+{{- define "walrus.metadata" -}}
+name: {{ include "walrus.name" . }}
+labels:
+  {{- include "walrus.selector" . | nindent 2 }}
+  app.kubernetes.io/managed-by: {{ (first .).Release.Service }}
+{{- end }}
+
+{{- define "walrus.budget" -}}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  {{- include "walrus.metadata" . | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      {{- include "walrus.selector" . | nindent 6 }}
+{{- end }}
+
+{{/* Takes a user id. */}}
+{{- define "walrus.podSecurity" -}}
+automountServiceAccountToken: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: {{ . }}
+  runAsGroup: {{ . }}
+  fsGroup: {{ . }}
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+{{- end }}
+
+{{- define "walrus.containerSecurity" -}}
+securityContext:
+  allowPrivilegeEscalation: false
+  capabilities:
+    drop: ["ALL"]
+{{- end }}
+
+{{/* Takes the values of a volume. */}}
+{{- define "walrus.claim" -}}
+volumeClaimTemplates:
+  - metadata:
+      name: data
+    spec:
+      accessModes: ["ReadWriteOnce"]
+      {{- with .className }}
+      storageClassName: {{ quote . }}
+      {{- end }}
+      resources:
+        requests:
+          storage: {{ .size }}
+{{- end }}
+
+{{/* The pod of a server. The third element is the component's values. */}}
+{{- define "walrus.pod" -}}
+{{- $values := last . -}}
+{{ include "walrus.podSecurity" 1654 }}
+# Kubernetes would add variables such as WALRUS_GATEWAY_PORT.
+enableServiceLinks: false
+# 5 seconds for new requests to stop, and 10 for the server to drain.
+terminationGracePeriodSeconds: 25
+topologySpreadConstraints:
+  - maxSkew: 1
+    topologyKey: kubernetes.io/hostname
+    whenUnsatisfiable: ScheduleAnyway
+    labelSelector:
+      matchLabels:
+        {{- include "walrus.selector" . | nindent 8 }}
+{{- with (first .).Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with $values.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with $values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the root context. It ends inside the list of variables, so that the caller can add its own. */}}
+{{- define "walrus.server" -}}
+name: walrus
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{ include "walrus.containerSecurity" . }}
+{{- with .Values.settingsSecretName }}
+envFrom:
+  - secretRef:
+      name: {{ quote . }}
+{{- end }}
+env:
+  - name: Walrus__ClusterSecret
+    valueFrom:
+      secretKeyRef: {name: {{ quote .Values.secretName }}, key: cluster-secret}
+  {{- if .Values.database.external }}
+  - name: ConnectionStrings__walrusdb
+    valueFrom:
+      secretKeyRef: {name: {{ quote .Values.secretName }}, key: database-connection}
+  {{- else }}
+  # The driver reads this variable, so the password may contain any character.
+  - name: PGPASSWORD
+    valueFrom:
+      secretKeyRef: {name: {{ quote .Values.secretName }}, key: database-password}
+  - name: ConnectionStrings__walrusdb
+    value: Host={{ include "walrus.name" (list . "postgres") }};Username=walrus;Database=walrus
+  {{- end }}
+  - name: Orleans__Endpoints__AdvertisedIPAddress
+    valueFrom:
+      fieldRef: {fieldPath: status.podIP}
+  - name: Walrus__Bind
+    value: 0.0.0.0
+  - name: Walrus__Data
+    value: /data
+  {{- range $name, $value := .Values.settings }}
+  - name: {{ quote $name }}
+    value: {{ quote $value }}
+  {{- end }}
+{{- end }}
+
+{{/* Takes HTTP or HTTPS. A start may replay blocks for an hour. */}}
+{{- define "walrus.probes" -}}
+startupProbe:
+  httpGet: {path: /alive, port: http, scheme: {{ . }}}
+  periodSeconds: 5
+  failureThreshold: 720
+livenessProbe:
+  httpGet: {path: /alive, port: http, scheme: {{ . }}}
+  timeoutSeconds: 5
+  failureThreshold: 6
+readinessProbe:
+  httpGet: {path: /health, port: http, scheme: {{ . }}}
+  timeoutSeconds: 5
+{{- end }}

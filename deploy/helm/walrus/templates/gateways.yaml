@@ -1,0 +1,99 @@
+{{- $gateway := list . "gateway" .Values.gateways }}
+{{- $scheme := .Values.tls.secretName | empty | ternary "http" "https" }}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "walrus.metadata" $gateway | nindent 2 }}
+spec:
+  selector:
+    {{- include "walrus.selector" $gateway | nindent 4 }}
+  ports:
+    - name: http
+      port: 31415
+      appProtocol: {{ $scheme }}
+---
+# S3 has its own service, so that a load balancer for it does not expose the gateway, which pays for anybody's blobs.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "walrus.metadata" (list . "s3") | nindent 2 }}
+spec:
+  type: {{ .Values.s3.serviceType }}
+  selector:
+    {{- include "walrus.selector" $gateway | nindent 4 }}
+  ports:
+    - name: s3
+      port: 31417
+      appProtocol: {{ $scheme }}
+---
+{{ include "walrus.budget" $gateway }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "walrus.metadata" $gateway | nindent 2 }}
+spec:
+  serviceName: {{ include "walrus.name" $gateway }}
+  replicas: {{ .Values.gateways.count }}
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      {{- include "walrus.selector" $gateway | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "walrus.selector" $gateway | nindent 8 }}
+    spec:
+      {{- include "walrus.pod" $gateway | nindent 6 }}
+      containers:
+        - {{ include "walrus.server" . | indent 10 | trim }}
+            # The gateways found the cluster, so that a change of nodes.count restarts no storage node.
+            - name: Walrus__Nodes
+              value: {{ quote .Values.nodes.count }}
+            - name: Walrus__Shards
+              value: {{ quote .Values.network.shards }}
+            - name: Walrus__Epoch
+              value: {{ quote .Values.network.epoch }}
+            {{- with .Values.s3.buckets }}
+            - name: Walrus__S3Buckets
+              value: {{ join "," . | quote }}
+            {{- end }}
+            {{- with .Values.ingress.s3Host }}
+            - name: Walrus__S3Url
+              value: {{ $.Values.ingress.tlsSecretName | empty | ternary "http" "https" }}://{{ . }}
+            {{- end }}
+            {{- if .Values.tls.secretName }}
+            - name: Walrus__TlsCert
+              value: /tls/tls.crt
+            - name: Walrus__TlsKey
+              value: /tls/tls.key
+            {{- end }}
+          args: ["--roles", "gateway,s3", "--gateway-port", "31415", "--s3-port", "31417"]
+          ports:
+            - name: http
+              containerPort: 31415
+            - name: s3
+              containerPort: 31417
+            - name: silo
+              containerPort: 11111
+          lifecycle:
+            preStop:
+              sleep:
+                seconds: 5
+          {{- include "walrus.probes" (upper $scheme) | nindent 10 }}
+          resources: {{ toJson .Values.gateways.resources }}
+          volumeMounts:
+            - name: data
+              mountPath: /data
+      {{- with .Values.tls.secretName }}
+            - name: tls
+              mountPath: /tls
+              readOnly: true
+      volumes:
+        - name: tls
+          secret:
+            secretName: {{ quote . }}
+            # 0440
+            defaultMode: 288
+      {{- end }}
+  {{- include "walrus.claim" .Values.gateways.storage | nindent 2 }}

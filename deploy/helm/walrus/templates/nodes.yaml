@@ -1,0 +1,62 @@
+{{- $node := list . "node" .Values.nodes }}
+{{- $name := include "walrus.name" $node }}
+{{- if gt (int .Values.nodes.count) (int .Values.network.shards) }}
+{{- fail "nodes.count is larger than network.shards: every node needs a shard" }}
+{{- end }}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "walrus.metadata" $node | nindent 2 }}
+spec:
+  clusterIP: None
+  # Peers must reach a node while it is still starting.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "walrus.selector" $node | nindent 4 }}
+  ports:
+    - name: http
+      port: 9185
+---
+{{ include "walrus.budget" $node }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "walrus.metadata" $node | nindent 2 }}
+spec:
+  serviceName: {{ $name }}
+  replicas: {{ .Values.nodes.count }}
+  # No node is ready before all of them have started and founded the cluster.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      {{- include "walrus.selector" $node | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "walrus.selector" $node | nindent 8 }}
+    spec:
+      {{- include "walrus.pod" $node | nindent 6 }}
+      containers:
+        - {{ include "walrus.server" . | indent 10 | trim }}
+            - name: Walrus__NodeName
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: Walrus__PublicUrl
+              value: https://$(Walrus__NodeName).{{ $name }}.{{ .Release.Namespace }}.svc:9185
+            {{- with .Values.nodes.capacity }}
+            - name: Walrus__Capacity
+              value: {{ quote . }}
+            {{- end }}
+          args: ["--roles", "node"]
+          ports:
+            - name: http
+              containerPort: 9185
+            - name: silo
+              containerPort: 11111
+          {{- include "walrus.probes" "HTTPS" | nindent 10 }}
+          resources: {{ toJson .Values.nodes.resources }}
+          volumeMounts:
+            - name: data
+              mountPath: /data
+  {{- include "walrus.claim" .Values.nodes.storage | nindent 2 }}

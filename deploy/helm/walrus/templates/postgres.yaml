@@ -1,0 +1,59 @@
+{{- if not .Values.database.external }}
+{{- $postgres := list . "postgres" }}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "walrus.metadata" $postgres | nindent 2 }}
+spec:
+  clusterIP: None
+  selector:
+    {{- include "walrus.selector" $postgres | nindent 4 }}
+  ports:
+    - name: postgres
+      port: 5432
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "walrus.metadata" $postgres | nindent 2 }}
+spec:
+  serviceName: {{ include "walrus.name" $postgres }}
+  replicas: 1
+  selector:
+    matchLabels:
+      {{- include "walrus.selector" $postgres | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "walrus.selector" $postgres | nindent 8 }}
+    spec:
+      {{- include "walrus.podSecurity" 999 | nindent 6 }}
+      containers:
+        - name: postgres
+          image: {{ quote .Values.database.image }}
+          # In steps of 300, so that adding a node rarely restarts the database.
+          args: ["-c", "max_connections={{ mul 300 (add1 (div (add .Values.nodes.count .Values.gateways.count) 15)) }}"]
+          env:
+            - name: POSTGRES_USER
+              value: walrus
+            - name: POSTGRES_DB
+              value: walrus
+            - name: POSTGRES_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: {{ quote .Values.secretName }}, key: database-password}
+            - name: PGDATA
+              value: /var/lib/postgresql/data/pgdata
+          ports:
+            - name: postgres
+              containerPort: 5432
+          readinessProbe:
+            exec:
+              command: ["pg_isready", "--host", "127.0.0.1", "--username", "walrus"]
+            timeoutSeconds: 5
+          resources: {{ toJson .Values.database.resources }}
+          {{- include "walrus.containerSecurity" . | nindent 10 }}
+          volumeMounts:
+            - name: data
+              mountPath: /var/lib/postgresql/data
+  {{- include "walrus.claim" .Values.database.storage | nindent 2 }}
+{{- end }}

@@ -1,0 +1,80 @@
+# The Secret that you create before installing. It has these keys:
+#   cluster-secret        every key of the cluster derives from it
+#   database-password     for the chart's own PostgreSQL, or
+#   database-connection   a connection string, with database.external
+secretName: walrus
+
+image:
+  repository: walrus-server
+  # Empty: the chart's appVersion.
+  tag: ""
+  pullSecrets: []
+
+# The first start fixes these.
+network:
+  shards: 301
+  epoch: 1d
+
+nodes:
+  # The cluster is founded when all of them have started. Later ones wait for `walrus node add`.
+  count: 4
+  # Encoded bytes that each node offers, such as 900GB. Empty: 90% of its volume.
+  capacity: ""
+  storage:
+    size: 1Ti
+    # Empty: the default class. Use block storage, not a network file system.
+    className: ""
+  resources:
+    requests:
+      cpu: 500m
+      memory: 1Gi
+  nodeSelector: {}
+  tolerations: []
+
+gateways:
+  count: 2
+  storage:
+    size: 100Gi
+    className: ""
+  resources:
+    requests:
+      cpu: 500m
+      memory: 3Gi
+  nodeSelector: {}
+  tolerations: []
+
+s3:
+  serviceType: ClusterIP
+  # Private buckets that are created if they are missing.
+  buckets: []
+
+tls:
+  # A Secret of type kubernetes.io/tls. With it, the gateways serve only HTTPS, and pick up a renewed certificate.
+  secretName: ""
+
+ingress:
+  # Each host that is set gets a rule.
+  s3Host: ""
+  # The gateway pays for every store. Require tokens (Walrus__JwtDecodeSecret) before you publish it.
+  gatewayHost: ""
+  className: ""
+  annotations: {}
+  # The certificate for these hosts.
+  tlsSecretName: ""
+
+database:
+  # True: use database-connection from the Secret instead of running PostgreSQL.
+  external: false
+  image: postgres:17
+  storage:
+    size: 50Gi
+    className: ""
+  resources:
+    requests:
+      cpu: 500m
+      memory: 1Gi
+
+# Any other server option, as a variable of every process: Walrus__ScrubRate: 16MiB
+settings: {}
+# The name of a Secret with more such variables.
+settingsSecretName: ""
