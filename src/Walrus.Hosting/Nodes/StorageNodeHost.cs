@@ -5,7 +5,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Http;
-using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Grains.Challenges;

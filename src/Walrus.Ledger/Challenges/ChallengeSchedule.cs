@@ -71,7 +71,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     /// <summary>When a round is over that was not opened.</summary>
     public ulong OpenUntilMs(int round) => Later(RevealMs(round), GatheringMs);
 
-    /// <summary>Until when nodes that hear nothing from the ledger take a round to run.</summary>
+    /// <summary>When a round is over on every correct clock, however late it was opened.</summary>
     public ulong ForgottenMs(int round) => Later(OpenUntilMs(round), LongestCommitMs + 2 * Settings.SkewMs);
 
     /// <summary>K, the windows of a round.</summary>

@@ -15,6 +15,8 @@ internal sealed partial class RefusalGuard(ILogger logger)
 {
     private const string Silence = "a part of this node does not answer; please try again later";
 
+    private readonly LogThrottle _outages = new(TimeProvider.System);
+
     public RequestDelegate Around(RequestDelegate handler) => async context =>
     {
         try
@@ -55,7 +57,8 @@ internal sealed partial class RefusalGuard(ILogger logger)
                 // Readers are still served; writers find other nodes, or this one later. The health board logs the cause.
                 return new(StorageNodeReasons.Unwritable);
             case var silent when IsSilence(silent):
-                LogSilence(logger, context.Request.Method, context.Request.Path, silent);
+                if (_outages.IsDue())
+                    LogSilence(logger, context.Request.Method, context.Request.Path, silent.Message);
                 return new(EnvelopeOf(new StorageNodeRefusalException(StorageNodeReason.Unavailable, Silence), context.Request.Method));
             default:
                 LogFailure(logger, context.Request.Method, context.Request.Path, context.TraceIdentifier, exception);
@@ -75,8 +78,8 @@ internal sealed partial class RefusalGuard(ILogger logger)
         return new ErrorEnvelope(status, refusal.Reason.WireName(), ErrorDomains.Storage, refusal.Message) { Metadata = refusal.Metadata };
     }
 
-    [LoggerMessage(3, LogLevel.Warning, "{Method} {Path} was refused: a part of this node does not answer")]
-    private static partial void LogSilence(ILogger logger, string method, PathString path, Exception exception);
+    [LoggerMessage(3, LogLevel.Warning, "Requests get 503 because a part of this node does not answer. {Method} {Path}: {Reason}")]
+    private static partial void LogSilence(ILogger logger, string method, PathString path, string reason);
 
     [LoggerMessage(1, LogLevel.Error, "{Method} {Path} failed ({TraceId})")]
     private static partial void LogFailure(ILogger logger, string method, PathString path, string traceId, Exception exception);

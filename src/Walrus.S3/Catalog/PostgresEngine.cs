@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Npgsql;
+using Walrus.Storage;
 
 namespace Walrus.S3.Catalog;
 
@@ -16,9 +17,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
 
     private const string TakeWriteLock = "SELECT pg_advisory_xact_lock(hashtextextended('walrus s3 names', 0))";
 
-    // Later keywords win, so these are defaults. A few gateways must fit into PostgreSQL's 100 connections.
-    private readonly NpgsqlDataSource _source = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(
-        $"Maximum Pool Size=16;Timeout=10;Command Timeout=20;No Reset On Close=true;Max Auto Prepare=100;{connectionString}"));
+    private readonly PostgresPool _pool = PostgresPool.Acquire(connectionString);
 
     public bool MayExist => true;
 
@@ -48,7 +47,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
 
     public async ValueTask<SqlSession> BeginAsync(SessionKind kind)
     {
-        Session session = new(await _source.OpenConnectionAsync());
+        Session session = new(await _pool.Source.OpenConnectionAsync());
 
         // Without BEGIN, the statements of one round trip are one transaction.
         if (kind != SessionKind.OneQuery)
@@ -59,7 +58,7 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
         return session;
     }
 
-    public void Dispose() => _source.Dispose();
+    public void Dispose() => _pool.Dispose();
 
     private sealed class Session(NpgsqlConnection connection) : SqlSession
     {

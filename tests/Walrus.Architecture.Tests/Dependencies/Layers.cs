@@ -23,7 +23,7 @@ internal static class Layers
         ["Walrus.OpenApi"] = ["Walrus.Http"],
         ["Walrus.Node"] = ["Walrus.Grains", "Walrus.Http"],
         ["Walrus.Gateway"] = ["Walrus.Grains", "Walrus.Http", "ServiceDefaults"],
-        ["Walrus.S3"] = ["Walrus.Gateway"],
+        ["Walrus.S3"] = ["Walrus.Gateway", "Walrus.Storage.Postgres"],
         ["Walrus.Dashboard"] = ["Walrus.Grains", "ServiceDefaults"],
         ["ServiceDefaults"] = [],
         ["Walrus.Hosting"] =
