@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orleans.Runtime.Placement;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Ledger;
@@ -6,6 +7,7 @@ using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Epochs;
@@ -15,7 +17,9 @@ namespace Walrus.Grains.Epochs;
 /// next when all of it is (control plane 4.4). It reads the local replica each time, so a crash, a second activation or another process's
 /// step costs nothing but a refused transaction.
 /// </summary>
-internal sealed partial class EpochGrain(LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ILogger<EpochGrain> logger) : Grain, IEpochGrain
+internal sealed partial class EpochGrain(
+    LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ISiloStatusOracle silos, ILogger<EpochGrain> logger)
+    : Grain, IEpochGrain
 {
     private readonly OverdueSync _sync = new(replica, submitters, clock, logger);
 
@@ -29,6 +33,10 @@ internal sealed partial class EpochGrain(LedgerReplica replica, AccountSubmitter
         {
             await TakeStepAsync(report.Stage);
         }
+        catch (LedgerRefusedException refused) when (refused.Reason == Reason.EInsufficientBalance)
+        {
+            MoveToNextProcess();
+        }
         catch (LedgerRefusedException)
         {
             // The step is permissionless: another process took it first, which the next read shows.
@@ -36,6 +44,16 @@ internal sealed partial class EpochGrain(LedgerReplica replica, AccountSubmitter
         }
 
         return Inspect();
+    }
+
+    /// <summary>This process's account is empty, as that of a host that is yet to be added. The grain tries the others in turn.</summary>
+    private void MoveToNextProcess()
+    {
+        SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Order()];
+        if (active.Length < 2)
+            return;
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, active[(Array.IndexOf(active, silos.SiloAddress) + 1) % active.Length]);
+        MigrateOnIdle();
     }
 
     private Task TakeStepAsync(EpochStage stage) => stage switch

@@ -41,7 +41,9 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
         // The ledger takes any text as a URL, and anything may listen there.
         catch (Exception failure)
         {
-            string why = failure is OperationCanceledException ? $"no answer within {Timeout.TotalSeconds:0} s" : failure.Message;
+            string why = cancellationToken.IsCancellationRequested
+                ? $"silent for {Timeout.TotalSeconds:0} s"
+                : failure.Message.Replace($"{node.Url}/: ", "", StringComparison.Ordinal);
             return new ProbeResult(node, Health: null, why.TrimEnd('.'), IsReachable: failure is StorageNodeRefusedException);
         }
     }

@@ -87,7 +87,7 @@ internal sealed class NetworkProblems(
     // A stalled ledger stops the epochs too, and says so itself.
     private string? FindLateEpoch(LedgerMachine machine) =>
         machine.EpochStatus.NextDeadline() + Minute < clock.GetUtcNow() && replica.Trouble is null
-            ? $"The next step of epoch {machine.Epoch} is overdue, so no shards move and no rewards are paid. The log has the cause."
+            ? $"The next step of epoch {machine.Epoch} is overdue, so no shards move and no rewards are paid. Check that a process has WAL."
             : null;
 
     private string? FindLateShards(LedgerMachine machine)

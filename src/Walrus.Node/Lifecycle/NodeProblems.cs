@@ -44,6 +44,7 @@ internal sealed partial class NodeProblems(
 
     private void Watch(LocalNode node)
     {
+        int unproven = 0;
         Watch(new("node_stopped"), () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
         Watch(new("node_disk"), () => node.Store.GetStatistics().Unwritable is { } cause
             ? $"serves reads, but refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk."
@@ -61,9 +62,12 @@ internal sealed partial class NodeProblems(
         Watch(new("node_funds"), () => replica.Read(machine => machine.FindAccount(node.Account.Address)) is { Balance: 0 }
             ? $"cannot confirm its shards or answer challenges, as its account is empty: walrus send-wal --to {node.Account.Address} --amount 1"
             : null);
-        Watch(new("node_unproven"), () => replica.Read(machine => machine.CountUnproven(node.Name)) is > 0 and var shards
-            ? $"has not proven {shards} of its shards in this epoch's storage challenge. `walrus node rehearse` checks its data."
+        Watch(new("node_unproven"), () => replica.Read(CountUnproven) > 0
+            ? $"has not proven {unproven} of its shards in this epoch's storage challenge. `walrus node rehearse` checks its data."
             : null);
+
+        // A later round does not end the problem until it is over.
+        int CountUnproven(LedgerMachine machine) => machine.RunningRound is null ? unproven = machine.CountUnproven(node.Name) : unproven;
 
         void Watch(Problem problem, Func<string?> check) =>
             board.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);

@@ -1,0 +1,26 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime.Placement;
+using Walrus.Grains.Contracts.Epochs;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Commands;
+using Walrus.Testing;
+
+namespace Walrus.Grains.Tests.Epochs;
+
+public sealed class UnfundedProcessTests
+{
+    [Fact]
+    public async Task An_epoch_ends_although_its_grain_started_in_a_process_without_WAL()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Silos = 2 });
+        IServiceProvider poor = network.Services(1);
+        ulong balance = network.Ledger.Read(machine => machine.FindAccount(poor.GetRequiredService<ProcessAccount>().Account.Address)!.Balance);
+        await network.Nodes[1].SubmitAsync(new TransferWal(network.Holder.Address, balance));
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, poor.GetRequiredService<ILocalSiloDetails>().SiloAddress);
+        await poor.GetRequiredService<IGrainFactory>().GetGrain<IEpochGrain>(2).WakeAsync();
+        RequestContext.Clear();
+
+        await network.Clock.AdvanceEpochsAsync(2, TestContext.Current.CancellationToken);
+        Assert.Equal(3u, network.Clock.Read().Epoch.Value);
+    }
+}

@@ -1,0 +1,19 @@
+namespace Walrus.Server.Tests.Watching;
+
+public sealed class RoleOffTests
+{
+    [Fact]
+    public async Task A_server_that_has_lost_the_key_of_its_buckets_is_degraded()
+    {
+        using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        await using (ServerProcessHandle first = await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "4", "--shards", "10"))
+            Assert.Equal(0, await first.TerminateAsync());
+        Directory.CreateDirectory(Path.Combine(data.Path, "s3"));
+        File.Delete(Path.Combine(data.Path, "keys", "buckets.key"));
+
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path);
+        string health = await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), TestContext.Current.CancellationToken);
+        Assert.Matches("^Degraded\ns3_off: .*buckets.key' is missing", health);
+    }
+}
