@@ -39,7 +39,8 @@ public sealed partial class LedgerMachine
             settings = scheduled.Change switch
             {
                 GovernedChange.Activate { Feature: Feature.ShortChallenges } => settings with { AllowsShortEpochs = true },
-                GovernedChange.SetParameter { Parameter: GovernedParameter.ChallengeRounds } set => settings with { Rounds = (int)set.Value },
+                GovernedChange.SetParameter { Parameter: GovernedParameter.ChallengeRounds } set =>
+                    settings with { Rounds = (int)set.Value },
                 _ => settings,
             };
             if (settings.ExplainAbsence() is null)

@@ -23,7 +23,7 @@ public sealed partial class LedgerMachine
         return new StakeForecast(moment.Activation, ShardsOf(_state, node), ShardsOf(trial, node));
     }
 
-    /// <summary>The committee that the next selection would choose by the stakes as they are; the current one if it could choose none.</summary>
+    /// <summary>The committee that the present stakes would select; the current one if they select none.</summary>
     public Committee ForecastCommittee()
     {
         try

@@ -13,14 +13,12 @@ namespace Walrus.Cli.Information;
 internal static class StatusCommand
 {
     private const int Degraded = 3, Unhealthy = 4;
+    private const string Description = "Shows the state of the whole network. Exits with 3 if it is degraded, 4 if it cannot store.";
 
     public static Command Create(CommandConsole console)
     {
         Option<string> url = NetworkOptions.Url();
-        Command command = new("status", $"Shows the state of the whole network. Exits with {Degraded} if it is degraded, {Unhealthy} if it cannot store.")
-        {
-            url,
-        };
+        Command command = new("status", Description) { url };
         command.SetAction(parsed =>
         {
             NetworkStatusBody? status = null;
@@ -29,7 +27,8 @@ internal static class StatusCommand
                 using Gateway gateway = new(parsed.Gateway(url), console.Network);
                 status = await AskAsync(gateway.Ledger, cancellationToken);
             });
-            console.Write(new Report(output => Write(output, status!), json => ApiJson.Write(json, status!)), parsed.Has(SharedOptions.Json));
+            Report report = new(output => Write(output, status!), json => ApiJson.Write(json, status!));
+            console.Write(report, parsed.Has(SharedOptions.Json));
             return status!.Status switch
             {
                 NetworkStatusBody.Healthy => ExitCodes.Done,
@@ -71,7 +70,11 @@ internal static class StatusCommand
         output.WriteLine();
         TextTable nodes = new("NODE", "STATE", "SHARDS", "CAPACITY", "REPAIRS", "BLOCKS BEHIND", "URL");
         foreach (NodeStatusBody node in status.Nodes)
-            nodes.Add(node.Name, node.DescribeState(), node.DescribeShards(), HumanText.Size(node.CapacityBytes), $"{node.Repairs}", $"{node.BlocksBehind}", node.Url);
+        {
+            string capacity = HumanText.Size(node.CapacityBytes), behind = $"{node.BlocksBehind}";
+            nodes.Add(node.Name, node.DescribeState(), node.DescribeShards(), capacity, $"{node.Repairs}", behind, node.Url);
+        }
+
         nodes.WriteTo(output);
 
         // The first table has a row for each node, so a process with nothing else appears only with its problems.

@@ -28,12 +28,14 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
 {
     // Below this, rounding to whole WAL would distort the shares.
     private const ulong MinTreasury = 100_000 * ShardMarket.OneWal;
+    private const int LoweringAttempts = 10;
 
     public static Command Create(CommandConsole console)
     {
-        Argument<string> machine = new("MACHINE") { Description = "The node's URL. With a cluster secret, the name that its host printed will do." };
-        Option<string> keys = NodeOperator.KeysOption(), capacity = NodeOptions.Capacity("what its host announced, or that of a typical node");
-        Option<string> name = new Option<string>("--node-name") { Description = "Its name; the next free node-N if not given.", HelpName = "NAME" }
+        Argument<string> machine = new("MACHINE") { Description = "The node's URL or, with a cluster secret, the name that it printed." };
+        Option<string> keys = NodeOperator.KeysOption();
+        Option<string> capacity = NodeOptions.Capacity("what its host announced, or that of a typical node");
+        Option<string> name = new Option<string>("--node-name") { Description = "Its name; node-N if not given.", HelpName = "NAME" }
             .Accept(IsUsable, "up to 100 letters, digits and hyphens, and not the name of a gateway's or the treasury's account");
         Command command = new("add", "Adds a storage node, and stakes enough for a share of the shards that fits its capacity.")
         {
@@ -71,12 +73,13 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
     {
         AccountSession treasury = owner.RequireTreasury();
         RegisteredNodeBody? known = FindRegistered(url, name);
-        name ??= known?.Name ?? Enumerable.Range(0, int.MaxValue).Select(NetworkFounder.NodeName).First(free => market.Nodes.All(node => node.Name != free));
+        name ??= known?.Name ?? FindFreeName();
         if (known is not null && market.Forecast().GetValueOrDefault(known.Id) > 0)
             return await ReportAsync(known.Id, $"{name} is part of the network already; nothing was changed.");
 
         RegisteredNodeBody[] others = [.. market.Nodes.Where(node => node.Stake > 0 && node != known)];
-        ulong bytes = capacity ?? known?.CapacityBytes.Value ?? others.Select(static node => node.CapacityBytes.Value).Order().ElementAt(others.Length / 2);
+        ulong typical = others.Select(static node => node.CapacityBytes.Value).Order().ElementAt(others.Length / 2);
+        ulong bytes = capacity ?? known?.CapacityBytes.Value ?? typical;
         ulong stake = ChooseStake(known?.Id ?? default, bytes, others, out bool isLimited);
         AccountSession account = known is null ? owner.Open(name) : owner.Require(known);
         BlsSecretKey key = owner.Keys.Protocol(name);
@@ -88,7 +91,8 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         }
 
         ulong affordable = await MakeRoomAsync(treasury, stake, others);
-        ObjectId id = known?.Id ?? await RegisterAsync(treasury, account, new NodeProfile(name, url, default, NodeMetadata.Empty), key, bytes);
+        NodeProfile profile = new(name, url, NetworkKey: default, NodeMetadata.Empty);
+        ObjectId id = known?.Id ?? await RegisterAsync(treasury, account, profile, key, bytes);
         if (known is not null && known.CapacityBytes != bytes)
             await NodeAddressCommands.SetCapacityAsync(account, id, bytes, cancellationToken);
         await treasury.SubmitAsync([new StakeWal(id, affordable)], cancellationToken);
@@ -100,6 +104,9 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         }.OfType<string>()));
     }
 
+    private string FindFreeName() =>
+        Enumerable.Range(0, int.MaxValue).Select(NetworkFounder.NodeName).Except(market.Nodes.Select(static node => node.Name)).First();
+
     private RegisteredNodeBody? FindRegistered(string url, string? name)
     {
         RegisteredNodeBody? named = market.Nodes.FirstOrDefault(node => node.Name == name);
@@ -107,7 +114,7 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         if (named is { IsRetired: true })
             throw new CommandFailedException($"{name} has been retired, and its name cannot be used again.", "Choose another --node-name.");
         if (named is not null && named != there)
-            throw new CommandFailedException($"{name} is registered at {named.Url}.", "Choose another --node-name, or use `walrus node move`.");
+            throw new CommandFailedException($"{name} is registered at {named.Url}.", "Choose another name, or use `walrus node move`.");
         return there is null || name is null || there == named
             ? there
             : throw new CommandFailedException($"{there.Name} is registered at {url}.", "If it is dead, use `walrus node replace`.");
@@ -116,13 +123,16 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
     /// <summary>As much stake for each byte as the others have, but for no more shards than the network can do without.</summary>
     private ulong ChooseStake(ObjectId id, ulong bytes, RegisteredNodeBody[] others, out bool isLimited)
     {
-        double stakePerByte = others.Sum(static node => (double)node.Stake.Value) / Math.Max(1, others.Sum(static node => (double)node.CapacityBytes.Value));
-        ulong stake = ulong.CreateSaturating(stakePerByte * bytes / ShardMarket.OneWal);
-        int most = Math.Max(ShardWeights.MaxFaulty(market.Body.Shards), (market.Body.Shards + others.Length) / (others.Length + 1));
-        ulong limit = (market.MinStakeFor(id, most + 1) ?? market.MinStakeFor(id, most) + ShardMarket.OneWal ?? ulong.MaxValue) / ShardMarket.OneWal - 1;
-        isLimited = stake > limit;
-        // Halfway between two numbers of shards, so that rounding and rewards do not tip it.
-        stake = isLimited ? (limit + (market.MinStakeFor(id, most) ?? 0) / ShardMarket.OneWal) / 2 * ShardMarket.OneWal : stake * ShardMarket.OneWal;
+        double allBytes = Math.Max(1, others.Sum(static node => (double)node.CapacityBytes.Value));
+        double stakePerByte = others.Sum(static node => (double)node.Stake.Value) / allBytes;
+        ulong stake = ulong.CreateSaturating(stakePerByte * bytes) / ShardMarket.OneWal * ShardMarket.OneWal;
+
+        int equalShare = (market.Body.Shards + others.Length) / (others.Length + 1);
+        int maxShards = Math.Min(Math.Max(ShardWeights.MaxFaulty(market.Body.Shards), equalShare), market.MaxShardsOf(id));
+        ulong enough = market.MinStakeFor(id, maxShards)!.Value, tooMuch = market.MinStakeFor(id, maxShards + 1) ?? enough;
+        isLimited = stake >= tooMuch;
+        // Halfway between two numbers of shards, so that rewards do not tip it.
+        stake = isLimited ? (enough + tooMuch) / 2 : stake;
         if (market.ShardsWith(id, stake) > 0)
             return stake;
         ulong least = ulong.CreateSaturating((market.MinStakeFor(id, 1) ?? 0) / stakePerByte);
@@ -146,9 +156,9 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
             return stake;
 
         ulong affordable = balance / 2 / ShardMarket.OneWal * ShardMarket.OneWal;
-        (RegisteredNodeBody Node, ulong Excess)[] cuts =
-            [.. others.Select(node => (node, node.Stake - (ulong)((UInt128)node.Stake.Value * affordable / stake)))];
-        string[] beyondReach = [.. from cut in cuts where moves.HeldWith(cut.Node.Id) < cut.Excess select cut.Node.Name];
+        Dictionary<ObjectId, ulong> targets =
+            others.ToDictionary(static node => node.Id, node => (ulong)((UInt128)node.Stake.Value * affordable / stake));
+        string[] beyondReach = [.. from node in others where moves.HeldWith(node.Id) < node.Stake - targets[node.Id] select node.Name];
         if (balance < MinTreasury || beyondReach.Length > 0)
         {
             string otherWay = balance < MinTreasury ? "" : $" Or add the keys of those who stake with {string.Join(", ", beyondReach)}.";
@@ -157,12 +167,32 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
                 $"No node was changed. Fund it: walrus send-wal --to {treasury.Account.Address} --amount WAL.{otherWay}");
         }
 
-        foreach ((RegisteredNodeBody node, ulong excess) in cuts)
-            await moves.ReduceAsync(node.Id, excess, cancellationToken);
+        await LowerAsync(targets);
         return affordable;
     }
 
-    private async Task<ObjectId> RegisterAsync(AccountSession treasury, AccountSession account, NodeProfile profile, BlsSecretKey key, ulong bytes)
+    /// <summary>Stopping halfway would leave the shares uneven, so this ignores an interruption and outlasts a short outage.</summary>
+    private async Task LowerAsync(Dictionary<ObjectId, ulong> targets)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                ShardMarket now = await owner.ReadMarketAsync(CancellationToken.None);
+                StakeMoves moves = await StakeMoves.ReadAsync(owner, now.Nodes, CancellationToken.None);
+                foreach (RegisteredNodeBody node in now.Nodes.Where(node => targets.ContainsKey(node.Id)))
+                    await moves.ReduceAsync(node.Id, node.Stake - Math.Min(node.Stake, targets[node.Id]), CancellationToken.None);
+                return;
+            }
+            catch (LedgerApiException) when (attempt < LoweringAttempts)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(attempt), owner.Clock, CancellationToken.None);
+            }
+        }
+    }
+
+    private async Task<ObjectId> RegisterAsync(
+        AccountSession treasury, AccountSession account, NodeProfile profile, BlsSecretKey key, ulong bytes)
     {
         // An account cannot sign before it has received something.
         await treasury.SubmitAsync([new TransferWal(account.Account.Address, ShardMarket.OneWal)], cancellationToken);
@@ -181,7 +211,9 @@ internal sealed class AddNodeCommand(NodeOperator owner, ShardMarket market, Can
         string[] next = shards == node.Shards ? [] :
         [
             $"It gets {shards} of {now.Body.Shards} shards {now.When}.",
-            owner.Folder is null ? "`walrus status` shows its progress." : $"It must be running by then. {owner.DescribeStart(node.Name, node.Url)}",
+            owner.Folder is null
+                ? "`walrus status` shows its progress."
+                : $"It must be running by then. {owner.DescribeStart(node.Name, node.Url)}",
         ];
         return NodeReports.Of(now, node, [done, .. next]);
     }

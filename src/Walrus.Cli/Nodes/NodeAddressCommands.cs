@@ -45,7 +45,8 @@ internal static class NodeAddressCommands
 
     public static Command CreateReplace(CommandConsole console)
     {
-        Argument<string> name = NodeOptions.NodeArgument(), url = NodeOptions.UrlArgument("URL of the new machine; the old one if not given.");
+        Argument<string> name = NodeOptions.NodeArgument();
+        Argument<string> url = NodeOptions.UrlArgument("URL of the new machine; the old one if not given.");
         Option<string> keys = NodeOperator.KeysOption(), capacity = NodeOptions.Capacity("that of the dead node");
         url.Arity = ArgumentArity.ZeroOrOne;
         Command command = new("replace", "Replaces a dead storage node with a new machine.") { name, url, keys, capacity };
@@ -78,7 +79,8 @@ internal static class NodeAddressCommands
     }
 
     /// <summary>A node that is to get a new URL, and who answers at the old and at the new one.</summary>
-    private sealed record Relocation(NodeOperator Owner, AccountSession Account, LedgerNode Node, string Url, Occupant AtOld, Occupant AtNew)
+    private sealed record Relocation(
+        NodeOperator Owner, AccountSession Account, LedgerNode Node, string Url, Occupant AtOld, Occupant AtNew)
     {
         public string Name => Node.Profile.Name;
 
@@ -88,7 +90,8 @@ internal static class NodeAddressCommands
             RegisteredNodeBody known = NodeOperator.Require(market, name);
             AccountSession account = owner.Require(known);
             url = (url ?? known.Url).TrimEnd('/');
-            if (market.Nodes.FirstOrDefault(other => other != known && !other.IsRetired && NodeOptions.IsSameAddress(other.Url, url)) is { } taken)
+            IEnumerable<RegisteredNodeBody> others = market.Nodes.Where(other => other != known && !other.IsRetired);
+            if (others.FirstOrDefault(other => NodeOptions.IsSameAddress(other.Url, url)) is { } taken)
                 throw new CommandFailedException($"{taken.Name} is registered at {url}.", "Nothing was changed. Choose another URL.");
 
             LedgerNode node = await account.RequireNodeAsync(known.Id, cancellationToken);
@@ -96,7 +99,8 @@ internal static class NodeAddressCommands
             Occupant[] occupants = await Task.WhenAll(
                 new[] { known.Url, url }.Select(address => owner.ProbeAsync(address, key, node.Profile.NetworkKey, cancellationToken)));
             return occupants[1] == Occupant.AnotherNode
-                ? throw new CommandFailedException($"Another node answers at {url}.", $"Nothing was changed. {owner.DescribeStart(known.Name, url)}")
+                ? throw new CommandFailedException(
+                    $"Another node answers at {url}.", $"Nothing was changed. {owner.DescribeStart(known.Name, url)}")
                 : new Relocation(owner, account, node, url, occupants[0], occupants[1]);
         }
 

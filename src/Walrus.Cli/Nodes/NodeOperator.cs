@@ -37,6 +37,8 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
 
     public KeyRing Keys => keys;
 
+    public TimeProvider Clock => console.Clock;
+
     /// <summary>The folder of the key files; null if the keys derive from the cluster's secret.</summary>
     public string? Folder => folder;
 
@@ -49,21 +51,26 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         HelpName = "DIR",
     };
 
-    public static async Task<NodeOperator> OpenAsync(Gateway gateway, string? folder, CommandConsole console, CancellationToken cancellationToken)
+    public static async Task<NodeOperator> OpenAsync(
+        Gateway gateway, string? folder, CommandConsole console, CancellationToken cancellationToken)
     {
         if (folder is not null)
         {
             return Directory.Exists(folder)
                 ? new NodeOperator(gateway, new KeyRing(folder, seed: null), folder, console)
-                : throw new CommandFailedException($"There is no folder '{folder}'.", "Name the folder that `walrus genesis` wrote the keys to.");
+                : throw new CommandFailedException($"There is no folder '{folder}'.", "Name the --keys of `walrus genesis`.");
         }
 
         if (!ClusterAccess.IsConfigured)
-            throw new CommandFailedException("This command needs the network's keys.", $"Name their folder with --keys, or export {ClusterSecret.Variable}.");
+        {
+            throw new CommandFailedException(
+                "This command needs the network's keys.", $"Name their folder with --keys, or export {ClusterSecret.Variable}.");
+        }
+
         (SealedFounding founding, IReadOnlyList<AnnouncedNode> announced) = await ClusterAccess.ReadAsync(cancellationToken);
         return (await gateway.Ledger.GetInfoAsync(cancellationToken)).NetworkId == NetworkId.Of(founding.Genesis).Bytes
             ? new NodeOperator(gateway, founding.Keys, folder: null, console) { Announced = announced }
-            : throw new CommandFailedException("The gateway belongs to another network than the cluster's database.", "Check --url or WALRUS_URL.");
+            : throw new CommandFailedException("The gateway and the database belong to different networks.", "Check --url or WALRUS_URL.");
     }
 
     public async Task<ShardMarket> ReadMarketAsync(CancellationToken cancellationToken) =>
@@ -90,14 +97,16 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         ?? throw new CommandFailedException($"There is no storage node '{node}'.", "`walrus status` lists the nodes.");
 
     /// <summary>The account of this name; its key is made if there is none.</summary>
-    public AccountSession Open(string name) =>
-        _sessions.TryGetValue(name, out AccountSession? session) ? session : _sessions[name] = new AccountSession(gateway, keys.Account(name));
+    public AccountSession Open(string name) => _sessions.TryGetValue(name, out AccountSession? session)
+        ? session
+        : _sessions[name] = new AccountSession(gateway, keys.Account(name));
 
     /// <summary>The account of this name, or null if there is no key.</summary>
     public AccountSession? Find(string name) => keys.AccountFile(name) is { } file && !File.Exists(file) ? null : Open(name);
 
     /// <summary>The account that acts for a node, or null if its key is not here.</summary>
-    public AccountSession? Find(RegisteredNodeBody node) => Find(node.Name) is { } session && session.Account.Address == node.Account ? session : null;
+    public AccountSession? Find(RegisteredNodeBody node) =>
+        Find(node.Name) is { } session && session.Account.Address == node.Account ? session : null;
 
     public AccountSession Require(RegisteredNodeBody node) => Find(node) ?? throw new CommandFailedException(
         $"The key of {node.Name}'s account is not among these keys.", $"Nothing was changed. {HowToAdd($"{node.Name}.account.key")}");
@@ -124,7 +133,8 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
     }
 
     /// <summary>Asks the listener at a URL for its protocol key.</summary>
-    public async Task<Occupant> ProbeAsync(string url, BlsPublicKey key, ReadOnlyMemory<byte> networkKey, CancellationToken cancellationToken)
+    public async Task<Occupant> ProbeAsync(
+        string url, BlsPublicKey key, ReadOnlyMemory<byte> networkKey, CancellationToken cancellationToken)
     {
         if (Options.NetworkOptions.Find(url) is not { } address)
             return Occupant.None;

@@ -20,8 +20,8 @@ internal static class NodeOptions
 
     public static Argument<string> NodeArgument() => new("NODE") { Description = "Name or id of the node, as `walrus status` shows it." };
 
-    public static Argument<string> UrlArgument(string description) =>
-        new Argument<string>("URL") { Description = description }.Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
+    public static Argument<string> UrlArgument(string description) => new Argument<string>("URL") { Description = description }
+        .Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
 
     public static Option<string> Capacity(string otherwise) =>
         new Option<string>("--capacity") { Description = $"Encoded bytes that it may store; {otherwise} if not given.", HelpName = "BYTES" }

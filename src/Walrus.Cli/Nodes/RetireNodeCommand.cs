@@ -47,7 +47,8 @@ internal static class RetireNodeCommand
         });
     }
 
-    private static async Task<IReport> CloseAsync(AccountSession session, ObjectId id, Func<string, bool> agrees, CancellationToken cancellationToken)
+    private static async Task<IReport> CloseAsync(
+        AccountSession session, ObjectId id, Func<string, bool> agrees, CancellationToken cancellationToken)
     {
         LedgerNode node = await session.RequireNodeAsync(id, cancellationToken);
         bool agreed = agrees($"Retire {node.Profile.Name} permanently?");
@@ -98,12 +99,15 @@ internal static class RetireNodeCommand
             throw new CommandFailedException($"{node.Name} is the last node with stake.", "Nothing was changed. Add another node first.");
 
         RegisteredNodeBody[] members = [.. after.Nodes.Where(other => shards.GetValueOrDefault(other.Id) > 0)];
-        ulong capacity = WeightedVotes.Capacity(
-            members.Select(member => new WeightedVote(WeightedVotes.WholeSystem(member.CapacityBytes, shards[member.Id], all), shards[member.Id])), all);
-        if (capacity < market.Body.UsedBytes)
+        IEnumerable<WeightedVote> votes =
+            from member in members
+            let weight = shards[member.Id]
+            select new WeightedVote(WeightedVotes.WholeSystem(member.CapacityBytes, weight, all), weight);
+        (ulong capacity, ulong used) = (WeightedVotes.Capacity(votes, all), market.Body.UsedBytes);
+        if (capacity < used)
         {
             throw new CommandFailedException(
-                $"Without {node.Name} the network holds {HumanText.Size(capacity)}, but {HumanText.Size(market.Body.UsedBytes)} are in use.",
+                $"Without {node.Name} the network holds {HumanText.Size(capacity)}, but {HumanText.Size(used)} are in use.",
                 "Nothing was changed. Add another node first.");
         }
 

@@ -20,14 +20,16 @@ internal sealed class StakeMoves
     private StakeMoves(AccountSession? treasury) => _treasury = treasury;
 
     /// <summary>Reads the stakes of the treasury, and of those of these nodes whose keys the operator has.</summary>
-    public static async Task<StakeMoves> ReadAsync(NodeOperator owner, IEnumerable<RegisteredNodeBody> nodes, CancellationToken cancellationToken)
+    public static async Task<StakeMoves> ReadAsync(
+        NodeOperator owner, IEnumerable<RegisteredNodeBody> nodes, CancellationToken cancellationToken)
     {
         StakeMoves moves = new(owner.Find(NodeOperator.Treasury));
         foreach (AccountSession account in nodes.Select(owner.Find).Prepend(moves._treasury).OfType<AccountSession>())
         {
             await foreach (LedgerObjectAnswer stake in account.Owned.GetAsync(StakeSelection.StakeType, cancellationToken))
             {
-                bool isLeaving = stake.Fields.TryGetProperty("withdrawEpoch", out JsonElement leaves) && leaves.ValueKind == JsonValueKind.Number;
+                bool isLeaving = stake.Fields.TryGetProperty("withdrawEpoch", out JsonElement leaves)
+                    && leaves.ValueKind == JsonValueKind.Number;
                 moves._positions.Add(new Position(
                     account, stake.Id, ObjectId.Parse(stake.Fields.GetProperty("node").GetString()!),
                     Amount.Parse(stake.Fields.GetProperty("principal").GetString()!), isLeaving ? leaves.GetUInt32() : null));
@@ -63,7 +65,8 @@ internal sealed class StakeMoves
         }
     }
 
-    private IEnumerable<Position> Staying(ObjectId node) => _positions.Where(position => position.Node == node && position.LeavesAt is null);
+    private IEnumerable<Position> Staying(ObjectId node) =>
+        _positions.Where(position => position.Node == node && position.LeavesAt is null);
 
     private async Task LeaveAsync(AccountSession owner, ObjectId stake, CancellationToken cancellationToken)
     {
@@ -81,8 +84,9 @@ internal sealed class StakeMoves
     private async Task WithdrawAsync(AccountSession owner, ObjectId stake, CancellationToken cancellationToken)
     {
         TransactionEffects effects = await owner.SubmitAsync([new WithdrawStake(stake)], cancellationToken);
+        ulong payout = effects.Event<StakeWithdrawn>().Payout;
         if (_treasury is not null && owner != _treasury)
-            await owner.SubmitAsync([new TransferWal(_treasury.Account.Address, effects.Event<StakeWithdrawn>().Payout)], cancellationToken);
+            await owner.SubmitAsync([new TransferWal(_treasury.Account.Address, payout)], cancellationToken);
     }
 
     private sealed record Position(AccountSession Owner, ObjectId Id, ObjectId Node, ulong Principal, uint? LeavesAt);

@@ -7,7 +7,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Cli.Staking;
 
-/// <summary>The registered nodes with their stakes, and the shards that a change of stake would give them by the ledger's own rule.</summary>
+/// <summary>The registered nodes with their stakes, and the shards that other stakes would give them by the ledger's rule.</summary>
 internal sealed class ShardMarket(StakingBody body)
 {
     public const ulong OneWal = 1_000_000_000;
@@ -50,13 +50,17 @@ internal sealed class ShardMarket(StakingBody body)
         if (body.Nodes.All(other => other.Id != node))
             stakes.Add((node, stake));
         stakes.RemoveAll(static entry => entry.Stake == 0);
-        return stake == 0 ? 0 : Apportionment.Apportion([.. stakes.Select(static entry => entry.Stake)], body.Shards)[stakes.FindIndex(entry => entry.Id == node)];
+        int index = stakes.FindIndex(entry => entry.Id == node);
+        return index < 0 ? 0 : Apportionment.Apportion([.. stakes.Select(static entry => entry.Stake)], body.Shards)[index];
     }
+
+    /// <summary>The shards that all WAL would give a node; the ledger caps each node's share.</summary>
+    public int MaxShardsOf(ObjectId node) => ShardsWith(node, Supply);
 
     /// <summary>The least stake, in whole WAL, with which a node gets so many shards; null if no stake does, because of the cap.</summary>
     public ulong? MinStakeFor(ObjectId node, int shards)
     {
-        if (ShardsWith(node, Supply) < shards)
+        if (MaxShardsOf(node) < shards)
             return null;
         (ulong tooLittle, ulong enough) = (0, Supply / OneWal);
         while (enough - tooLittle > 1)

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
 
-/// <summary><c>GET /v1/network/status</c>: the whole network as one process sees it. <c>walrus status</c> and the dashboard show it.</summary>
+/// <summary><c>GET /v1/network/status</c>: the whole network as one process sees it.</summary>
 internal sealed record NetworkStatusBody(
     [Keywords(NetworkStatusBody.Statuses), Description("Unhealthy: nothing can be stored.")] string Status,
     uint Epoch,

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -29,13 +30,15 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, N
 
     private StakingBody DescribeStaking(LedgerMachine machine)
     {
-        (ulong now, ulong duration, EpochStatus status) = (clock.GetUnixMilliseconds(), machine.Genesis.EpochDurationMs, machine.EpochStatus);
+        ulong now = clock.GetUnixMilliseconds(), duration = machine.Genesis.EpochDurationMs;
+        EpochStatus status = machine.EpochStatus;
         // While shards move, the epoch's clock has not started.
         ulong untilEnd = status.EndMs is { } end ? Until(end) : duration;
         ulong untilSelection = status.VotingEndMs is { } selection ? Until(selection) : duration / 2;
         bool isSelected = machine.NextCommittee is not null;
-        var effective = machine.Epoch.Plus(isSelected ? 2u : 1u);
-        IEnumerable<StorageNode> nodes = machine.ActiveSet.Select(entry => machine.FindNode(entry.Node)!).UnionBy(machine.Nodes(), static node => node.Id);
+        Epoch effective = machine.Epoch.Plus(isSelected ? 2u : 1u);
+        IEnumerable<StorageNode> nodes = machine.ActiveSet.Select(entry => machine.FindNode(entry.Node)!)
+            .UnionBy(machine.Nodes(), static node => node.Id);
         return new StakingBody(
             machine.Epoch.Value, machine.Genesis.Shards, duration, isSelected ? untilEnd + duration / 2 : untilSelection,
             effective.Value, isSelected ? untilEnd + duration : untilEnd, machine.UsedCapacity,

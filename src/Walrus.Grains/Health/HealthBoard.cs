@@ -17,7 +17,7 @@ internal enum ListenerRoles
 }
 
 /// <summary>Something that can be wrong with a process.</summary>
-/// <param name="Name">A stable name in snake case, such as <c>ledger_stale</c>. Every client sees it. It needs a row in docs/reference/health.md.</param>
+/// <param name="Name">A stable name in snake case, which every client sees. It needs a row in docs/reference/health.md.</param>
 /// <param name="Stops">
 /// The roles that can serve nothing while it lasts. Their listeners answer Unhealthy (503), so load balancers stop sending requests;
 /// all others answer Degraded (200).

@@ -35,8 +35,8 @@ internal sealed class NetworkSurvey(
         }
     }
 
-    /// <summary>How many nodes with these weights may fail, the largest first, before fewer than <paramref name="needed"/> shards remain.</summary>
-    internal static int CountTolerated(IEnumerable<int> weights, int needed)
+    /// <summary>How many nodes may fail, the largest first, before fewer than the needed shards remain.</summary>
+    private static int CountTolerated(IEnumerable<int> weights, int needed)
     {
         int[] largestFirst = [.. weights.OrderDescending()];
         int left = largestFirst.Sum(), failures = -1;
@@ -51,6 +51,7 @@ internal sealed class NetworkSurvey(
         Task<ProbeResult[]> probing = probe.AskAsync(NodesWithDuties, CancellationToken.None);
         (Task<ProcessStatusBody[]> asking, Task<bool> reading) = (AskProcessesAsync(), JournalAnswersAsync());
         (ProbeResult[] probed, ProcessStatusBody[] processes, bool journalAnswers) = (await probing, await asking, await reading);
+        string? orderer = processes.FirstOrDefault(static process => process.IsOrderer)?.Name;
         return replica.Read(machine =>
         {
             Committee planned = machine.ForecastCommittee();
@@ -58,7 +59,7 @@ internal sealed class NetworkSurvey(
             ToleranceBody tolerance = Tolerate(nodes, machine.Genesis.Shards);
             LedgerStatusBody ledger = new(
                 machine.Head.Height, ((long)clock.GetUnixMilliseconds() - (long)machine.Head.Header.TimestampMs) / 1000,
-                replica.Trouble is not null, processes.FirstOrDefault(static process => process.IsOrderer)?.Name, JournalKind, journalAnswers);
+                replica.Trouble is not null, orderer, JournalKind, journalAnswers);
             return new NetworkStatusBody(
                 Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes);
@@ -78,9 +79,14 @@ internal sealed class NetworkSurvey(
     }
 
     /// <summary>A recovering node confirms new blobs, but may lack old ones.</summary>
-    private static ToleranceBody Tolerate(NodeStatusBody[] nodes, int shards) => new(
-        CountTolerated(from node in nodes where node.State != NodeStatusBody.Down select node.Shards, ShardWeights.MinCorrect(shards)),
-        CountTolerated(from node in nodes where node.State == NodeStatusBody.Up select node.Shards, new RedStuffParameters(shards).PrimarySymbols));
+    private static ToleranceBody Tolerate(NodeStatusBody[] nodes, int shards)
+    {
+        IEnumerable<int> confirming = from node in nodes where node.State != NodeStatusBody.Down select node.Shards;
+        IEnumerable<int> serving = from node in nodes where node.State == NodeStatusBody.Up select node.Shards;
+        return new ToleranceBody(
+            CountTolerated(confirming, ShardWeights.MinCorrect(shards)),
+            CountTolerated(serving, new RedStuffParameters(shards).PrimarySymbols));
+    }
 
     /// <summary>The nodes that have shards, will get some, or still hand theirs over; by name, with node-2 before node-10.</summary>
     private static IEnumerable<ObjectId> NodesWithDuties(LedgerMachine machine)
@@ -88,8 +94,10 @@ internal sealed class NetworkSurvey(
         bool isMoving = machine.CurrentCommittee.Members.Any(member => IsFetching(machine, member));
         Committee?[] committees =
             [machine.CurrentCommittee, machine.NextCommittee, machine.ForecastCommittee(), isMoving ? machine.PreviousCommittee : null];
-        return committees.SelectMany(static committee => committee?.Members ?? []).Select(member => machine.FindNode(member.Node)!).Distinct()
-            .OrderBy(static node => node.Name.Length).ThenBy(static node => node.Name, StringComparer.Ordinal).Select(static node => node.Id);
+        return committees.SelectMany(static committee => committee?.Members ?? [])
+            .Select(member => machine.FindNode(member.Node)!)
+            .OrderBy(static node => node.Name.Length).ThenBy(static node => node.Name, StringComparer.Ordinal)
+            .Select(static node => node.Id).Distinct();
     }
 
     private static bool IsFetching(LedgerMachine machine, CommitteeMember member) =>
@@ -122,7 +130,7 @@ internal sealed class NetworkSurvey(
         }
     }
 
-    /// <summary>Asks the active silos. The cluster forgets a dead one's roles, so this process remembers gateways that it has seen.</summary>
+    /// <summary>Asks the active silos. The cluster forgets a dead one's roles, so this remembers the gateways it has seen.</summary>
     private async Task<ProcessStatusBody[]> AskProcessesAsync()
     {
         SiloAddress[] active = [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
@@ -156,7 +164,8 @@ internal sealed class NetworkSurvey(
             return self.Report();
         try
         {
-            string report = await grains.GetGrain<IProcessGrain>(silo.ToParsableString()).ReportAsync().WaitAsync(Timeout, clock.Underlying);
+            IProcessGrain process = grains.GetGrain<IProcessGrain>(silo.ToParsableString());
+            string report = await process.ReportAsync().WaitAsync(Timeout, clock.Underlying);
             using JsonDocument json = JsonDocument.Parse(report);
             return ApiJson.Read<ProcessStatusBody>(json.RootElement);
         }

@@ -22,7 +22,8 @@ internal sealed class ProcessReporter(ProcessIdentity identity, HealthBoard boar
             [.. board.Check().Select(static active => new ActiveProblemBody(active.Problem.Name, active.Problem.Node, active.Reason))];
         return replica.Read(machine => new ProcessStatusBody(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
-            [.. identity.Accounts.Select(account => new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
+            [.. identity.Accounts.Select(account =>
+                new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
             problems));
     }
 }

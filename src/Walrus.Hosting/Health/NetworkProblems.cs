@@ -10,7 +10,7 @@ using Walrus.Ledger;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>Reports what is wrong with the network as this process sees it: nodes that it cannot reach, an old ledger, late epochs.</summary>
+/// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
     HealthBoard board, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock)
     : BackgroundService
@@ -43,7 +43,7 @@ internal sealed class NetworkProblems(
         ProbeResult[] down = [.. results.Where(static result => !result.IsReachable)];
         (int shards, int away) = replica.Read(machine =>
             (machine.Genesis.Shards, down.Sum(result => machine.CurrentCommittee.Find(result.Node.Id)?.Weight ?? 0)));
-        (int reached, int toRead, int toStore) = (shards - away, new RedStuffParameters(shards).PrimarySymbols, ShardWeights.MinCorrect(shards));
+        int reached = shards - away, toRead = new RedStuffParameters(shards).PrimarySymbols, toStore = ShardWeights.MinCorrect(shards);
 
         string reach = $"This process reaches only {reached} of {shards} shards";
         string advice = $"No answer from {Describe(down)}. Check the network and these nodes.";
@@ -72,7 +72,8 @@ internal sealed class NetworkProblems(
 
     private static string Describe(ProbeResult[] down)
     {
-        IEnumerable<string> named = down.Take(NamedNodes).Select(static result => $"{result.Node.Name} at {result.Node.Url} ({result.Failure})");
+        IEnumerable<string> named =
+            down.Take(NamedNodes).Select(static result => $"{result.Node.Name} at {result.Node.Url} ({result.Failure})");
         return string.Join(", ", named) + (down.Length > NamedNodes ? $" and {down.Length - NamedNodes} more" : "");
     }
 

@@ -17,7 +17,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Hosting.Health;
 
 /// <summary>Puts the state of the parts of a process on its health board.</summary>
-internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, ProcessParts parts, IServiceProvider services) : IHostedService
+internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, ProcessParts parts, IServiceProvider services)
+    : IHostedService
 {
     // A gateway's account should pay for storing 100 GiB of encoded bytes for one epoch.
     private const ulong ReserveMiB = 100 << 10;
@@ -51,14 +52,17 @@ internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, 
         object? instance = services.GetService<MeterProvider>()?.GetResource().Attributes
             .FirstOrDefault(static attribute => attribute.Key == "service.instance.id").Value;
         (string Name, bool IsOn)[] roles =
-            [("node", parts.Nodes.Count > 0), ("gateway", parts.Gateway is not null), ("s3", parts.S3 is not null), ("dashboard", parts.Dashboard is not null)];
+        [
+            ("node", parts.Nodes.Count > 0), ("gateway", parts.Gateway is not null),
+            ("s3", parts.S3 is not null), ("dashboard", parts.Dashboard is not null),
+        ];
         Dictionary<string, Address> accounts = [];
         if (parts.Gateway is not null)
             accounts["gateway"] = parts.Account.Address;
         if (parts.S3 is { } s3)
             accounts["s3"] = s3.Options.Key.Account.Address;
-        return new ProcessIdentity(
-            instance as string ?? services.GetRequiredService<ILocalSiloDetails>().Name, [.. from role in roles where role.IsOn select role.Name], accounts);
+        string name = instance as string ?? services.GetRequiredService<ILocalSiloDetails>().Name;
+        return new ProcessIdentity(name, [.. from role in roles where role.IsOn select role.Name], accounts);
     }
 
     private void WatchGateway()
@@ -92,7 +96,7 @@ internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, 
     }
 
     private static string? FindLowCapacity(LedgerMachine machine) => machine.UsedCapacity >= NearlySold * machine.TotalCapacity
-        ? string.Create(CultureInfo.InvariantCulture, $"{machine.UsedCapacity:N0} of the network's {machine.TotalCapacity:N0} bytes are sold. ")
+        ? string.Create(CultureInfo.InvariantCulture, $"{machine.UsedCapacity:N0} of {machine.TotalCapacity:N0} bytes are sold. ")
             + "Add a node with `walrus node add`, or raise the nodes' capacity with `walrus node set-votes`."
         : null;
 }

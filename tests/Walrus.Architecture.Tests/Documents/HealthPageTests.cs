@@ -12,7 +12,8 @@ public sealed partial class HealthPageTests
             from path in Repository.ProductSources
             from problem in Declarations().Matches(Repository.Read(path))
             select problem.Groups["name"].Value;
-        IEnumerable<string> listed = Rows().Matches(Repository.Read("docs/reference/health.md")).Select(static row => row.Groups["name"].Value);
+        IEnumerable<string> listed =
+            Rows().Matches(Repository.Read("docs/reference/health.md")).Select(static row => row.Groups["name"].Value);
         Assert.Equal(reported.Distinct().Order(), listed.Order());
     }
 

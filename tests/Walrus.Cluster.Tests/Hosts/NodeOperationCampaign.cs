@@ -27,7 +27,8 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
 
     public ValueTask DisposeAsync()
     {
-        output.WriteLine(string.Join('\n', _cluster.Log.Concat(_added.SelectMany(static service => service.Log)).OrderBy(static line => line.Time)));
+        IEnumerable<LogLine> log = _cluster.Log.Concat(_added.SelectMany(static service => service.Log));
+        output.WriteLine(string.Join('\n', log.OrderBy(static line => line.Time)));
         return _cluster.DisposeAsync();
     }
 
@@ -77,7 +78,8 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
         await UntilAsync("the node reports its peers and its ledger", async () =>
         {
             string health = await host.RunAsync($"curl -s http://127.0.0.1:{HostCluster.NodeBasePort + 3}/health || true");
-            bool isSaid = health.StartsWith("Degraded", StringComparison.Ordinal) && health.Contains("no_quorum: ", StringComparison.Ordinal)
+            bool isSaid = health.StartsWith("Degraded", StringComparison.Ordinal)
+                && health.Contains("no_quorum: ", StringComparison.Ordinal)
                 && health.Contains("\nledger_", StringComparison.Ordinal);
             if (isSaid)
                 output.WriteLine(health);
@@ -101,7 +103,8 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
         && status.GetProperty("nodes").EnumerateArray().All(static node => node.GetProperty("repairs").ToString() == "0");
 
     private static int? ShardsOf(JsonElement status, string name) => status.GetProperty("nodes").EnumerateArray()
-        .Where(node => node.GetProperty("name").GetString() == name).Select(static node => (int?)node.GetProperty("shards").GetInt32()).SingleOrDefault();
+        .Where(node => node.GetProperty("name").GetString() == name)
+        .Select(static node => (int?)node.GetProperty("shards").GetInt32()).SingleOrDefault();
 
     private static byte[] BytesOf(int blob)
     {
@@ -145,7 +148,10 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
     private Task StartNodeAsync(TestHost host, string name)
     {
         string[] files = _secret is not null ? [] :
-            ["--public-url", $"http://{host.Address}:9185", "--node-port", "9185", "--genesis", _cluster.GenesisFile, "--keys", _cluster.KeysFolder];
+        [
+            "--public-url", $"http://{host.Address}:9185", "--node-port", "9185",
+            "--genesis", _cluster.GenesisFile, "--keys", _cluster.KeysFolder,
+        ];
         HostService service = host.Start([.. CommandOf(host), "--roles", "node", "--node-name", name, .. files], EnvironmentOf(host));
         _added.Add(service);
         return service.WaitForLineAsync(static line => line == "ready");
@@ -178,7 +184,7 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
     {
         int first = _cluster.Gateways[0] == gateway ? 1 : 2;
         Random random = new(first);
-        using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(500));
+        using PeriodicTimer pace = new(TimeSpan.FromSeconds(1));
         for (int blob = first; !ending.IsCancellationRequested && await pace.WaitForNextTickAsync(Cancel); blob += 2)
         {
             await StoreAsync(blob, gateway);

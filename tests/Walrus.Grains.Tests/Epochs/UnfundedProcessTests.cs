@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.Placement;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
@@ -14,7 +15,8 @@ public sealed class UnfundedProcessTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Silos = 2 });
         IServiceProvider poor = network.Services(1);
-        ulong balance = network.Ledger.Read(machine => machine.FindAccount(poor.GetRequiredService<ProcessAccount>().Account.Address)!.Balance);
+        Address account = poor.GetRequiredService<ProcessAccount>().Account.Address;
+        ulong balance = network.Ledger.Read(machine => machine.FindAccount(account)!.Balance);
         await network.Nodes[1].SubmitAsync(new TransferWal(network.Holder.Address, balance));
         RequestContext.Set(IPlacementDirector.PlacementHintKey, poor.GetRequiredService<ILocalSiloDetails>().SiloAddress);
         await poor.GetRequiredService<IGrainFactory>().GetGrain<IEpochGrain>(2).WakeAsync();

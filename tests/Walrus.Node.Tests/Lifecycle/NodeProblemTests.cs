@@ -68,7 +68,8 @@ public sealed class NodeProblemTests : IAsyncLifetime
         Assert.Contains("refuses uploads: No space left on device.", await UntilAsync(board, "node_disk"), StringComparison.Ordinal);
         foreach (string name in (string[])["node_stopped", "node_stalled", "node_foreign_data"])
             await UntilAsync(board, name);
-        Assert.All(board.Check(), static active => Assert.Equal((ListenerRoles.None, "node-0"), (active.Problem.Stops, active.Problem.Node)));
+        Assert.All(board.Check(), static active =>
+            Assert.Equal((ListenerRoles.None, "node-0"), (active.Problem.Stops, active.Problem.Node)));
     }
 
     [Fact]
@@ -113,7 +114,8 @@ public sealed class NodeProblemTests : IAsyncLifetime
 
     private LocalNode Local(int index) => Services.GetRequiredService<LocalNodes>().All[index];
 
-    private HealthBoard CreateBoard() => new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+    private HealthBoard CreateBoard() =>
+        new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
 
     private async Task<NodeProblems> WatchAsync(HealthBoard board, LocalNode node)
     {

@@ -54,7 +54,8 @@ public sealed class ProblemTests : IAsyncLifetime
     {
         (HealthBoard board, NetworkProblems problems) = Observe("gateway");
         WalrusTestNode node = _network.Nodes[0];
-        await node.SubmitAsync(new ChangeNodeProfile(node.Id, new NodeProfile(node.Name, "http://node-1.test", default, NodeMetadata.Empty)));
+        NodeProfile wrong = new(node.Name, "http://node-1.test", default, NodeMetadata.Empty);
+        await node.SubmitAsync(new ChangeNodeProfile(node.Id, wrong));
         await problems.ProbeAsync(Cancel);
         Assert.Contains("another node answers at its URL", Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
     }
@@ -97,7 +98,8 @@ public sealed class ProblemTests : IAsyncLifetime
         Assert.DoesNotContain("gateway_funds", await AskAsync(), StringComparison.Ordinal);
     }
 
-    private static string NamesOn(HealthBoard board) => string.Join(' ', board.Check().Select(static active => active.Problem.Name).Order());
+    private static string NamesOn(HealthBoard board) =>
+        string.Join(' ', board.Check().Select(static active => active.Problem.Name).Order());
 
     private Task<string> AskAsync() => _network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
 

@@ -7,7 +7,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Committees of the local replica as snapshots that clients and nodes work with; made when the epoch or a member's profile changes.</summary>
+/// <summary>The local replica's committees as snapshots for clients and nodes; renewed with the epoch or a member's profile.</summary>
 public sealed class CommitteeDirectory(LedgerReplica replica)
 {
     private static readonly Uri Nowhere = new("http://node.invalid");
