@@ -8,14 +8,13 @@ namespace Walrus.Storage;
 /// </summary>
 internal sealed class PostgresPool : IDisposable
 {
-    /// <summary>The journal keeps two sessions outside the pool: one listens for blocks, and one writes them while this process orders.</summary>
+    /// <summary>The journal keeps two sessions outside the pool: one listens for blocks, and one writes them.</summary>
     private const int JournalSessions = 2;
 
     private const int MinLimit = JournalSessions + 2;
 
     // Later keywords win, so the connection string overrides these. A reset would undo EndWhenSilent.
-    private const string Defaults =
-        "Maximum Pool Size=10;Timeout=10;Command Timeout=20;No Reset On Close=true;Tcp Keepalive Time=6;Tcp Keepalive Interval=1";
+    private const string Defaults = "Maximum Pool Size=10;Timeout=10;Command Timeout=20;No Reset On Close=true";
 
     // By default, PostgreSQL keeps the session of a vanished machine for two hours.
     private const string EndWhenSilent =
@@ -27,7 +26,8 @@ internal sealed class PostgresPool : IDisposable
             count(*) FILTER (WHERE name LIKE 'walrus max=%')::int,
             current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
                 - coalesce(current_setting('reserved_connections', true)::int, 0)
-        FROM (SELECT application_name, count(*) FROM pg_stat_activity WHERE datid <> 0 AND usesysid <> 0 GROUP BY 1) AS client (name, sessions)
+        FROM (SELECT application_name, count(*) FROM pg_stat_activity WHERE datid <> 0 AND usesysid <> 0 GROUP BY 1)
+            AS client (name, sessions)
         """;
 
     private static readonly Dictionary<string, Shared> Pools = [];
@@ -46,7 +46,7 @@ internal sealed class PostgresPool : IDisposable
     /// <summary>Host and port, for messages.</summary>
     public string Server => $"{_shared.Settings.Host}:{_shared.Settings.Port}";
 
-    /// <summary>Returns a share in the pool for this connection string. The pool closes with its last share. Connects to nothing yet.</summary>
+    /// <summary>Returns a share in the pool for this connection string, without connecting. The pool closes with its last share.</summary>
     /// <param name="connectionString">The database.</param>
     /// <param name="prepares">Whether a new pool prepares frequent statements, which a pooler in transaction mode may not support.</param>
     /// <exception cref="ArgumentException">The connection string is invalid.</exception>
@@ -74,7 +74,8 @@ internal sealed class PostgresPool : IDisposable
     /// connection, and blocks the cancelling thread until a silent server lets that time out.
     /// </summary>
     /// <exception cref="NpgsqlException">The query failed, or reached the limit.</exception>
-    public async Task<T> QueryAsync<T>(Func<NpgsqlConnection, Task<T>> query, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
+    public async Task<T> QueryAsync<T>(
+        Func<NpgsqlConnection, Task<T>> query, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
     {
         try
         {
@@ -134,6 +135,11 @@ internal sealed class PostgresPool : IDisposable
         NpgsqlConnectionStringBuilder settings = new($"{Defaults};Max Auto Prepare={(prepares ? 100 : 0)};{connectionString}");
         settings.MaxPoolSize = Math.Max(settings.MaxPoolSize, MinLimit);
         settings.MinPoolSize = Math.Min(settings.MinPoolSize, settings.MaxPoolSize - JournalSessions);
+        // Npgsql fails to connect if these are set for a Unix socket.
+        bool hasUnixSocket = $"{settings.Host}".Split(',', StringSplitOptions.TrimEntries)
+            .Any(static host => Path.IsPathRooted(host) || host.StartsWith('@'));
+        if (!hasUnixSocket && settings.TcpKeepAliveTime == 0)
+            (settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) = (6, 1);
         settings.ApplicationName ??= $"walrus max={settings.MaxPoolSize} pid={Environment.ProcessId} {Environment.MachineName}";
         return settings;
     }

@@ -80,7 +80,9 @@ public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
     }
 
     private static ChallengeRound? FindDueRound(LedgerMachine machine, ChallengeSchedule schedule, ulong nowMs) =>
-        machine.ChallengeBlockDueMs is { } due && due <= nowMs && schedule.RoundAt(due) is { } number ? new ChallengeRound((byte)number) : null;
+        machine.ChallengeBlockDueMs is { } due && due <= nowMs && schedule.RoundAt(due) is { } number
+            ? new ChallengeRound((byte)number)
+            : null;
 
     /// <summary>The time by which the round, as it stands, is over on every correct clock.</summary>
     private static ulong LatestEndMs(ChallengeRound round, ChallengeSchedule schedule) =>

@@ -77,7 +77,8 @@ internal sealed partial class FallenSilos(
 
         _silent = silent;
         string peers = string.Join(", ", silent.Select(static silo => silo.Endpoint));
-        health.Report(PeerUnreachable, silent.Length == 0 ? null : $"No answer from the cluster's processes at {peers}. Check the network.");
+        string reason = $"No answer from the cluster's processes at {peers}. Check the network.";
+        health.Report(PeerUnreachable, silent.Length == 0 ? null : reason);
         // If this is the process that is cut off, it must soon learn that it was declared dead: it may hold the journal's lock.
         if (silent.Length > 0)
             membership.Refresh().AsTask().Ignore();

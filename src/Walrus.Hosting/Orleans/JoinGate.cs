@@ -24,7 +24,7 @@ internal sealed class JoinGate(
 
     private readonly Dictionary<SiloAddress, (DateTime Written, DateTime Seen)> _heartbeats = [];
 
-    /// <summary>Runs before Orleans opens the table, because it then calls every member and waits half a minute for the silent ones.</summary>
+    /// <summary>Runs before Orleans opens the table, because it then calls every member and waits for the silent ones.</summary>
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
         nameof(JoinGate),
         ServiceLifecycleStage.RuntimeGrainServices - 1,

@@ -43,7 +43,9 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
 
     /// <summary>A provider takes either a connection string or a data source.</summary>
     private (string?, DbDataSource?) Share(string? invariant, string? connectionString, DbDataSource? source) =>
-        invariant == "Npgsql" && !string.IsNullOrEmpty(connectionString) ? (null, Acquire(connectionString).Source) : (connectionString, source);
+        invariant == "Npgsql" && !string.IsNullOrEmpty(connectionString)
+            ? (null, Acquire(connectionString).Source)
+            : (connectionString, source);
 
     private PostgresPool Acquire(string connectionString)
     {

@@ -31,6 +31,8 @@ internal sealed class ConsoleLog
         // A stack for each call to a process that is gone. The caller gets the same failure, and FallenSilos names the process.
         "Orleans.Messaging",
         "Orleans.Runtime.GrainCallCancellationManager",
+        // Orleans retries the placement of such calls.
+        "Polly",
         // No actor has reminders.
         "Orleans.Runtime.ReminderService",
     ];

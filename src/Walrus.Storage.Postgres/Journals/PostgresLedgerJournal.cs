@@ -320,13 +320,15 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         _appended.Set();
     }
 
-    private IOException Unreachable(Exception error) => new($"The ledger journal in {_location} cannot be reached: {_pool.Explain(error)}", error);
+    private IOException Unreachable(Exception error) =>
+        new($"The ledger journal in {_location} cannot be reached: {_pool.Explain(error)}", error);
 
     /// <summary>
     /// Records from a position on, as many as fit into so many bytes but at least one. All of them are here before the caller works on the
     /// first, so that no connection waits for the caller.
     /// </summary>
-    private Task<(List<JournalRecord> Records, uint Chain)> ReadPageAsync(long from, long end, int bytes, CancellationToken cancellationToken) =>
+    private Task<(List<JournalRecord> Records, uint Chain)> ReadPageAsync(
+        long from, long end, int bytes, CancellationToken cancellationToken) =>
         AskAsync(
             connection => ReadPageAsync(connection, from, Math.Min(end, from + PageRowsMax), bytes, CancellationToken.None),
             Timeout.InfiniteTimeSpan,
