@@ -58,6 +58,9 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>The program that processes run which are started from now on.</summary>
     public string Server { get; set; }
 
+    /// <summary>The settings of the processes that are started from now on.</summary>
+    public IDictionary<string, string> Environment => _environment;
+
     public int Nodes => _plan.Nodes;
 
     public int Gateways => _plan.Gateways;

@@ -1,0 +1,37 @@
+using System.Security.Cryptography;
+using Walrus.Cluster.Tests.Hosts;
+using Walrus.Servers.Hosts;
+
+namespace Walrus.Cluster.Tests.Security;
+
+/// <summary>Starts the hosts of a <see cref="HostCluster"/> from a secret alone, without its genesis file and keys.</summary>
+internal static class SecretCluster
+{
+    /// <summary>No node can be ready before the others have started, and S3 needs no transfer.</summary>
+    public static HostPlan Plan { get; } = new() { StartsAtOnce = true, HasS3 = false };
+
+    public static string NewSecret() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+
+    /// <param name="cluster">Created from <see cref="Plan"/>.</param>
+    /// <param name="secret">The cluster's secret.</param>
+    /// <param name="database">The connection string.</param>
+    /// <param name="gatewayOptions">More options for the gateways.</param>
+    public static Task StartWithSecretAsync(this HostCluster cluster, string secret, string database, params string[] gatewayOptions) =>
+        cluster.StartAsync((host, command, environment) =>
+        {
+            command.Clear();
+            command.AddRange(cluster.Nodes.Contains(host) ? NodeCommand(host) : [.. GatewayCommand(host), .. gatewayOptions]);
+            command.AddRange(["--nodes", $"{Plan.Nodes}", "--shards", $"{Plan.Shards}", "--epoch", Plan.Epoch]);
+            foreach (string setting in environment.Keys.Where(static name => name.Contains("__", StringComparison.Ordinal)).ToList())
+                environment.Remove(setting);
+            (environment["Walrus__ClusterSecret"], environment["ConnectionStrings__walrusdb"]) = (secret, database);
+        });
+
+    public static string[] NodeCommand(TestHost host) => Command(host, "node", "--node-port", $"{HostCluster.NodeBasePort}");
+
+    private static string[] GatewayCommand(TestHost host) =>
+        Command(host, "gateway,s3", "--gateway-port", $"{HostCluster.GatewayPort}", "--s3-port", $"{HostCluster.S3Port}");
+
+    private static string[] Command(TestHost host, string roles, params string[] ports) =>
+        [.. HostCluster.Server, "--roles", roles, "--data", Path.Combine(host.Folder, "data"), .. ports];
+}
