@@ -3,7 +3,6 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
