@@ -5,7 +5,7 @@ using Walrus.Cli.Output;
 
 namespace Walrus.Cli.Backups;
 
-/// <summary><c>walrus backup</c> and <c>walrus restore</c>. The server's program does the work: it knows the options and the stores.</summary>
+/// <summary><c>walrus backup</c> and <c>walrus restore</c>. The server's program does the work, since it knows the stores.</summary>
 internal static class BackupCommands
 {
     public static Command CreateBackup(CommandConsole console) => Forward(
@@ -29,7 +29,7 @@ internal static class BackupCommands
             Description = "The server's own options, such as --data DIR or --journal postgres. Its environment variables apply too.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        Option<string> server = new("--server") { Description = "The server's file; the one beside this command if not given.", HelpName = "FILE" };
+        Option<string> server = new("--server") { Description = "The server's file; by default, the one beside walrus.", HelpName = "FILE" };
         command.Arguments.Add(file);
         command.Arguments.Add(serverOptions);
         foreach (Option option in options.Append(server))

@@ -98,8 +98,10 @@ internal static class S3Command
             {
                 // A server of an earlier release reports no progress, and any other failure ends the restore too.
                 Task<S3RestoreBody> asking = s3.GetRestoreProgressAsync(cancellationToken);
-                if (await Task.WhenAny(restoring, asking) == asking && asking.IsCompletedSuccessfully)
-                    await console.Error.WriteLineAsync(await asking is { Rows: > 0 and var rows } ? $"Restored {rows:N0} rows" : "Reading the snapshot");
+                if (await Task.WhenAny(restoring, asking) != asking || !asking.IsCompletedSuccessfully)
+                    continue;
+                long rows = (await asking).Rows;
+                await console.Error.WriteLineAsync(rows > 0 ? $"Restored {rows:N0} rows" : "Reading the snapshot");
             }
 
             return Describe(await restoring);

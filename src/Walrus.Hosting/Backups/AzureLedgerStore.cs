@@ -29,7 +29,8 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
 
     public override Task<string?> FindUserAsync(CancellationToken cancellationToken) => AskAsync(async () =>
     {
-        await foreach (Page<BlobItem> page in _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, Users, cancellationToken).AsPages())
+        AsyncPageable<BlobItem> users = _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, Users, cancellationToken);
+        await foreach (Page<BlobItem> page in users.AsPages())
         {
             // Both times are Azure's.
             DateTimeOffset? oldest = page.GetRawResponse().Headers.Date - MaxSilence;
@@ -62,7 +63,9 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
     protected override Task<string?> ReadNoteAsync(CancellationToken cancellationToken) => AskAsync(async () =>
     {
         BlobClient note = _container.GetBlobClient(Note);
-        return await note.ExistsAsync(cancellationToken) ? (await note.DownloadContentAsync(cancellationToken)).Value.Content.ToString() : null;
+        if (!await note.ExistsAsync(cancellationToken))
+            return null;
+        return (await note.DownloadContentAsync(cancellationToken)).Value.Content.ToString();
     });
 
     protected override Task WriteNoteAsync(string note, CancellationToken cancellationToken) =>

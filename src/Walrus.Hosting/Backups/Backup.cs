@@ -86,7 +86,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
 
         using RunningS3? server = RunningS3.Find(options, time);
         if (export is null && server is not null && await server.HasBucketsAsync(cancellationToken))
-            throw new BackupException($"The running server has buckets, but their names are not in {catalog?.Place ?? "this place"}. {SameOptions}");
+            throw new BackupException($"The running server has buckets, but this command cannot find their database. {SameOptions}");
         return export;
     }
 

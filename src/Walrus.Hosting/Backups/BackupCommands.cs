@@ -49,8 +49,9 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         }));
 
         ParseResult result = new RootCommand { command }.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        InvocationConfiguration invocation = new() { Output = output, Error = error, EnableDefaultExceptionHandler = false };
         if (result.Errors.Count == 0)
-            return await result.InvokeAsync(new InvocationConfiguration { Output = output, Error = error, EnableDefaultExceptionHandler = false });
+            return await result.InvokeAsync(invocation);
 
         await error.WriteLineAsync($"Error: {result.Errors[0].Message.Visible()} See --help.");
         return WrongUsage;
@@ -92,7 +93,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         if (options.ClusterSecret is not null)
             await error.WriteLineAsync("It does not hold the cluster secret. Keep a copy of that too.");
         if (gap is not null)
-            await error.WriteLineAsync($"{(isFaulty ? "Error" : "Warning")}: {DescribeGap(manifest.Names!)} Cause: {gap.Visible().TrimEnd('.')}.");
+            await error.WriteLineAsync($"{(isFaulty ? "Error" : "Warning")}: {DescribeGap(manifest.Names!, gap)}");
         return isFaulty ? Failed : Done;
     }
 
@@ -126,9 +127,9 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
     private static string Describe(SavedNames names) => $"buckets: {names.Buckets:N0}, objects: {names.Objects:N0}";
 
-    private static string DescribeGap(SavedNames names) =>
+    private static string DescribeGap(SavedNames names, string cause) =>
         $"The backup has all names, but lacks the bytes of {names.MissingFiles:N0} packed files. "
-        + "A restore cannot bring back those whose quilt has been compacted by then.";
+        + $"A restore cannot bring back those whose quilt has been compacted by then. Cause: {cause.Visible().TrimEnd('.')}.";
 
     private void Print<T>(ParseResult parsed, T result, (string Name, string Value)[] fields)
     {

@@ -67,13 +67,13 @@ internal abstract class LedgerStore(ServerOptions options)
 
     /// <summary>The time at which this ledger was restored; null if it never was.</summary>
     /// <exception cref="OptionException">A restore has not finished.</exception>
-    public async Task<DateTimeOffset?> FindRestoreAsync(CancellationToken cancellationToken) => await ReadNoteAsync(cancellationToken) switch
+    public async Task<DateTimeOffset?> FindRestoreAsync(CancellationToken cancellationToken)
     {
-        null => null,
-        string note when DateTimeOffset.TryParse(note, CultureInfo.InvariantCulture, out DateTimeOffset time) => time,
-        _ => throw new OptionException(
-            $"The restore of the ledger in {Place} has not finished. If it was interrupted, run 'walrus restore --replace' again."),
-    };
+        if (await ReadNoteAsync(cancellationToken) is not { } note)
+            return null;
+        return DateTimeOffset.TryParse(note, CultureInfo.InvariantCulture, out DateTimeOffset time) ? time : throw new OptionException(
+            $"The restore of the ledger in {Place} has not finished. If it was interrupted, run 'walrus restore --replace' again.");
+    }
 
     /// <summary>Keeps servers from starting, and moves the old journal aside if <paramref name="aside"/> names a place for it.</summary>
     /// <returns>The new place of the old journal.</returns>
@@ -93,10 +93,12 @@ internal sealed class LocalLedgerStore(ServerOptions options) : LedgerStore(opti
 
     public override string Place { get; } = StorageFactory.JournalFolder(options);
 
-    private IEnumerable<string> JournalFiles => Directory.EnumerateFiles(Place).Where(static file => Path.GetFileName(file) is not (Note or Lock));
+    private IEnumerable<string> JournalFiles =>
+        Directory.EnumerateFiles(Place).Where(static file => Path.GetFileName(file) is not (Note or Lock));
 
     // Opening a journal would create its folder.
-    public override Task<bool> HasJournalAsync(CancellationToken cancellationToken) => Task.FromResult(Directory.Exists(Place) && JournalFiles.Any());
+    public override Task<bool> HasJournalAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(Directory.Exists(Place) && JournalFiles.Any());
 
     /// <summary>The files move into a subfolder, because the folder itself may be a mount point.</summary>
     public override async Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken)

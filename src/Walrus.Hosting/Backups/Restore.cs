@@ -23,7 +23,8 @@ internal enum BackupParts
 }
 
 /// <summary>The outcome of a restore: where each part went, and where the data that it replaced are now.</summary>
-internal sealed record RestoreResult(BackupManifest Backup, int Keys, string? Ledger, string? Names, long UnpackedFiles, List<string> SetAside);
+internal sealed record RestoreResult(
+    BackupManifest Backup, int Keys, string? Ledger, string? Names, long UnpackedFiles, List<string> SetAside);
 
 /// <summary>
 /// Puts a backup into the stores that the options name, which need not be of the kind that it came from. All checks come before the first
@@ -79,7 +80,9 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
 
     private BackupParts ChooseParts(CatalogBackup? catalog)
     {
-        BackupParts saved = BackupParts.Keys | (Manifest.Ledger is null ? 0 : BackupParts.Ledger) | (Manifest.Names is null ? 0 : BackupParts.Names);
+        BackupParts saved = BackupParts.Keys;
+        saved |= Manifest.Ledger is null ? 0 : BackupParts.Ledger;
+        saved |= Manifest.Names is null ? 0 : BackupParts.Names;
         BackupParts parts = Only ?? saved;
         if (!saved.HasFlag(parts))
             throw Refuse($"The backup has no {(parts == BackupParts.Ledger ? "ledger" : "S3 names")}.");
@@ -129,7 +132,8 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
             : throw Refuse($"There is already {string.Join(", and ", inTheWay)}. With --replace, the restore moves existing data aside.");
     }
 
-    private async Task<(bool HasLedger, bool HasNames)> CheckStoresAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken)
+    private async Task<(bool HasLedger, bool HasNames)> CheckStoresAsync(
+        BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken)
     {
         bool hasLedger = _store is not null && await _store.HasJournalAsync(cancellationToken);
         if (await FindRunningServerAsync(hasLedger, cancellationToken) is { } user)
@@ -164,7 +168,8 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
             return user;
 
         using RunningS3? s3 = RunningS3.Find(options, time);
-        bool isRunning = new LedgerTraces(options).IsAnySliverFolderLocked() || (s3 is not null && await s3.IsRunningAsync(cancellationToken));
+        bool hasNodes = new LedgerTraces(options).IsAnySliverFolderLocked();
+        bool isRunning = hasNodes || (s3 is not null && await s3.IsRunningAsync(cancellationToken));
         return isRunning ? $"A server is running in {options.DataFolder}" : null;
     }
 
@@ -184,7 +189,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     private void RequireSameNetwork(NetworkId? found, string data)
     {
         if (found is { } network && network.ToString() != Manifest.Network)
-            throw Refuse($"The backup is of network {Manifest.Network}, but {data} belong to {network}. Restore into an empty folder or database.");
+            throw Refuse($"The backup is of network {Manifest.Network}, but {data} belong to {network}. Restore into an empty store.");
     }
 
     private static BackupException Refuse(string reason) => new($"{reason} Nothing was changed.");
@@ -209,13 +214,15 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     }
 
     /// <summary>A network with key files comes under the secret, so that its hosts need no files.</summary>
-    private async Task RestoreClusterAsync(ClusterSecret secret, SealedFounding? founding, BackupParts parts, CancellationToken cancellationToken)
+    private async Task RestoreClusterAsync(
+        ClusterSecret secret, SealedFounding? founding, BackupParts parts, CancellationToken cancellationToken)
     {
         await using ClusterRegistry registry = new(options.RegistryConnection!, secret);
+        Genesis genesis = BcsFormat.FromBytes<Genesis>(archive.Read(BackupArchive.Genesis));
         if (founding is not null)
             await registry.RestoreAsync(founding, cancellationToken);
         else if (parts.HasFlag(BackupParts.Keys))
-            await registry.ImportAsync(options.KeysFolder!, BcsFormat.FromBytes<Genesis>(archive.Read(BackupArchive.Genesis)), cancellationToken);
+            await registry.ImportAsync(options.KeysFolder!, genesis, cancellationToken);
     }
 
     private async Task RestoreLedgerAsync(LedgerStore store, CancellationToken cancellationToken)
@@ -226,7 +233,8 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
         for (long head = 0, records = Manifest.Ledger!.Records; head < records;)
         {
             List<ReadOnlyMemory<byte>> batch = [];
-            for (long bytes = 0; bytes < BytesPerAppend && batch.Count < Math.Min(RecordsPerAppend, records - head); bytes += batch[^1].Length)
+            long count = Math.Min(RecordsPerAppend, records - head);
+            for (long bytes = 0; bytes < BytesPerAppend && batch.Count < count; bytes += batch[^1].Length)
                 batch.Add(reader.ReadBytes(reader.ReadInt32()));
             head = await journal.AppendAsync(head, batch, cancellationToken);
             progress.Report($"Restored {head:N0} of {records:N0} records of the ledger", cancellationToken);

@@ -28,7 +28,9 @@ internal sealed class RunningS3 : IDisposable
         if (options.DataFolder is not { } data || Path.Combine(data, "s3.env") is var file && !File.Exists(file))
             return null;
 
-        ILookup<string, string> lines = File.ReadLines(file).Select(static line => line.Split('=', 2)).ToLookup(static pair => pair[0], static pair => pair[^1]);
+        ILookup<string, string> lines = File.ReadLines(file)
+            .Select(static line => line.Split('=', 2))
+            .ToLookup(static pair => pair[0], static pair => pair[^1]);
         return Uri.TryCreate(Value("AWS_ENDPOINT_URL"), UriKind.Absolute, out Uri? endpoint)
             ? new RunningS3(endpoint, Value("AWS_ACCESS_KEY_ID"), Value("AWS_SECRET_ACCESS_KEY"), time)
             : null;
@@ -44,13 +46,14 @@ internal sealed class RunningS3 : IDisposable
         (await AskStatusAsync(cancellationToken)).Status?.Buckets.Length > 0;
 
     /// <summary>Copies the stored bytes of packed files. A file that has been deleted since the names were read is not missed.</summary>
-    public async Task<PackedFileCopy> CopyAsync(CatalogExport names, Stream content, ProgressLog progress, CancellationToken cancellationToken)
+    public async Task<PackedFileCopy> CopyAsync(
+        CatalogExport names, Stream content, ProgressLog progress, CancellationToken cancellationToken)
     {
         (S3StatusBody? status, S3ClientException? failure) = await AskStatusAsync(cancellationToken);
         if (failure?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
             return new PackedFileCopy(0, names.Packed.Count, "the server is not running");
         if (status is null || !names.Summary.IsOwnedBy(status.Account))
-            return new PackedFileCopy(0, names.Packed.Count, failure?.Message ?? "another S3 server answers at its address", IsFaulty: true);
+            return new PackedFileCopy(0, names.Packed.Count, failure?.Message ?? "another server has its address", IsFaulty: true);
 
         (long asked, long copied, long unreadable) = (0, 0, 0);
         foreach (List<PackedExtent> batch in InBatches(names.Packed))

@@ -74,8 +74,8 @@ internal static class ExtentCopies
         foreach (List<ExtentCopy> batch in InBatches(copies))
         {
             await db.RunScriptAsync("CREATE TEMPORARY TABLE saved AS SELECT e.id, created, object_id, data FROM extent e, blob LIMIT 0");
-            await db.InsertRowsAsync(
-                "saved", "id,created,object_id,data", batch.Select(static copy => new object?[] { copy.Id, copy.Created, copy.Blob, copy.Bytes }));
+            IEnumerable<object?[]> rows = batch.Select(static copy => new object?[] { copy.Id, copy.Created, copy.Blob, copy.Bytes });
+            await db.InsertRowsAsync("saved", "id,created,object_id,data", rows);
             await db.RunScriptAsync(
                 $"""
                 DELETE FROM saved WHERE (
@@ -84,7 +84,8 @@ internal static class ExtentCopies
                 UPDATE blob SET live = live - freed.bytes, released = 1
                 FROM (SELECT e.blob AS id, sum(e.length) AS bytes FROM saved JOIN extent e ON e.id = saved.id GROUP BY e.blob) freed
                 WHERE blob.id = freed.id;
-                UPDATE extent SET data = saved.data, blob = NULL, first_column = NULL, end_column = NULL FROM saved WHERE extent.id = saved.id
+                UPDATE extent SET data = saved.data, blob = NULL, first_column = NULL, end_column = NULL
+                FROM saved WHERE extent.id = saved.id
                 """);
             count += await db.NumberAsync("SELECT count(*) FROM saved");
             await db.RunScriptAsync("DROP TABLE saved");

@@ -44,7 +44,7 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
         await WriteAsync(engine, db => SnapshotFormat.LoadAsync(db, rows));
         TimeSpan snapshot = Stopwatch.GetElapsedTime(start);
         await AssertLoadedAsync(engine, names, pending: 0);
-        output.WriteLine($"{names:N0} names: {backup.TotalSeconds:F1} s with their packed files, {snapshot.TotalSeconds:F1} s from a snapshot");
+        output.WriteLine($"{names:N0} names: {backup.TotalSeconds:F1} s from a backup, {snapshot.TotalSeconds:F1} s from a snapshot");
         return [backup, snapshot];
     }
 
@@ -66,7 +66,8 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
             SET LOCAL session_replication_role = replica;
             INSERT INTO bucket VALUES (1, 'photos', 'root', 0, 0);
             INSERT INTO blob (id, bucket, object_id, blob_id, units, end_epoch, size, live, touched, state)
-            SELECT 10 + n, 1, sha256(int4send(n)), sha256(int8send(n)), 6, 53, {{FileBytes * FilesPerQuilt}}, {{FileBytes * FilesPerQuilt}}, 0, 0
+            SELECT 10 + n, 1, sha256(int4send(n)), sha256(int8send(n)), 6, 53,
+                {{FileBytes * FilesPerQuilt}}, {{FileBytes * FilesPerQuilt}}, 0, 0
             FROM generate_series(0, {{names / FilesPerQuilt - 1}}) n;
             INSERT INTO extent (id, bucket, refs, length, created, sealed_key, blob, first_column, end_column)
             SELECT 100000 + 2 * n, 1, 1, {{FileBytes}}, n, sha512(int4send(n)), 10 + n / {{FilesPerQuilt}}, 1, 2

@@ -34,8 +34,8 @@ internal sealed class BackupNetwork : IAsyncDisposable
         }
     }
 
-    private string[] Arguments =>
-        [.. ServerProcessHandle.Arguments(Ports, Data, ["--roles", "node,gateway,s3", "--dev", "true", "--s3-port", $"{_s3Port}", .. Options])];
+    private IEnumerable<string> Arguments =>
+        ServerProcessHandle.Arguments(Ports, Data, ["--roles", "node,gateway,s3", "--dev", "true", "--s3-port", $"{_s3Port}", .. Options]);
 
     private (Uri Endpoint, string AccessKey, string SecretKey) RootKey
     {
@@ -56,8 +56,8 @@ internal sealed class BackupNetwork : IAsyncDisposable
     public async Task<CommandRun> TryAsync(string command, string archive, params string[] more)
     {
         using StringWriter output = new(), error = new();
-        IEnumerable<KeyValuePair<string, string?>> settings =
-            Environment.Select(static pair => KeyValuePair.Create(pair.Key.Replace("__", ":", StringComparison.Ordinal), (string?)pair.Value));
+        Dictionary<string, string?> settings = Environment.ToDictionary(
+            static pair => pair.Key.Replace("__", ":", StringComparison.Ordinal), static string? (pair) => pair.Value);
         BackupCommands commands = new(output, error, () => new ConfigurationBuilder().AddInMemoryCollection(settings));
         int code = await commands.InvokeAsync([command, PathOf(archive), .. Arguments, .. more]);
         return new CommandRun(code, output.ToString(), error.ToString());
@@ -98,7 +98,8 @@ internal sealed class BackupNetwork : IAsyncDisposable
     {
         (Uri endpoint, string accessKey, string secretKey) = RootKey;
         using HttpClient http = new();
-        using HttpRequestMessage request = new S3Signer(endpoint, accessKey, secretKey, TimeProvider.System).CreateRequest(method, path, body: body);
+        S3Signer signer = new(endpoint, accessKey, secretKey, TimeProvider.System);
+        using HttpRequestMessage request = signer.CreateRequest(method, path, body: body);
         using HttpResponseMessage response = await http.SendAsync(request);
         return (response.StatusCode, await response.Content.ReadAsByteArrayAsync());
     }

@@ -18,7 +18,8 @@ public sealed class BackupRefusalTests : IAsyncLifetime
 
         // The recorded address may be another test's by now.
         string settings = Path.Combine(_network.Data, "s3.env");
-        await File.WriteAllLinesAsync(settings, [$"AWS_ENDPOINT_URL=http://127.0.0.1:{_network.Ports.Gateway}", .. File.ReadAllLines(settings)[1..]]);
+        string unused = $"AWS_ENDPOINT_URL=http://127.0.0.1:{_network.Ports.Gateway}";
+        await File.WriteAllLinesAsync(settings, [unused, .. File.ReadAllLines(settings)[1..]]);
         _backup = await _network.RunAsync("backup", "backup");
     }
 
@@ -91,7 +92,8 @@ public sealed class BackupRefusalTests : IAsyncLifetime
         Directory.Delete(names, recursive: true);
         await File.WriteAllTextAsync(names, "");
         Assert.Equal(1, (await _network.TryAsync("restore", "backup", "--replace")).ExitCode);
-        Assert.Contains("has not finished", (await Assert.ThrowsAsync<OptionException>(_network.StartAsync)).Message, StringComparison.Ordinal);
+        OptionException refusal = await Assert.ThrowsAsync<OptionException>(_network.StartAsync);
+        Assert.Contains("has not finished", refusal.Message, StringComparison.Ordinal);
 
         File.Delete(names);
         await _network.RunAsync("restore", "backup", "--replace");

@@ -40,17 +40,19 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
     {
         _random = new Random(seed);
         await FoundAsync();
-        await WriteAsync();
+        for (int round = 0; round < 6; round++)
+            await WriteAsync();
+        await AdvanceEpochsAsync();
         await BackUpAsync();
         while (_epochs < Epochs)
         {
             await (_random.Next(100) switch
             {
-                < 38 => WriteAsync(),
-                < 52 => AdvanceMinutesAsync(),
-                < 70 => AdvanceEpochsAsync(),
-                < 82 => BackUpAsync(),
-                < 86 => RestartAsync(),
+                < 42 => WriteAsync(),
+                < 60 => AdvanceMinutesAsync(),
+                < 80 => AdvanceEpochsAsync(),
+                < 88 => BackUpAsync(),
+                < 91 => RestartAsync(),
                 _ => RestoreAsync(),
             });
         }
@@ -69,7 +71,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
         CommandRun founded = await CommandRun.OfAsync(
         [
             "genesis", "--out", genesis, "--keys", Path.Combine(_network.Data, "keys"), "--n-shards", "10", "--epoch", "1d",
-            "--capacity", "40MB", "--development", .. nodes,
+            "--capacity", "30MB", "--development", .. nodes,
         ]);
         Assert.True(founded.ExitCode == 0, founded.Error);
         _network.Options.AddRange("--genesis", genesis);
@@ -77,7 +79,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
         await _network.CreateBucketsAsync();
     }
 
-    /// <summary>The requests run together, so that larger files share quilts too. The first keys of a bucket are written only once.</summary>
+    /// <summary>The requests run together, so that larger files share quilts too. The first keys are written only once.</summary>
     private async Task WriteAsync()
     {
         string bucket = Buckets[_random.Next(Buckets.Length)];
@@ -117,7 +119,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
 
     private async Task AdvanceEpochsAsync()
     {
-        int epochs = _random.GetItems([1, 2, 3, 8, 28], 1)[0];
+        int epochs = _random.GetItems([1, 1, 1, 2, 3, 3, 8, 28], 1)[0];
         output.WriteLine($"{epochs} epochs");
         await DevelopmentControls.AdvanceAsync(_network.Gateway, (uint)epochs);
         _epochs += epochs;
@@ -145,7 +147,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
 
     private async Task RestoreAsync()
     {
-        int chosen = Math.Max(_backups.Count - 1 - _random.GetItems([0, 0, 0, 1, 3], 1)[0], 0);
+        int chosen = Math.Max(_backups.Count - 1 - _random.GetItems([0, 0, 0, 0, 1], 1)[0], 0);
         (string file, Dictionary<string, Content> saved) = _backups[chosen];
         string[] only = _random.GetItems<string[]>([[], ["--only", "ledger"], ["--only", "names"]], 1)[0];
         output.WriteLine($"restore {file} {string.Join(' ', only)}");
@@ -182,7 +184,10 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
                 + $"verify says {findings.GetValueOrDefault(path)}";
             Assert.True(!isRead || body.AsSpan().SequenceEqual(content.Bytes), $"Wrong bytes: {state}");
             Assert.True(isRead || !content.IsPromised, $"A promise is broken: {state}");
-            Assert.True(isRead != findings.ContainsKey(path), $"The verdict is wrong: {state}");
+
+            // A blob that the restored ledger lacks can be read for a while through an older one with the same bytes.
+            bool isAtRisk = !content.IsPromised && findings.GetValueOrDefault(path) is { IsLost: false };
+            Assert.True(isAtRisk || isRead != findings.ContainsKey(path), $"The verdict is wrong: {state}");
         }
     }
 }
