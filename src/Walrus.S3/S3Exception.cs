@@ -7,8 +7,8 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
 
     public string Code => code;
 
-    /// <summary>A header of the answer.</summary>
-    public (string Name, string Value)? Header { get; init; }
+    /// <summary>Headers of the answer.</summary>
+    public (string Name, string Value)[] Headers { get; init; } = [];
 
     public static S3Exception InvalidArgument(string message) => new(400, nameof(InvalidArgument), message);
 
@@ -24,6 +24,8 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
     public static S3Exception NoSuchBucket(string bucket) => new(404, nameof(NoSuchBucket), $"The bucket '{bucket}' does not exist.");
 
     public static S3Exception NoSuchKey(string key) => new(404, nameof(NoSuchKey), $"The key '{key}' does not exist.");
+
+    public static S3Exception NoSuchVersion(string key) => new(404, nameof(NoSuchVersion), $"The key '{key}' has no such version.");
 
     public static S3Exception PreconditionFailed(string condition) =>
         new(412, nameof(PreconditionFailed), $"The condition {condition} does not hold.");

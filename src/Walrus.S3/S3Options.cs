@@ -19,6 +19,9 @@ public sealed record S3Settings
     /// <summary>Files up to this size rest in the database until they are packed into quilts.</summary>
     public long InlineBytes { get; init; } = 64 << 10;
 
+    /// <summary>The length of a day in lifecycle rules. Tests shorten it.</summary>
+    public TimeSpan Day { get; init; } = TimeSpan.FromDays(1);
+
     /// <summary>The key that may do everything; null derives one from <c>buckets.key</c>.</summary>
     public S3Credentials? RootKey { get; init; }
 
@@ -42,6 +45,9 @@ public sealed record S3Credentials(string AccessKey, string SecretKey)
 /// <summary>The settings, with the key and the places that the process opened for S3.</summary>
 internal sealed class S3Options
 {
+    /// <summary>The user of the root key.</summary>
+    public const string RootUser = "admin";
+
     public S3Settings Settings { get; init; } = new();
 
     /// <summary>The gateway's limits and blocklist apply to S3 too.</summary>

@@ -29,12 +29,15 @@ internal static class S3Services
 
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<ISpaceReclaimer, SpaceReclaimer>().AddSingleton<Verifier>().AddSingleton<S3Health>();
+        services.AddSingleton<ObjectMaintenance>();
         services.AddHostedService<MaintenanceDriver>();
         if (options.Settings.Buckets.Count > 0)
             services.AddHostedService<DeclaredBuckets>();
 
         services.AddSingleton<Authenticator>().AddSingleton<BucketEndpoints>().AddSingleton<ListEndpoints>().AddSingleton<ReadEndpoints>();
         services.AddSingleton<PartReceiver>().AddSingleton<WriteEndpoints>().AddSingleton<MultipartEndpoints>();
+        services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>();
+        services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>();
         services.AddSingleton<ManagementEndpoints>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }
 }

@@ -15,7 +15,8 @@ public sealed class Networks : IAsyncDisposable
     private int _names;
 
     public Networks() =>
-        _shared = Enum.GetValues<Database>().ToDictionary(static database => database, database => new Lazy<Task<WalrusNetwork>>(() => StartAsync(database)));
+        _shared = Enum.GetValues<Database>().ToDictionary(
+            static database => database, database => new Lazy<Task<WalrusNetwork>>(() => StartAsync(database)));
 
     public static TheoryData<Database> Both => [Database.Sqlite, Database.Postgres];
 

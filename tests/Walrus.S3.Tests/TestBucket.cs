@@ -36,10 +36,13 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
     public Task<Reply> SendAsync(string line, byte[]? body = null, string headers = "")
     {
         string[] words = line.Split(' ', 2), target = words[1].Split('?', 2);
-        HttpRequestMessage request = new S3Signer(new Uri(Network.S3.Url), Key?.AccessKey ?? "", Key?.SecretKey ?? "", TimeProvider.System).CreateRequest(
-            new HttpMethod(words[0]), target[0].StartsWith('/') ? target[0] : $"/{Name}/{target[0]}", S3Request.ParseQuery(target.ElementAtOrDefault(1)),
-            headers.Split('|', StringSplitOptions.RemoveEmptyEntries).Select(static header => header.Split(": ", 2)).ToDictionary(static field => field[0], static field => field[1]),
-            body);
+        HttpRequestMessage request =
+            new S3Signer(new Uri(Network.S3.Url), Key?.AccessKey ?? "", Key?.SecretKey ?? "", TimeProvider.System).CreateRequest(
+                new HttpMethod(words[0]), target[0].StartsWith('/') ? target[0] : $"/{Name}/{target[0]}",
+                S3Request.ParseQuery(target.ElementAtOrDefault(1)),
+                headers.Split('|', StringSplitOptions.RemoveEmptyEntries).Select(static header => header.Split(": ", 2)).ToDictionary(
+                    static field => field[0], static field => field[1]),
+                body);
         if (Key is null)
             request.Headers.Remove("Authorization");
         return SendAsync(request);
@@ -55,23 +58,66 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
                 .ToDictionary(static header => header.Key, static header => header.Value.ToString(), StringComparer.OrdinalIgnoreCase));
     }
 
-    public async Task<Reply> PutAsync(string key, byte[] bytes, string headers = "") => (await SendAsync($"PUT {key}", bytes, headers)).Is("200");
+    public async Task<Reply> PutAsync(string key, byte[] bytes, string headers = "") =>
+        (await SendAsync($"PUT {key}", bytes, headers)).Is("200");
 
     public async Task<Reply> GetAsync(string target, string headers = "") => (await SendAsync($"GET {target}", headers: headers)).Is("200");
 
-    public async Task AssertHoldsAsync(string key, byte[] expected) => Assert.True((await GetAsync(key)).Body.AsSpan().SequenceEqual(expected), $"'{key}' has other bytes.");
+    public async Task AssertHoldsAsync(string key, byte[] expected) =>
+        Assert.True((await GetAsync(key)).Body.AsSpan().SequenceEqual(expected), $"'{key}' has other bytes.");
 
     public async Task DeleteAsync(string key) => (await SendAsync($"DELETE {key}")).Is("204");
 
     public async Task<string[]> ListAsync() => (await GetAsync("")).All("Key");
 
-    public async Task<string> StartUploadAsync(string key, string headers = "") => (await SendAsync($"POST {key}?uploads", headers: headers)).Is("200").All("UploadId")[0];
+    public async Task<string> StartUploadAsync(string key, string headers = "") =>
+        (await SendAsync($"POST {key}?uploads", headers: headers)).Is("200").All("UploadId")[0];
 
     public Task<Reply> CompleteAsync(string key, string upload, (int Number, string ETag)[] parts, string headers = "") => SendAsync(
         $"POST {key}?uploadId={upload}",
-        new XElement("CompleteMultipartUpload", parts.Select(static part => new XElement("Part", new XElement("PartNumber", part.Number), new XElement("ETag", part.ETag))))
+        new XElement("CompleteMultipartUpload", parts.Select(
+            static part => new XElement("Part", new XElement("PartNumber", part.Number), new XElement("ETag", part.ETag))))
             .ToString().ToUtf8(),
         headers);
+
+    public Task SetAsync(string target, string root, string content) => PutAsync(target, $"<{root}>{content}</{root}>".ToUtf8());
+
+    /// <summary>"ARN" in a statement stands for this bucket.</summary>
+    public async Task SetPolicyAsync(params string[] statements)
+    {
+        string policy = $"{{\"Statement\": [{string.Join(',', statements)}]}}".Replace(
+            "ARN", $"arn:aws:s3:::{Name}", StringComparison.Ordinal);
+        (await SendAsync("PUT ?policy", policy.ToUtf8())).Is("204");
+    }
+
+    /// <summary>Sends a key with its query exactly as they are written, and no other signature.</summary>
+    public Task<Reply> SendLinkAsync(string target, HttpMethod? method = null) =>
+        SendAsync(new HttpRequestMessage(method ?? HttpMethod.Get, $"{Network.S3.Url}/{Name}/{target}"));
+
+    /// <summary>Posts a form, signed if there is a key. Its own headers ask for a public object, which must have no effect.</summary>
+    public async Task<Reply> PostFormAsync(
+        Dictionary<string, string> fields, byte[] file, string conditions = "[\"starts-with\", \"$key\", \"\"]")
+    {
+        if (Key is not null)
+        {
+            SignatureV4 signer = new(Key.SecretKey, DateTimeOffset.UtcNow);
+            (fields["x-amz-credential"], fields["x-amz-date"]) = ($"{Key.AccessKey}/{signer.Scope}", signer.Time);
+            fields["policy"] = Convert.ToBase64String($$"""
+                {"expiration": "2200-01-01T00:00:00Z", "conditions": [{{conditions}}, {"bucket": "{{Name}}"},
+                    {"x-amz-credential": "{{fields["x-amz-credential"]}}"}, {"x-amz-date": "{{signer.Time}}"}]}
+                """.ToUtf8());
+            fields["x-amz-signature"] = signer.SignPolicy(fields["policy"]);
+        }
+
+        MultipartFormDataContent form = [];
+        foreach ((string name, string value) in fields)
+            form.Add(new StringContent(value), name);
+        form.Add(new ByteArrayContent(file), "file", "file.bin");
+        form.Headers.ContentLength = (await form.ReadAsByteArrayAsync()).Length;
+        return await SendAsync(
+            new HttpRequestMessage(HttpMethod.Post, $"{Network.S3.Url}/{Name}") { Content = form,
+                Headers = { { "x-amz-acl", "public-read" } } });
+    }
 
     public async Task<TestBucket> WithNewKeyAsync(string query)
     {
@@ -94,11 +140,13 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
 
     /// <summary>The blob objects of the S3 account on the ledger: its snapshots, or all others.</summary>
     internal BlobObject[] OwnedBlobs(bool snapshots = false) =>
-        [.. Service<BlobAccount>().ListBlobs().SelectMany(static page => page).Where(blob => blob.Attributes?.Find("s3-snapshot") is not null == snapshots)];
+        [.. Service<BlobAccount>().ListBlobs().SelectMany(static page => page).Where(
+            blob => blob.Attributes?.Find("s3-snapshot") is not null == snapshots)];
 
     /// <summary>The names of S3's problems in <c>/health</c>.</summary>
     internal string[] Problems() =>
-        [.. Service<HealthBoard>().Check().Select(static active => active.Problem.Name).Where(static name => name is ['s', '3', ..]).Order()];
+        [.. Service<HealthBoard>().Check().Select(static active => active.Problem.Name).Where(static name => name is ['s', '3', ..])
+            .Order()];
 
     /// <summary>The keys that <c>walrus s3 verify</c> names, each with "lost" or "at risk".</summary>
     internal async Task<string[]> VerifyAsync()
@@ -106,7 +154,8 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
         string[] lines = (await GetAsync("/_walrus/verify")).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         S3VerifiedBody[] pages = [.. lines.Select(static line => JsonSerializer.Deserialize(line, S3Json.Default.S3VerifiedBody)!)];
         Assert.True(pages[^1].IsComplete);
-        return [.. pages.SelectMany(static page => page.Findings).Select(static found => $"{found.Key} {(found.IsLost ? "lost" : "at risk")}")];
+        return [.. pages.SelectMany(static page => page.Findings).Select(
+            static found => $"{found.Key} {(found.IsLost ? "lost" : "at risk")}")];
     }
 
     /// <summary>Lets time pass in steps, as it does for a keeper that is woken often.</summary>

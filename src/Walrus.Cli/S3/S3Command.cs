@@ -16,7 +16,7 @@ internal static class S3Command
     {
         Env(console),
         new Command("key", "Manages access keys. Needs the root key.") { CreateKey(console), ListKeys(console), DeleteKey(console) },
-        new Command("bucket", "Creates and lists buckets.") { CreateBucket(console), ListBuckets(console) },
+        new Command("bucket", "Creates, changes and lists buckets.") { CreateBucket(console), SetBucket(console), ListBuckets(console) },
         new Command("status", "Shows the cost of the buckets, how long the balance lasts, and the last snapshot.")
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.GetStatusAsync(cancellationToken))),
         new Command("snapshot", "Saves all names and keys on the network now.")
@@ -72,12 +72,18 @@ internal static class S3Command
     private static Command CreateBucket(CommandConsole console)
     {
         Argument<string> name = new("NAME") { Description = "3 to 63 lower-case letters, digits, dots and hyphens." };
-        Option<string> isPublic = Flag.Create("--public", "Anyone may list and read it, and it is not encrypted. This cannot be changed later.");
+        Option<string> isPublic = Flag.Create("--public", "Anyone may list and read it, and it is not encrypted.");
         return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic }.Calls(console, async (s3, parsed, cancellationToken) =>
         {
             await s3.CreateBucketAsync(parsed.GetRequiredValue(name), parsed.Has(isPublic), cancellationToken);
             return new FieldReport().Add("name", parsed.GetValue(name)).Add("access", parsed.Has(isPublic) ? "public" : "private");
         });
+    }
+
+    private static Command SetBucket(CommandConsole console)
+    {
+        BucketSetOptions options = new();
+        return options.Command.Calls(console, options.ApplyAsync);
     }
 
     private static Command ListBuckets(CommandConsole console) =>

@@ -29,7 +29,9 @@ internal sealed class VerifyReport : IReport
             TextTable table = new("STATE", "KEY", "REASON");
             foreach (S3FindingBody finding in _findings)
             {
-                string upload = finding.UploadId is { } id ? $" (upload {id})" : "";
+                string upload = finding.UploadId is { } id ? $" (upload {id})"
+                    : finding.VersionId is { } version ? $" (version {version})"
+                    : "";
                 table.Add(finding.IsLost ? "lost" : "at risk", $"{finding.Bucket}/{finding.Key}{upload}", finding.Reason);
             }
 

@@ -53,12 +53,14 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     public Task<S3SnapshotBody> RestoreAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/restore", cancellationToken);
 
     public async Task<S3RestoreBody> GetRestoreProgressAsync(CancellationToken cancellationToken) =>
-        ReadJson(await SendAsync(HttpMethod.Get, "/_walrus/restore", [], cancellationToken), S3Json.Default.S3RestoreBody, static _ => true);
+        ReadJson(
+            await SendAsync(HttpMethod.Get, "/_walrus/restore", [], cancellationToken), S3Json.Default.S3RestoreBody, static _ => true);
 
     /// <summary>The stored bytes of those extents that exist.</summary>
     public async Task<S3ExtentBody[]> ReadExtentsAsync(IEnumerable<long> ids, CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, "/_walrus/extents", new() { ["ids"] = string.Join(',', ids) });
+        using HttpRequestMessage request =
+            _signer.CreateRequest(HttpMethod.Get, "/_walrus/extents", new() { ["ids"] = string.Join(',', ids) });
 
         // Base64 adds a third.
         byte[] body = await ExchangeAsync(
@@ -79,7 +81,8 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             while (await lines.ReadLineAsync(stop) is { } line)
             {
                 arrived();
-                S3VerifiedBody page = ReadJson(Encoding.UTF8.GetBytes(line), S3Json.Default.S3VerifiedBody, static page => page.Findings is not null);
+                S3VerifiedBody page = ReadJson(
+                    Encoding.UTF8.GetBytes(line), S3Json.Default.S3VerifiedBody, static page => page.Findings is not null);
                 found(page);
                 if (page.IsComplete)
                     return true;
@@ -94,6 +97,19 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Put, PathOf(bucket), headers: new() { ["x-amz-acl"] = isPublic ? "public-read" : "private" });
         RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
     }
+
+    /// <summary>Replaces a setting such as <c>cors</c> with a document, or deletes it if that is null.</summary>
+    public async Task SetBucketAsync(string bucket, string setting, string? document, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(
+            document is null ? HttpMethod.Delete : HttpMethod.Put, PathOf(bucket), new() { [setting] = "" },
+            body: document is null ? null : Encoding.UTF8.GetBytes(document));
+        RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
+    }
+
+    /// <summary>A quota of 0 is none.</summary>
+    public async Task SetQuotaAsync(string bucket, long bytes, CancellationToken cancellationToken) => RequireEmpty(await SendAsync(
+        HttpMethod.Put, $"/_walrus/quotas{PathOf(bucket)}", [("bytes", bytes.ToString(CultureInfo.InvariantCulture))], cancellationToken));
 
     public async Task DeleteBucketAsync(string bucket, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Delete, PathOf(bucket), [], cancellationToken));

@@ -9,8 +9,10 @@ internal sealed record S3KeyBody(string AccessKey, string? SecretKey, string Use
 internal sealed record S3StatusBody(
     S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered, DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets);
 
-/// <summary>A bucket, with the blobs that its keeper pays for and the small files that wait for a quilt.</summary>
-internal sealed record S3BucketBody(string Name, string Owner, bool IsPublic, DateTimeOffset Created, long Blobs, ulong CostPerEpoch, long WaitingFiles);
+/// <summary>A bucket, with its blobs and the small files that wait for a quilt. Only one with a quota has <c>UsedBytes</c>.</summary>
+internal sealed record S3BucketBody(
+    string Name, string Owner, bool IsPublic, DateTimeOffset Created, long Blobs, ulong CostPerEpoch, long WaitingFiles,
+    long? QuotaBytes = null, long? UsedBytes = null);
 
 /// <summary>The answer of <c>GET /bucket/key?walrus</c>: the object's blobs, the first of their ends, and whether bytes still wait for a quilt.</summary>
 internal sealed record S3PlacementBody(string[] BlobIds, long? EndEpoch, bool IsWaiting);
@@ -29,7 +31,8 @@ internal sealed record S3ExtentBody(long Id, byte[]? Bytes)
 }
 
 /// <summary>A key, or one of its open uploads, whose bytes are lost or at risk.</summary>
-internal sealed record S3FindingBody(string Bucket, string Key, string? UploadId, bool IsLost, string? BlobId, string Reason);
+internal sealed record S3FindingBody(
+    string Bucket, string Key, string? UploadId, bool IsLost, string? BlobId, string Reason, string? VersionId = null);
 
 /// <summary>One line of <c>GET /_walrus/verify</c>: the number of keys that it covers, and those among them that are in trouble.</summary>
 internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false);

@@ -49,6 +49,9 @@ internal sealed class SignatureV4
 
     public string SignTrailer(string previous, string trailer) => Sign($"{Algorithm}-TRAILER", $"{previous}\n{Hash(Encoding.UTF8.GetBytes(trailer))}");
 
+    /// <summary>Signs the policy of a POST form, as it is sent: in base64.</summary>
+    public string SignPolicy(string policy) => Convert.ToHexStringLower(Hmac(_key, policy));
+
     private string Sign(string algorithm, string text) => Convert.ToHexStringLower(Hmac(_key, $"{algorithm}\n{Time}\n{Scope}\n{text}"));
 
     private static byte[] Hmac(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));

@@ -105,6 +105,7 @@ internal sealed class OptionParser(IConfiguration configuration)
         Region = Get(OptionTable.S3Region),
         Buckets = Get(OptionTable.S3Buckets) ?? [],
         InlineBytes = Get(OptionTable.S3Inline),
+        Day = Get(OptionTable.S3Day),
         RootKey = (Get(OptionTable.S3AccessKey), Get(OptionTable.S3SecretKey)) switch
         {
             (null, null) => null,

@@ -209,6 +209,8 @@ internal static class OptionTable
     public static readonly TypedOption<IReadOnlyList<string>?> S3Buckets = Optional(
         "s3-buckets", CommaList.Where("bucket names such as photos,backups", static names => names.All(Bucket.IsValidName)), "none",
         "private buckets that are created at the start if they are missing");
+    public static readonly TypedOption<TimeSpan> S3Day = Add(
+        "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
     public static readonly TypedOption<string?> S3AccessKey = Optional(
         "s3-access-key", HeaderWord, "derived from buckets.key", "id of the root key of S3");
     public static readonly TypedOption<string?> S3SecretKey = Optional(

@@ -284,6 +284,8 @@ public sealed record ServerOptions
             throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads rest in memory.");
         if (Dev && !IPAddress.IsLoopback(Bind))
             throw new OptionException($"--dev: development controls need a loopback address, not --bind {Bind}.");
+        if (!Dev && S3Settings.Day != TimeSpan.FromDays(1))
+            throw new OptionException("--s3-day: a shorter day deletes objects early, so it needs --dev true.");
     }
 
     private void CheckSecret()

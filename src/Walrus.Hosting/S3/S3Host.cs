@@ -19,6 +19,7 @@ using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.S3.Protocol;
 using Walrus.S3.Protocol.Endpoints;
+using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.Hosting.S3;
 
@@ -107,6 +108,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         {
             kestrel.Limits.MaxConcurrentConnections = parts.Options.Gateway.Limits.Connections;
             kestrel.Limits.MaxRequestBodySize = null;
+            kestrel.RequestHeaderEncodingSelector = kestrel.ResponseHeaderEncodingSelector = static _ => HeaderBytes.Instance;
 
             // A listing names up to three keys, in which every byte may be escaped.
             kestrel.Limits.MaxRequestLineSize = 32 << 10;

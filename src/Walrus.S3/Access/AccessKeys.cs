@@ -11,10 +11,8 @@ namespace Walrus.S3.Access;
 /// </summary>
 internal sealed class AccessKeys(S3Options options)
 {
-    public const string RootUser = "admin";
-
     public S3KeyBody Root { get; } =
-        new(options.RootKey.AccessKey, SecretKey: null, RootUser, Bucket: null, ReadOnly: false, IsRoot: true, Created: null);
+        new(options.RootKey.AccessKey, SecretKey: null, S3Options.RootUser, Bucket: null, ReadOnly: false, IsRoot: true, Created: null);
 
     /// <summary>The key and its secret. <paramref name="stored"/> is the catalog's row for this id.</summary>
     public (S3KeyBody Key, string Secret) Open(string id, StoredKey? stored)

@@ -7,7 +7,9 @@ namespace Walrus.S3.Catalog;
 /// <summary>A blob that is gone but still has live bytes is lost.</summary>
 internal enum BlobState { Kept, Deleting, Gone }
 
-/// <summary>A blob object of the account. <c>IsExposed</c> marks a public quilt with deleted files whose purge is not scheduled yet.</summary>
+/// <summary>
+/// A blob object of the account. <c>IsExposed</c> marks a public quilt with deleted files whose purge is not scheduled yet.
+/// </summary>
 internal sealed record BlobRow(long Id, ObjectId Object, long EndEpoch, long Live, BlobState State, bool IsExposed);
 
 /// <summary>The blobs of a bucket that are alive, the storage units that they cost, and its files that wait for a quilt.</summary>
@@ -107,14 +109,17 @@ internal static class BlobTable
         : db.FindDeletableAsync("released = 1", limit);
 
     /// <summary>Marks those of the blobs that no store has claimed since, and returns their objects.</summary>
-    public static Task<List<ObjectId>> MarkDeletingAsync(this SqlSession db, List<long> ids, DateTimeOffset untouchedSince) => db.QueryAsync(
-        $"""
-        UPDATE blob SET state = {Deleting}
-        WHERE id {db.InList} AND live = 0 AND state <> {Gone} AND touched <= $2 RETURNING object_id
-        """,
-        ReadObjectId, ids.ToArray(), untouchedSince);
+    public static Task<List<ObjectId>> MarkDeletingAsync(this SqlSession db, List<long> ids, DateTimeOffset untouchedSince) =>
+        db.QueryAsync(
+            $"""
+            UPDATE blob SET state = {Deleting}
+            WHERE id {db.InList} AND live = 0 AND state <> {Gone} AND touched <= $2 RETURNING object_id
+            """,
+            ReadObjectId, ids.ToArray(), untouchedSince);
 
-    /// <summary>The row stays for a while, so that a stalled upload cannot claim the blob. Returns the bytes that objects still need.</summary>
+    /// <summary>
+    /// The row stays for a while, so that a stalled upload cannot claim the blob. Returns the bytes that objects still need.
+    /// </summary>
     public static Task<long> MarkGoneAsync(this SqlSession db, ObjectId id) =>
         db.NumberAsync($"UPDATE blob SET state = {Gone}, touched = $2 WHERE object_id = $1 RETURNING live", id, db.Now);
 
@@ -134,7 +139,8 @@ internal static class BlobTable
     public static Task<List<BlobRow>> ScanBlobsAsync(this SqlSession db, long after, int limit) => db.QueryAsync(
         """
         SELECT id, object_id, end_epoch, live, state, CASE WHEN purge_at IS NULL AND live > 0 AND live < size
-            THEN (SELECT 1 FROM (SELECT sealed_key FROM extent WHERE blob IS NOT NULL AND blob = l.id LIMIT 1) e WHERE sealed_key IS NULL) END
+            THEN (SELECT 1 FROM (SELECT sealed_key FROM extent WHERE blob IS NOT NULL AND blob = l.id LIMIT 1) e
+                WHERE sealed_key IS NULL) END
         FROM blob l WHERE id > $1 ORDER BY id LIMIT $2
         """,
         static row => new BlobRow(
@@ -153,7 +159,8 @@ internal static class BlobTable
             UNION ALL SELECT bucket, 0, 0, count(*), 0, 0 FROM blob WHERE live > 0 AND state = {Gone} AND bucket <> $1 GROUP BY bucket
             UNION ALL SELECT bucket, 0, 0, 0, count(*), sum(length) FROM extent WHERE blob IS NULL GROUP BY bucket
             """,
-            static row => (row.GetInt64(0), new BucketUsage(row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4), row.GetInt64(5))),
+            static row =>
+                (row.GetInt64(0), new BucketUsage(row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4), row.GetInt64(5))),
             NoBucket);
         return rows.GroupBy(static row => row.Bucket, static row => row.Usage).ToDictionary(static bucket => bucket.Key, BucketUsage.Sum);
     }

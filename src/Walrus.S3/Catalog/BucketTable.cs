@@ -3,47 +3,103 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The table <c>bucket</c>.</summary>
+/// <summary>The tables <c>bucket</c> and <c>bucket_setting</c>. A bucket with its first settings has no row in the second.</summary>
 internal static class BucketTable
 {
-    public const string Columns = "b.id, b.name, b.owner, b.is_public, b.created";
+    public const string Columns = "b.id, b.name, b.owner, b.is_public, b.created, s.document, s.used";
+    public const string JoinSettings = "LEFT JOIN bucket_setting s ON s.bucket = b.id";
+
+    private const string Select = $"SELECT {Columns} FROM bucket b {JoinSettings}";
+    private const string SelectWalked = $"SELECT {Columns} FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE s.is_walked = 1";
 
     public static Task<Bucket?> FindBucketAsync(this SqlSession db, string name) =>
-        db.FindAsync($"SELECT {Columns} FROM bucket b WHERE name = $1", static row => Read(row, 0), name);
+        db.FindAsync($"{Select} WHERE b.name = $1", static row => Read(row, 0), name);
 
     public static async Task<Bucket> GetBucketAsync(this SqlSession db, string name) =>
         await db.FindBucketAsync(name) ?? throw S3Exception.NoSuchBucket(name);
 
-    /// <summary>A bucket may be deleted, and its name used again, while a body for it arrives.</summary>
-    public static async Task RequireBucketAsync(this SqlSession db, Bucket bucket)
-    {
-        if ((await db.FindBucketAsync(bucket.Name))?.Id != bucket.Id)
-            throw S3Exception.NoSuchBucket(bucket.Name);
-    }
+    /// <summary>The bucket as it is now. It may have been deleted, and its name used again, while a body for it arrived.</summary>
+    public static async Task<Bucket> RequireBucketAsync(this SqlSession db, Bucket bucket) =>
+        await db.FindBucketAsync(bucket.Name) is { } now && now.Id == bucket.Id ? now : throw S3Exception.NoSuchBucket(bucket.Name);
+
+    /// <summary>The buckets whose objects maintenance has to look at.</summary>
+    public static Task<List<Bucket>> ListWalkedBucketsAsync(this SqlSession db) => db.QueryAsync(SelectWalked, static row => Read(row, 0));
+
+    public static Task<Bucket?> FindWalkedBucketAsync(this SqlSession db, long id) =>
+        db.FindAsync($"{SelectWalked} AND s.bucket = $1", static row => Read(row, 0), id);
 
     public static async Task<List<Bucket>> ListBucketsAsync(this SqlSession db)
     {
-        List<Bucket> buckets = await db.QueryAsync($"SELECT {Columns} FROM bucket b", static row => Read(row, 0));
+        List<Bucket> buckets = await db.QueryAsync(Select, static row => Read(row, 0));
         return [.. buckets.OrderBy(static bucket => bucket.Name, StringComparer.Ordinal)];
     }
 
-    public static async Task InsertBucketAsync(this SqlSession db, Bucket bucket) => db.Execute(
-        "INSERT INTO bucket (id, name, owner, is_public, created) VALUES ($1, $2, $3, $4, $5)",
-        await db.NewIdAsync(), bucket.Name, bucket.Owner, bucket.IsPublic, bucket.Created);
+    public static async Task InsertBucketAsync(this SqlSession db, Bucket bucket)
+    {
+        bucket = bucket with { Id = await db.NewIdAsync() };
+        db.Execute(
+            "INSERT INTO bucket (id, name, owner, is_public, created) VALUES ($1, $2, $3, $4, $5)",
+            bucket.Id, bucket.Name, bucket.Owner, bucket.IsPublic, bucket.Created);
+        if (bucket.Settings != BucketSettings.Initial(bucket.IsPublic))
+            await db.SaveSettingsAsync(bucket, bucket.Settings);
+    }
+
+    /// <summary>Replaces the settings of a bucket that this transaction has read.</summary>
+    public static async Task SaveSettingsAsync(this SqlSession db, Bucket bucket, BucketSettings settings)
+    {
+        bool closes = bucket.IsOpen && !(bucket with { Settings = settings }).IsOpen;
+        settings = settings with { Revision = bucket.Settings.Revision + 1, HasExposedObjects = settings.HasExposedObjects || closes };
+        db.Execute(
+            """
+            INSERT INTO bucket_setting (id, bucket, document, is_walked) VALUES ($1, $2, $3, $4)
+            ON CONFLICT (bucket) DO UPDATE SET document = $3, is_walked = $4
+            """,
+            await db.NewIdAsync(), bucket.Id, settings.Encode(), settings.HasExposedObjects || settings.Lifecycle is not null);
+
+        // Only a bucket with a quota pays for keeping its total.
+        if (settings.Quota.HasValue != bucket.Settings.Quota.HasValue)
+            db.Execute(
+                "UPDATE bucket_setting SET used = $2 WHERE bucket = $1", bucket.Id,
+                settings.Quota is null ? null : await db.SumBytesAsync(bucket));
+    }
+
+    /// <summary>Adds to the total that the bucket's quota limits.</summary>
+    public static void CountBytes(this SqlSession db, Bucket bucket, long bytes)
+    {
+        if (bucket.Settings.Quota is not null)
+            db.Execute("UPDATE bucket_setting SET used = used + $2 WHERE bucket = $1", bucket.Id, bytes);
+    }
 
     /// <summary>Deletes an empty bucket, and aborts its multipart uploads.</summary>
     public static async Task DeleteBucketAsync(this SqlSession db, Bucket bucket)
     {
-        if (await db.NumberAsync("SELECT id FROM object WHERE bucket = $1 LIMIT 1", bucket.Id) != 0)
-            throw new S3Exception(409, "BucketNotEmpty", $"The bucket '{bucket.Name}' is not empty. Delete its objects first.");
+        foreach ((string table, string rows) in new[] { ("object", "objects"), ("object_version", "old versions and delete markers") })
+        {
+            if (await db.NumberAsync($"SELECT id FROM {table} WHERE bucket = $1 LIMIT 1", bucket.Id) != 0)
+                throw new S3Exception(409, "BucketNotEmpty", $"The bucket '{bucket.Name}' is not empty. Delete its {rows} first.");
+        }
 
         foreach (long upload in await db.QueryAsync("SELECT id FROM upload WHERE bucket = $1", static row => row.GetInt64(0), bucket.Id))
             await db.DeleteUploadAsync(upload);
+        db.Execute("DELETE FROM bucket_setting WHERE bucket = $1", bucket.Id);
         db.Execute("DELETE FROM bucket WHERE id = $1", bucket.Id);
     }
 
-    public static Bucket Read(DbDataReader row, int at) =>
-        new(row.GetInt64(at), row.GetString(at + 1), row.GetString(at + 2), row.GetFlag(at + 3), row.GetTime(at + 4));
+    public static Bucket Read(DbDataReader row, int at)
+    {
+        Bucket bucket = new(row.GetInt64(at), row.GetString(at + 1), row.GetString(at + 2), row.GetFlag(at + 3), row.GetTime(at + 4));
+        return row[at + 5] is string document
+            ? bucket with { Settings = BucketSettings.Decode(document), Used = row.GetNumber(at + 6) }
+            : bucket;
+    }
+
+    private static async Task<long> SumBytesAsync(this SqlSession db, Bucket bucket)
+    {
+        const string Parts = "SELECT content FROM part WHERE upload IN (SELECT id FROM upload WHERE bucket = $1)";
+        return await db.NumberAsync("SELECT sum(size) FROM object WHERE bucket = $1", bucket.Id)
+            + await db.NumberAsync("SELECT sum(size) FROM object_version WHERE bucket = $1", bucket.Id)
+            + (await db.QueryAsync(Parts, static row => Part.Decode((byte[])row[0])[0].Size, bucket.Id)).Sum();
+    }
 }
 
 /// <summary>The table <c>access_key</c>.</summary>
@@ -53,6 +109,10 @@ internal static class AccessKeyTable
 
     public static Task<List<StoredKey>> ListKeysAsync(this SqlSession db) =>
         db.QueryAsync($"SELECT {Columns} FROM access_key k ORDER BY id", static row => Read(row, 0));
+
+    /// <summary>A user exists as long as it has a key.</summary>
+    public static async Task<bool> HasUserAsync(this SqlSession db, string user) =>
+        await db.NumberAsync("SELECT id FROM access_key WHERE owner = $1 LIMIT 1", user) != 0;
 
     public static async Task InsertKeyAsync(this SqlSession db, StoredKey key) => db.Execute(
         "INSERT INTO access_key (id, name, secret, owner, bucket, read_only, created) VALUES ($1, $2, $3, $4, $5, $6, $7)",

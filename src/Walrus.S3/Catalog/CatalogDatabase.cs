@@ -15,7 +15,8 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Options options, Ledg
     private const int MaxWritesPerCommit = 60;
 
     // A full disk still serves reads, so only a failed read takes the gateway out of service.
-    private static readonly Problem Unreadable = new("s3_database_down", Stops: ListenerRoles.S3), Unwritable = new("s3_database_read_only");
+    private static readonly Problem Unreadable = new("s3_database_down", Stops: ListenerRoles.S3);
+    private static readonly Problem Unwritable = new("s3_database_read_only");
 
     private readonly string _owner = $"account {options.Key.Account.Address} of network {NetworkId.Of(founding.Genesis)}";
     private readonly SilenceWatch _silence = new(engine, clock.Underlying);
@@ -149,6 +150,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Options options, Ledg
         await OpenAsync();
         await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
         db.Now = clock.GetUtcNow();
+        CatalogSchema.AnnounceRelease(db, engine);
         CatalogIdentity? identity = null;
         db.Prefetch(CatalogIdentity.Query, row => (identity, db.LastId) = (CatalogIdentity.Read(row), row.GetInt64(3)));
         foreach (PendingWrite write in batch)
@@ -193,7 +195,9 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Options options, Ledg
             throw new OperationCanceledException(write.Client);
     }
 
-    /// <summary>A pooler or a failover can put another database behind a connection string, and a newer release can migrate this one.</summary>
+    /// <summary>
+    /// A pooler or a failover can put another database behind a connection string, and a newer release can migrate this one.
+    /// </summary>
     private void RequireSameDatabase(CatalogIdentity found)
     {
         if (found.Owner != _owner || found.Version != CatalogSchema.Version || found.LastSnapshot < _lastSnapshot)

@@ -5,13 +5,16 @@ internal static class CatalogSchema
 {
     /// <summary>The tables that snapshots save, each with the column that is 0 in rows to leave out. Ids are unique across them.</summary>
     public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables =
-        [("access_key", "id"), ("bucket", "id"), ("object", "id"), ("upload", "id"), ("part", "id"), ("extent", "id"), ("blob", "bucket")];
+    [
+        ("access_key", "id"), ("bucket", "id"), ("object", "id"), ("upload", "id"), ("part", "id"), ("extent", "id"), ("blob", "bucket"),
+        ("bucket_setting", "id"), ("object_version", "id"),
+    ];
 
-    // A later migration adds the triggers of its own tables.
+    // The first migration made so many of them, and the third made the rest.
     private const int FirstSavedTables = 7;
 
     // Append a step for each change, and never edit a released one. A new column needs a default, so that older snapshots still load.
-    private static readonly Func<ISqlEngine, string>[] Migrations = [CreateTables, static _ => AddReclaiming];
+    private static readonly Func<ISqlEngine, string>[] Migrations = [CreateTables, static _ => AddReclaiming, AddSettingsAndVersions];
 
     private const string AddReclaiming = """
         ALTER TABLE state ADD COLUMN snapshot_token text;
@@ -22,7 +25,30 @@ internal static class CatalogSchema
         CREATE INDEX blob_purging ON blob (purge_at) WHERE purge_at IS NOT NULL
         """;
 
+    // The first release checks the version only when it starts. It would overwrite versions and delete locked objects, so PostgreSQL
+    // refuses its writes as soon as any bucket has settings. Until then, it can serve beside newer gateways.
+    private const string FenceOlderWriters = """
+        CREATE FUNCTION refuse_older_writer() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+            IF EXISTS (SELECT FROM walrus_s3.bucket_setting) THEN RAISE 'Buckets have settings that this release does not know.'; END IF;
+            RETURN NULL; END $$;
+        CREATE TRIGGER fence BEFORE INSERT OR DELETE ON object FOR EACH STATEMENT
+            WHEN (current_setting('walrus.knows_settings', true) IS DISTINCT FROM 'on') EXECUTE FUNCTION refuse_older_writer();
+        CREATE TRIGGER fence BEFORE INSERT OR DELETE ON bucket FOR EACH STATEMENT
+            WHEN (current_setting('walrus.knows_settings', true) IS DISTINCT FROM 'on') EXECUTE FUNCTION refuse_older_writer();
+        """;
+
     public static int Version => Migrations.Length;
+
+    /// <summary>The saved tables of a database that has not been migrated beyond this version.</summary>
+    public static (string Table, string Filter)[] SavedTablesOf(long version) =>
+        [.. SavedTables.Take(version < 3 ? FirstSavedTables : int.MaxValue)];
+
+    /// <summary>Lets a write pass the fence against older releases.</summary>
+    public static void AnnounceRelease(SqlSession db, ISqlEngine engine)
+    {
+        if (engine.IsRemote)
+            db.Execute("SET LOCAL walrus.knows_settings = 'on'");
+    }
 
     /// <summary>Brings the tables up to date, and refuses those of another owner. The session holds the write lock.</summary>
     public static async Task MigrateAsync(SqlSession db, ISqlEngine engine, string owner)
@@ -42,9 +68,30 @@ internal static class CatalogSchema
         if (await db.FindAsync("SELECT owner FROM state", static row => row.GetString(0)) is var actual && actual != owner)
         {
             throw S3Exception.ServiceUnavailable(
-                $"The S3 database belongs to {actual}, but this process has {owner}. Give it the matching buckets.key, or another database.");
+                $"The S3 database belongs to {actual}, but this process has {owner}. "
+                + "Give it the matching buckets.key, or another database.");
         }
     }
+
+    private static string AddSettingsAndVersions(ISqlEngine engine) => $"""
+        ALTER TABLE object ADD COLUMN attributes text;
+        ALTER TABLE object ADD COLUMN version_id text;
+        ALTER TABLE upload ADD COLUMN attributes text;
+        CREATE TABLE bucket_setting (
+            id {engine.Id}, bucket bigint NOT NULL UNIQUE, document text NOT NULL, is_walked bigint NOT NULL, used bigint);
+        CREATE INDEX bucket_setting_walked ON bucket_setting (bucket) WHERE is_walked = 1;
+
+        CREATE TABLE object_version (
+            id {engine.Id}, bucket bigint NOT NULL, key {engine.Bytes} NOT NULL, age bigint NOT NULL, version_id text, superseded bigint,
+            modified bigint NOT NULL, size bigint NOT NULL, etag text NOT NULL, algorithm text NOT NULL, checksum text NOT NULL,
+            upload text, headers text NOT NULL, parts {engine.Bytes} NOT NULL, first_extent bigint, attributes text,
+            UNIQUE (bucket, key, age));
+        CREATE INDEX object_version_latest ON object_version (bucket, key) WHERE superseded IS NULL;
+        CREATE INDEX object_version_null ON object_version (bucket, key) WHERE version_id IS NULL;
+
+        {(engine.IsRemote ? FenceOlderWriters : "")}
+        {string.Join(";\n", SavedTables.Skip(FirstSavedTables).Take(2).Select(saved => engine.TrackChanges(saved.Table, saved.Filter)))}
+        """;
 
     private static string CreateTables(ISqlEngine engine) => $"""
         CREATE TABLE state (

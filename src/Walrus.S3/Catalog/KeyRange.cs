@@ -3,6 +3,14 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
+/// <summary>A place in the list of all versions: at this key, behind the version with this row id.</summary>
+internal sealed record VersionPosition(byte[] Key, long Behind = long.MaxValue)
+{
+    public static readonly VersionPosition Start = new([]);
+
+    public static VersionPosition After(ObjectSummary version) => new(version.Key.ToUtf8(), version.Id);
+}
+
 /// <summary>
 /// The keys of a bucket that start with a prefix. With a delimiter, one row stands for each common prefix and a single seek skips the
 /// rest, so a page costs the same in a bucket of any size.
@@ -12,19 +20,31 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
     // UTF-8 never has this byte, so a prefix followed by it sorts behind every key with that prefix.
     private const byte Ceiling = 0xFF;
 
-    private const string Scan =
-        $"SELECT {ObjectTable.SummaryColumns} FROM object WHERE bucket = $1 AND key >= $2 AND key < $3 ORDER BY key LIMIT $4";
+    private const string Columns = $"{ObjectTable.SummaryColumns}, {ObjectTable.IsLatest}";
+    private const string Scan = $"SELECT {Columns} FROM object o WHERE bucket = $1 AND key >= $2 AND key < $3 ORDER BY key LIMIT $4";
 
     // The database makes the seeks, because a round trip for each would cost more than the seek.
     private const string SkipScan = $"""
         WITH RECURSIVE walk AS (
-            SELECT {ObjectTable.SummaryColumns} FROM object
+            SELECT {Columns} FROM object o
             WHERE id = (SELECT id FROM object WHERE bucket = $1 AND key >= $2 AND key < $3 ORDER BY key LIMIT 1)
             UNION ALL
-            SELECT o.key, o.modified, o.size, o.etag, o.algorithm, o.checksum FROM walk, object o
+            SELECT {Columns} FROM walk, object o
             WHERE o.id = (
                 SELECT id FROM object n WHERE n.bucket = $1 AND n.key >= next_key(walk.key, $5, $6) AND n.key < $3 ORDER BY n.key LIMIT 1))
         SELECT * FROM walk LIMIT $4
+        """;
+
+    private const string VersionScan = $"""
+        SELECT * FROM (
+            SELECT * FROM (
+                SELECT {Columns} FROM object o WHERE bucket = $1 AND key >= $2 AND (key > $2 OR -id > $3) AND key < $4
+                ORDER BY key LIMIT $5) latest
+            UNION ALL SELECT * FROM (
+                SELECT {ObjectTable.SummaryColumns}, superseded FROM object_version o
+                WHERE bucket = $1 AND (key, age) > ($2, $3) AND key < $4
+                ORDER BY key, age LIMIT $5) older
+        ) merged ORDER BY key, id DESC LIMIT $5
         """;
 
     private const string NextUpload =
@@ -60,6 +80,38 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
     public Task<List<ObjectSummary>> ListObjectsAsync(SqlSession db, byte[] start, int limit) => delimiter.Length == 0
         ? db.QueryAsync(Scan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit)
         : db.QueryAsync(SkipScan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit, _prefix.Length, _delimiter);
+
+    /// <summary>Versions and delete markers by key, the newest first.</summary>
+    public Task<List<ObjectSummary>> ScanVersionsAsync(SqlSession db, VersionPosition start, int limit)
+    {
+        start = start.Key.AsSpan().SequenceCompareTo(_prefix) < 0 ? new VersionPosition(_prefix) : start;
+        return db.QueryAsync(VersionScan, ReadSummary, bucket.Id, start.Key, -start.Behind, End, limit);
+    }
+
+    /// <summary>
+    /// The same, with one row for each common prefix. Behind one of these it reads little, since the next may follow soon.
+    /// </summary>
+    public async Task<List<ObjectSummary>> ListVersionsAsync(SqlSession db, VersionPosition start, int limit)
+    {
+        const int FewRows = 16;
+        List<ObjectSummary> rows = [];
+        for (int batch = delimiter.Length == 0 ? limit : FewRows; rows.Count < limit;)
+        {
+            List<ObjectSummary> found = await ScanVersionsAsync(db, start, batch);
+            rows.AddRange(found.Where((row, index) => index == 0 || !HaveCommonPrefix(found[index - 1], row)).Take(limit - rows.Count));
+            if (found.Count < batch)
+                break;
+
+            string? common = CommonPrefixOf(found[^1].Key);
+            start = common is null ? VersionPosition.After(found[^1]) : new VersionPosition(After(common, isPrefix: true));
+            batch = common is null ? Math.Min(2 * batch, limit) : FewRows;
+        }
+
+        return rows;
+
+        bool HaveCommonPrefix(ObjectSummary left, ObjectSummary right) =>
+            CommonPrefixOf(left.Key) is { } shared && shared == CommonPrefixOf(right.Key);
+    }
 
     /// <summary>Uploads by key and age, behind the given one; without a token, behind all uploads of the key.</summary>
     public async Task<List<MultipartUpload>> ListUploadsAsync(SqlSession db, string key, string token, int limit)

@@ -1,85 +1,229 @@
 using System.Data.Common;
+using System.Globalization;
+using System.Security.Cryptography;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The rows that a request names, as far as they exist. <c>FirstExtent</c> is all that a small object has.</summary>
+/// <summary>The rows that a request names, as far as they exist.</summary>
+/// <param name="Key">The caller's access key.</param>
+/// <param name="Bucket">The bucket.</param>
+/// <param name="Object">The latest version of the object, which may be a delete marker.</param>
+/// <param name="FirstExtent">All that a small object has.</param>
 internal sealed record Lookup(StoredKey? Key, Bucket? Bucket, StoredObject? Object, Extent? FirstExtent)
 {
     public static readonly Lookup Nothing = new(null, null, null, null);
 }
 
-/// <summary>The table <c>object</c>, which has the current version of every key.</summary>
+/// <summary>A key inside a write, with the settings that its bucket has now. <c>Current</c> is never a delete marker.</summary>
+internal sealed record KeyState(Bucket Bucket, string Key, StoredObject? Current);
+
+/// <summary>
+/// The tables <c>object</c>, with the current version of every key, and <c>object_version</c>, with old versions and delete markers.
+/// A listing of objects therefore never skips a row. A version keeps its id when it moves between them, and later versions have
+/// higher ids. Versioning, locks and quotas all attach to the one put and the one delete here.
+/// </summary>
 internal static class ObjectTable
 {
-    public const string SummaryColumns = "key, modified, size, etag, algorithm, checksum";
+    public const string SummaryColumns = "o.key, o.modified, o.size, o.etag, o.algorithm, o.checksum, o.attributes, o.id, o.version_id";
 
-    private const string Columns = "o.key, o.modified, o.size, o.etag, o.algorithm, o.checksum, o.headers, o.parts, o.upload";
+    /// <summary>The name of a version that was stored while versioning was off or suspended.</summary>
+    public const string NullVersion = "null";
+
+    /// <summary>Stands for the column <c>superseded</c>, which current objects lack.</summary>
+    public const string IsLatest = "CAST(NULL AS bigint) AS superseded";
+
+    private const string Content = "o.headers, o.parts, o.upload";
+    private const string OfCurrent = $"{SummaryColumns}, {IsLatest}, {Content}", OfOld = $"{SummaryColumns}, o.superseded, {Content}";
+    private const string Stored =
+        "id, bucket, key, modified, size, etag, algorithm, checksum, attributes, version_id, headers, parts, upload, first_extent";
 
     /// <summary>Finds an access key, a bucket and an object in one round trip. An empty name finds nothing.</summary>
     public static async Task<Lookup> LookUpAsync(this SqlSession db, string accessKey, string bucket, string key) => (await db.FindAsync(
         $"""
-        SELECT {AccessKeyTable.Columns}, {BucketTable.Columns}, {Columns}, {ExtentTable.Columns} FROM (SELECT 1) one
+        SELECT {AccessKeyTable.Columns}, {BucketTable.Columns}, {OfCurrent}, {ExtentTable.Columns}, m.modified, m.version_id
+        FROM (SELECT 1) one
         LEFT JOIN access_key k ON k.name = $1
-        LEFT JOIN bucket b ON b.name = $2
+        LEFT JOIN bucket b ON b.name = $2 {BucketTable.JoinSettings}
         LEFT JOIN object o ON o.bucket = b.id AND o.key = $3
-        LEFT JOIN extent e ON e.id = o.first_extent
-        {ExtentTable.JoinBlob}
+        LEFT JOIN extent e ON e.id = o.first_extent {ExtentTable.JoinBlob}
+        LEFT JOIN object_version m ON m.bucket = b.id AND m.key = $3 AND m.superseded IS NULL
         """,
-        static row => new Lookup(
+        row => new Lookup(
             row.IsDBNull(0) ? null : AccessKeyTable.Read(row, 0),
             row.IsDBNull(6) ? null : BucketTable.Read(row, 6),
-            row.IsDBNull(11) ? null : Read(row, 11),
-            row.IsDBNull(20) ? null : ExtentTable.Read(row, 20)),
+            Read(row, 13) ?? (row.IsDBNull(35) ? null : StoredObject.Marker(key, row.GetTime(35), row[36] as string)),
+            row.IsDBNull(26) ? null : ExtentTable.Read(row, 26)),
         accessKey, bucket, key.ToUtf8()))!;
 
     /// <exception cref="S3Exception">The bucket has been deleted.</exception>
-    public static async Task<StoredObject?> FindObjectAsync(this SqlSession db, Bucket bucket, string key)
+    public static async Task<KeyState> FindKeyAsync(this SqlSession db, Bucket bucket, string key) => await db.FindAsync(
+        $"""
+        SELECT {BucketTable.Columns}, {OfCurrent} FROM bucket b {BucketTable.JoinSettings}
+        LEFT JOIN object o ON o.bucket = b.id AND o.key = $2 WHERE b.id = $1
+        """,
+        row => new KeyState(BucketTable.Read(row, 0), key, Read(row, 7)), bucket.Id, key.ToUtf8())
+        ?? throw S3Exception.NoSuchBucket(bucket.Name);
+
+    /// <summary>A version by its name; without one, the current object.</summary>
+    public static async Task<StoredObject?> FindVersionAsync(this SqlSession db, Bucket bucket, string key, string? version)
     {
-        List<StoredObject?> found = await db.QueryAsync(
-            $"SELECT {Columns} FROM bucket b LEFT JOIN object o ON o.bucket = b.id AND o.key = $2 WHERE b.id = $1",
-            static row => row.IsDBNull(0) ? null : Read(row, 0), bucket.Id, key.ToUtf8());
-        return found is [var current] ? current : throw S3Exception.NoSuchBucket(bucket.Name);
+        if (version is null)
+            return (await db.FindKeyAsync(bucket, key)).Current;
+
+        const string OfKey = "o.bucket = $1 AND o.key = $2";
+        string test = version == NullVersion ? $"{OfKey} AND o.version_id IS NULL" : $"{OfKey} AND o.id = $3 AND o.version_id = $4";
+        return await db.FindAsync(
+            $"SELECT {OfCurrent} FROM object o WHERE {test} UNION ALL SELECT {OfOld} FROM object_version o WHERE {test}",
+            static row => Read(row, 0), bucket.Id, key.ToUtf8(), RowOf(version) ?? 0, version);
     }
 
-    public static async Task<StoredObject> GetObjectAsync(this SqlSession db, Bucket bucket, string key) =>
-        await db.FindObjectAsync(bucket, key) ?? throw S3Exception.NoSuchKey(key);
+    /// <summary>Versions of any age by their rows' ids, with their parts.</summary>
+    public static Task<List<StoredObject>> FindVersionsAsync(this SqlSession db, IEnumerable<long> ids) => db.QueryAsync(
+        $"SELECT {OfCurrent} FROM object o WHERE o.id {db.InList} UNION ALL SELECT {OfOld} FROM object_version o WHERE o.id {db.InList}",
+        static row => Read(row, 0)!, ids.ToArray());
 
-    /// <summary>The objects of a bucket behind a key, with their parts.</summary>
-    public static Task<List<StoredObject>> ScanObjectsAsync(this SqlSession db, Bucket bucket, string after, int limit) => db.QueryAsync(
-        $"SELECT {Columns} FROM object o WHERE bucket = $1 AND key > $2 ORDER BY key LIMIT $3",
-        static row => Read(row, 0), bucket.Id, after.ToUtf8(), limit);
+    public static async Task<bool> HasOlderVersionAsync(this SqlSession db, Bucket bucket, ObjectSummary version) => await db.NumberAsync(
+        "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 AND age > $3 LIMIT 1", bucket.Id, version.Key.ToUtf8(),
+        -version.Id) != 0;
 
     public static Task<long> CountObjectsAsync(this SqlSession db) => db.NumberAsync("SELECT count(*) FROM object");
 
-    /// <summary>Makes an object visible instead of the key's <paramref name="current"/> one. The caller has counted its references.</summary>
-    public static async Task<ObjectSummary> PutObjectAsync(this SqlSession db, Bucket bucket, StoredObject stored, StoredObject? current)
-    {
-        if (current is not null)
-            db.DeleteObject(bucket, current);
+    /// <summary>A version's name starts with its row's id, so a listing can continue behind one that has been deleted.</summary>
+    public static long? RowOf(string version) =>
+        version.Length == 24
+            && long.TryParse(version.AsSpan(0, 16), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long id)
+            ? id
+            : null;
 
-        ObjectSummary summary = stored.Summary;
-        long? firstExtent = stored.Segments.Select(static segment => (long?)segment.Extent).FirstOrDefault();
+    /// <summary>Makes an object or a delete marker the latest version. The caller has counted its references to extents.</summary>
+    public static async Task<ObjectSummary> PutObjectAsync(this SqlSession db, KeyState state, StoredObject stored)
+    {
+        (Bucket bucket, ObjectSummary summary) = (state.Bucket, stored.Summary);
+        await db.MakeWayAsync(state, summary.Modified);
+
+        // Ids are used again after a restore, but the random part keeps an old name from finding a new version.
+        long id = await db.NewIdAsync();
+        string? version = bucket.Settings.Versioning == Versioning.Enabled
+            ? $"{id:x16}{RandomNumberGenerator.GetHexString(8, true)}"
+            : null;
+        ObjectAttributes attributes = summary.Attributes;
+        if (!summary.IsMarker && attributes.Retention is null && bucket.Settings.DefaultRetention is { } retention)
+            attributes = attributes with { Retention = retention.From(summary.ModifiedSecond) };
+
+        const string Values = "$1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14";
         db.Execute(
-            $"""
-            INSERT INTO object (id, bucket, {SummaryColumns}, headers, parts, upload, first_extent)
-            VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)
-            """,
-            await db.NewIdAsync(), bucket.Id, summary.Key.ToUtf8(), summary.Modified, summary.Size, summary.ETag, summary.Algorithm.Name,
-            summary.Checksum, StoredHeaders.Encode(stored.Headers), Part.Encode(stored.Parts), stored.Upload, firstExtent);
+            summary.IsMarker
+                ? $"INSERT INTO object_version ({Stored}, age) VALUES ({Values}, -$1)"
+                : $"INSERT INTO object ({Stored}) VALUES ({Values})",
+            id, bucket.Id, summary.Key.ToUtf8(), summary.Modified, summary.Size, summary.ETag, summary.Algorithm.Name, summary.Checksum,
+            attributes.Encode(), version, StoredHeaders.Encode(stored.Headers), Part.Encode(stored.Parts), stored.Upload,
+            FirstExtentOf(stored));
+        db.CountBytes(bucket, summary.Size);
+        summary = summary with { Id = id, Version = version, Attributes = attributes };
+        await db.NoteIfExposedAsync(bucket, summary);
         return summary;
     }
 
-    public static void DeleteObject(this SqlSession db, Bucket bucket, StoredObject stored)
+    /// <summary>Deletes a key as a request without a version does. Returns the delete marker, if the bucket keeps versions.</summary>
+    public static async Task<ObjectSummary?> DeleteKeyAsync(this SqlSession db, KeyState state, DateTimeOffset now)
     {
-        db.Execute("DELETE FROM object WHERE bucket = $1 AND key = $2", bucket.Id, stored.Summary.Key.ToUtf8());
-        db.Release(stored.Segments);
+        if (state.Bucket.Settings.Versioning != Versioning.Off)
+            return await db.PutObjectAsync(state, StoredObject.Marker(state.Key, now));
+        if (state.Current is { } current)
+            db.Remove(state.Bucket, current, now, bypassesGovernance: false);
+        return null;
     }
 
-    public static ObjectSummary ReadSummary(DbDataReader row, int at) => new(
-        row.GetKey(at), row.GetTime(at + 1), row.GetInt64(at + 2), row.GetString(at + 3), ChecksumAlgorithm.Parse(row.GetString(at + 4)),
-        row.GetString(at + 5));
+    /// <summary>Deletes one version for good, unless it is locked. If it was the latest, the one before it takes its place.</summary>
+    public static async Task DeleteVersionAsync(
+        this SqlSession db, Bucket bucket, StoredObject version, DateTimeOffset now, bool bypassesGovernance)
+    {
+        db.Remove(bucket, version, now, bypassesGovernance);
+        if (version.Summary.Superseded is not null || bucket.Settings.Versioning == Versioning.Off)
+            return;
 
-    private static StoredObject Read(DbDataReader row, int at) =>
-        new(ReadSummary(row, at), StoredHeaders.Decode(row.GetString(at + 6)), Part.Decode((byte[])row[at + 7]), row[at + 8] as string);
+        const string Newest = "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 ORDER BY key, age LIMIT 1";
+        if (await db.NumberAsync(Newest, bucket.Id, version.Summary.Key.ToUtf8()) is > 0 and var id)
+        {
+            db.Execute($"INSERT INTO object ({Stored}) SELECT {Stored} FROM object_version WHERE id = $1 AND etag <> ''", id);
+            db.Execute("DELETE FROM object_version WHERE id = $1 AND etag <> ''", id);
+            db.Execute("UPDATE object_version SET superseded = NULL WHERE id = $1", id);
+        }
+    }
+
+    /// <summary>Writes a version's attributes and parts. The caller has counted the references of parts that are new.</summary>
+    public static async Task UpdateVersionAsync(this SqlSession db, Bucket bucket, StoredObject version)
+    {
+        db.Execute(
+            $"UPDATE {TableOf(version)} SET attributes = $2, parts = $3, first_extent = $4 WHERE id = $1",
+            version.Summary.Id, version.Summary.Attributes.Encode(), Part.Encode(version.Parts), FirstExtentOf(version));
+        await db.NoteIfExposedAsync(bucket, version.Summary);
+    }
+
+    public static ObjectSummary ReadSummary(DbDataReader row, int at)
+    {
+        ChecksumAlgorithm algorithm = ChecksumAlgorithm.Parse(row.GetString(at + 4));
+        return new(row.GetKey(at), row.GetTime(at + 1), row.GetInt64(at + 2), row.GetString(at + 3), algorithm, row.GetString(at + 5))
+        {
+            Attributes = ObjectAttributes.Decode(row[at + 6] as string),
+            Id = row.GetInt64(at + 7),
+            Version = row[at + 8] as string,
+            Superseded = row.IsDBNull(at + 9) ? null : row.GetTime(at + 9),
+        };
+    }
+
+    /// <summary>Without versioning, a new version replaces the version "null". Any other latest version becomes an old one.</summary>
+    private static async Task MakeWayAsync(this SqlSession db, KeyState state, DateTimeOffset now)
+    {
+        (Bucket bucket, string key, StoredObject? current) = state;
+        StoredObject? replaced = bucket.Settings.Versioning switch
+        {
+            Versioning.Off => current,
+            Versioning.Suspended => await db.FindVersionAsync(bucket, key, NullVersion),
+            _ => null,
+        };
+        if (replaced is not null)
+            db.Remove(bucket, replaced, now, bypassesGovernance: false);
+        if (bucket.Settings.Versioning == Versioning.Off)
+            return;
+
+        if (current is null)
+        {
+            const string Supersede = "UPDATE object_version SET superseded = $3 WHERE bucket = $1 AND key = $2 AND superseded IS NULL";
+            db.Execute(Supersede, bucket.Id, key.ToUtf8(), now);
+            return;
+        }
+
+        db.Execute(
+            $"INSERT INTO object_version ({Stored}, age, superseded) SELECT {Stored}, -id, $2 FROM object WHERE id = $1",
+            current.Summary.Id, now);
+        db.Execute("DELETE FROM object WHERE id = $1", current.Summary.Id);
+    }
+
+    private static void Remove(this SqlSession db, Bucket bucket, StoredObject version, DateTimeOffset now, bool bypassesGovernance)
+    {
+        if (version.Summary.Attributes.FindLock(now, bypassesGovernance) is { } reason)
+            throw S3Exception.AccessDenied(reason);
+        db.Execute($"DELETE FROM {TableOf(version)} WHERE id = $1", version.Summary.Id);
+        db.Release(version.Segments);
+        db.CountBytes(bucket, -version.Summary.Size);
+    }
+
+    /// <summary>An upload may outlast its bucket's being public, and an ACL can make a plain object private.</summary>
+    private static async Task NoteIfExposedAsync(this SqlSession db, Bucket bucket, ObjectSummary version)
+    {
+        if (bucket.Exposes(version))
+            await db.SaveSettingsAsync(bucket, bucket.Settings with { HasExposedObjects = true });
+    }
+
+    private static string TableOf(StoredObject version) =>
+        version.Summary is { Superseded: null, IsMarker: false } ? "object" : "object_version";
+
+    private static long? FirstExtentOf(StoredObject stored) =>
+        stored.Segments.Select(static segment => (long?)segment.Extent).FirstOrDefault();
+
+    private static StoredObject? Read(DbDataReader row, int at) => row.IsDBNull(at) ? null
+        : new(
+            ReadSummary(row, at), StoredHeaders.Decode(row.GetString(at + 10)), Part.Decode((byte[])row[at + 11]), row[at + 12] as string);
 }

@@ -34,7 +34,8 @@ internal sealed class PostgresEngine(string connectionString) : ISqlEngine
     public string CreateFunctions => """
         CREATE FUNCTION next_key(key bytea, skip bigint, mark bytea) RETURNS bytea LANGUAGE sql IMMUTABLE AS $$
             SELECT coalesce(
-                substr(key, 1, skip::int + nullif(position(mark IN substr(key, skip::int + 1)), 0) + length(mark) - 1) || decode('ff', 'hex'),
+                substr(key, 1, skip::int + nullif(position(mark IN substr(key, skip::int + 1)), 0) + length(mark) - 1)
+                    || decode('ff', 'hex'),
                 key || decode('00', 'hex')) $$;
         CREATE FUNCTION note_change() RETURNS trigger LANGUAGE plpgsql AS $$
             BEGIN INSERT INTO walrus_s3.change (row_id) VALUES (coalesce(NEW.id, OLD.id)); RETURN NULL; END $$;

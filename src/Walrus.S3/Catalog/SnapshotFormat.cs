@@ -18,14 +18,16 @@ internal static class SnapshotFormat
     {
         GZipStream compressed = new(destination, CompressionLevel.Fastest, leaveOpen: true);
         await using BinaryWriter writer = new(new BufferedStream(compressed, BufferBytes));
-        writer.Write((byte)await db.NumberAsync("SELECT max(version) FROM migration"));
+        long version = await db.NumberAsync("SELECT max(version) FROM migration");
+        writer.Write((byte)version);
         writer.Write(await db.NumberAsync("SELECT last_id FROM state"));
 
         // A changed row is deleted, and inserted again if it still exists.
         await WriteRowsAsync(db, $"SELECT DISTINCT row_id FROM change{(onlyChanges ? "" : " LIMIT 0")}", writer, new RowCounter(null));
-        writer.Write(CatalogSchema.SavedTables.Count);
+        (string Table, string Filter)[] tables = CatalogSchema.SavedTablesOf(version);
+        writer.Write(tables.Length);
         RowCounter rows = new(progress);
-        foreach ((string table, string filter) in CatalogSchema.SavedTables)
+        foreach ((string table, string filter) in tables)
         {
             writer.Write(table);
             string changed = onlyChanges ? " AND id IN (SELECT row_id FROM change)" : "";
@@ -116,7 +118,8 @@ internal static class SnapshotFormat
                 writer.Write(bytes);
                 break;
             default:
-                writer.Write(value is DBNull ? (byte)ValueKind.Null : throw new InvalidDataException($"A column holds a {value.GetType()}."));
+                writer.Write(
+                    value is DBNull ? (byte)ValueKind.Null : throw new InvalidDataException($"A column holds a {value.GetType()}."));
                 break;
         }
     }

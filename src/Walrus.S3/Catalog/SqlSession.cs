@@ -136,7 +136,8 @@ internal static class SqlRows
 
     public static bool GetFlag(this DbDataReader row, int column) => row.GetInt64(column) != 0;
 
-    public static DateTimeOffset GetTime(this DbDataReader row, int column) => DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(column));
+    public static DateTimeOffset GetTime(this DbDataReader row, int column) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(column));
 
     public static ObjectId GetObjectId(this DbDataReader row, int column) => BcsFormat.FromBytes<ObjectId>((byte[])row[column]);
 

@@ -8,19 +8,19 @@ internal sealed record UploadedPart(Part Part, DateTimeOffset Modified);
 /// <summary>The tables <c>upload</c> and <c>part</c>.</summary>
 internal static class UploadTable
 {
-    public const string Columns = "id, key, token, created, algorithm, is_composite, headers";
+    public const string Columns = "id, key, token, created, algorithm, is_composite, headers, attributes";
 
     public static MultipartUpload Read(DbDataReader row) => new(
         row.GetInt64(0), row.GetKey(1), row.GetKey(2), row.GetTime(3), ChecksumAlgorithm.Parse(row[4] as string), row.GetFlag(5),
-        StoredHeaders.Decode(row.GetString(6)));
+        new ObjectMetadata(StoredHeaders.Decode(row.GetString(6)), ObjectAttributes.Decode(row[7] as string)));
 
     public static async Task InsertUploadAsync(this SqlSession db, Bucket bucket, MultipartUpload upload)
     {
         await db.RequireBucketAsync(bucket);
         db.Execute(
-            $"INSERT INTO upload (bucket, {Columns}) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)",
+            $"INSERT INTO upload (bucket, {Columns}) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)",
             bucket.Id, await db.NewIdAsync(), upload.Key.ToUtf8(), upload.Token.ToUtf8(), upload.Created, upload.Algorithm?.Name,
-            upload.IsComposite, StoredHeaders.Encode(upload.Headers));
+            upload.IsComposite, StoredHeaders.Encode(upload.Metadata.Headers), upload.Metadata.Attributes.Encode());
     }
 
     public static async Task<MultipartUpload> GetUploadAsync(this SqlSession db, Bucket bucket, string key, string token)
@@ -39,8 +39,9 @@ internal static class UploadTable
     public static async Task PutPartAsync(this SqlSession db, long upload, Part part, DateTimeOffset modified)
     {
         const string Delete = "DELETE FROM part WHERE upload = $1 AND number = $2 RETURNING content";
-        if (await db.FindAsync(Delete, ReadPart, upload, part.Number) is { } replaced)
-            db.Release(replaced.Segments);
+        Part? replaced = await db.FindAsync(Delete, ReadPart, upload, part.Number);
+        db.Release(replaced?.Segments ?? []);
+        db.CountBytes(upload, part.Size - (replaced?.Size ?? 0));
         db.Execute(
             "INSERT INTO part (id, upload, number, modified, content) VALUES ($1, $2, $3, $4, $5)",
             await db.NewIdAsync(), upload, part.Number, modified, Part.Encode([part]));
@@ -52,8 +53,13 @@ internal static class UploadTable
         List<Part> parts = await db.QueryAsync("DELETE FROM part WHERE upload = $1 RETURNING content", ReadPart, upload);
         IEnumerable<Part> dropped = parts.ExceptBy(kept.Select(static part => part.Number), static part => part.Number);
         db.Release(dropped.SelectMany(static part => part.Segments));
+        db.CountBytes(upload, -parts.Sum(static part => part.Size));
         db.Execute("DELETE FROM upload WHERE id = $1", upload);
     }
+
+    private static void CountBytes(this SqlSession db, long upload, long bytes) => db.Execute(
+        "UPDATE bucket_setting SET used = used + $2 WHERE used IS NOT NULL AND bucket = (SELECT bucket FROM upload WHERE id = $1)",
+        upload, bytes);
 
     private static Part ReadPart(DbDataReader row) => Part.Decode((byte[])row[0])[0];
 }

@@ -76,7 +76,8 @@ internal sealed class BlobAccount(S3Options options, LedgerReplica replica, Acco
 
     /// <summary>One page of the reservations that hold no blob and can be used now.</summary>
     public List<StorageReservation> ListSpareSpace() => replica.Read(
-        machine => machine.OwnedReservations(Address).Where(space => space.Size > 0 && space.Covers(machine.Epoch)).Take(PageSize).ToList());
+        machine =>
+            machine.OwnedReservations(Address).Where(space => space.Size > 0 && space.Covers(machine.Epoch)).Take(PageSize).ToList());
 
     public List<ObjectId> ListExpiredSpace() => replica.Read(
         machine => machine.OwnedReservations(Address).Where(space => space.End <= machine.Epoch).Select(static space => space.Id).ToList());
@@ -114,7 +115,8 @@ internal sealed class BlobAccount(S3Options options, LedgerReplica replica, Acco
 
         using RateLimitLease turn = await _funding.AcquireAsync();
         await CatchUpAsync(CancellationToken.None);
-        if (Balance < balance && options.Sponsor is { } sponsor && BalanceOf(sponsor.Address) / 100 is var gift && gift >= balance - Balance)
+        if (Balance < balance && options.Sponsor is { } sponsor && BalanceOf(sponsor.Address) / 100 is var gift
+            && gift >= balance - Balance)
             await submitters.For(sponsor).SubmitAsync(new TransactionBuilder().Add(new TransferWal(Address, gift)));
         return Balance >= balance;
     }

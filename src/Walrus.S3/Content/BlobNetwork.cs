@@ -158,7 +158,8 @@ internal sealed class BlobNetwork
 
     public bool IsBlocked(BlobId blob) => _blocked?.Contains(blob) == true || _account.IsDenied(blob);
 
-    private async Task<BlobObject> PublishAsync(Publisher publisher, IBlobSource source, bool isSnapshot, CancellationToken cancellationToken)
+    private async Task<BlobObject> PublishAsync(
+        Publisher publisher, IBlobSource source, bool isSnapshot, CancellationToken cancellationToken)
     {
         await _account.RequireFundsAsync(_account.CostOfStoring(UnitsOfBlob(source.Length)), "that is the cost of this store");
         for (int attempt = 1; ; attempt++)

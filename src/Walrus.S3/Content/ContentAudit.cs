@@ -52,8 +52,11 @@ internal sealed class ContentAudit(BlobAccount account, BlobNetwork network, Rea
         int WeightOf(bool? answer) => committee.Members.Where((_, index) => answers[index] == answer).Sum(static member => member.Weight);
     }
 
-    /// <summary>A node stores and drops its slivers of a blob together, so one of them stands for all. Null if it does not answer.</summary>
-    private async Task<bool?> HoldsAsync(CommitteeSnapshot committee, CommitteeMember member, BlobId blob, CancellationToken cancellationToken)
+    /// <summary>
+    /// A node stores and drops its slivers of a blob together, so one of them stands for all. Null if it does not answer.
+    /// </summary>
+    private async Task<bool?> HoldsAsync(
+        CommitteeSnapshot committee, CommitteeMember member, BlobId blob, CancellationToken cancellationToken)
     {
         if (_unreachable.ContainsKey(member.NodeId))
             return null;

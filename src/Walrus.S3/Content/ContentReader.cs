@@ -20,7 +20,8 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
             // A long download may outlast the quilt from which an extent has moved.
             bool isStale = clock.GetUtcNow() - located > BlobNetwork.GracePeriod / 2;
             Extent? moved = isStale ? (await catalog.QueryAsync(db => db.FindExtentsAsync([extent.Id]))).SingleOrDefault() : null;
-            await CopyToAsync(moved ?? extent, new ByteRange(segment.Offset, segment.Length), sink, cancellationToken);
+            Extent current = moved is null ? extent : moved with { SealedKey = extent.SealedKey };
+            await CopyToAsync(current, new ByteRange(segment.Offset, segment.Length), sink, cancellationToken);
         }
     }
 

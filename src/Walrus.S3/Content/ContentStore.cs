@@ -26,7 +26,7 @@ internal sealed class ContentStore(
     private DateTimeOffset Now => clock.GetUtcNow();
 
     /// <summary>Starts to store a body of at most <paramref name="length"/> bytes.</summary>
-    public async Task<Upload> StartAsync(Bucket bucket, long length, CancellationToken cancellationToken)
+    public async Task<Upload> StartAsync(Bucket bucket, long length, bool encrypts, CancellationToken cancellationToken)
     {
         if (length > MaxBodyBytes)
             throw new S3Exception(400, "EntityTooLarge", "One request may store 1 TiB at most. Use a multipart upload.");
@@ -39,10 +39,19 @@ internal sealed class ContentStore(
 
         // Blobs of equal size are encoded in the same memory.
         long blobs = (length - 1) / network.ExtentBytes + 1;
-        return new Upload(this, bucket, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
+        return new Upload(this, bucket, encrypts, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
     }
 
-    private ExtentBuffer CreateBuffer(Bucket bucket, int memoryBytes) => new(space, bucket.IsPublic ? null : options.Key, memoryBytes);
+    /// <summary>Tells maintenance that an upload still needs these blobs, which no object names yet.</summary>
+    public Task ProtectAsync(Bucket bucket, IEnumerable<NewExtent> extents, CancellationToken cancellationToken) => catalog.WriteAsync(
+        async db =>
+        {
+            foreach (Placement placement in extents.Select(static extent => extent.Placement).OfType<Placement>())
+                await db.ClaimBlobAsync(bucket.Id, placement, bytes: 0);
+        },
+        cancellationToken);
+
+    private ExtentBuffer CreateBuffer(bool encrypts, int memoryBytes) => new(space, encrypts ? options.Key : null, memoryBytes);
 
     private async Task<NewExtent> StoreFullAsync(Bucket bucket, ExtentBuffer buffer, CancellationToken cancellationToken)
     {
@@ -70,15 +79,6 @@ internal sealed class ContentStore(
             : (await network.StoreAsync([buffer.Bytes], cancellationToken))[0]);
     }
 
-    /// <summary>Tells maintenance that an upload still needs these blobs, which no object names yet.</summary>
-    private Task ProtectAsync(Bucket bucket, NewExtent[] extents, CancellationToken cancellationToken) => catalog.WriteAsync(
-        async db =>
-        {
-            foreach (NewExtent extent in extents)
-                await db.ClaimBlobAsync(bucket.Id, extent.Placement!, bytes: 0);
-        },
-        cancellationToken);
-
     private void RequireHeld(NewExtent[] extents)
     {
         if (!extents.All(extent => account.Holds(extent.Placement!.Location.Object)))
@@ -90,11 +90,11 @@ internal sealed class ContentStore(
     /// verified by then.
     /// </summary>
     internal sealed class Upload(
-        ContentStore store, Bucket bucket, long blobBytes, StoreBudget.Admission admission, IDisposable slot,
+        ContentStore store, Bucket bucket, bool encrypts, long blobBytes, StoreBudget.Admission admission, IDisposable slot,
         CancellationToken cancellationToken) : IAsyncDisposable
     {
         private readonly List<Task<NewExtent>> _stores = [];
-        private ExtentBuffer _buffer = store.CreateBuffer(bucket, FirstBufferMemory);
+        private ExtentBuffer _buffer = store.CreateBuffer(encrypts, FirstBufferMemory);
         private DateTimeOffset _protected = store.Now;
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
@@ -105,7 +105,7 @@ internal sealed class ContentStore(
                 {
                     await (_stores.LastOrDefault() ?? Task.CompletedTask);
                     _stores.Add(store.StoreFullAsync(bucket, _buffer, cancellationToken));
-                    _buffer = store.CreateBuffer(bucket, BlobSpool.DefaultMemoryThreshold);
+                    _buffer = store.CreateBuffer(encrypts, BlobSpool.DefaultMemoryThreshold);
                 }
 
                 count = (int)Math.Min(bytes.Length, blobBytes - _buffer.Length);

@@ -39,7 +39,8 @@ internal sealed class QuiltBatcher(BlobNetwork network, IHostApplicationLifetime
         {
             try
             {
-                Placement[] placements = await network.StoreAsync([.. batch.Select(static file => file.Bytes)], lifetime.ApplicationStopped);
+                Placement[] placements = await network.StoreAsync(
+                    [.. batch.Select(static file => file.Bytes)], lifetime.ApplicationStopped);
                 foreach ((WaitingFile file, Placement placement) in batch.Zip(placements))
                     file.Stored.SetResult(placement);
             }

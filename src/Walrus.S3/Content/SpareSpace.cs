@@ -35,7 +35,8 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
                 {
                     // Many small pieces are joined first, in transactions of their own.
                     if (pieces.Count > MaxPieces)
-                        await account.SubmitAsync(Assemble(pieces[..MaxPieces], SizeOf(pieces[..MaxPieces]), out _), CancellationToken.None);
+                        await account.SubmitAsync(
+                            Assemble(pieces[..MaxPieces], SizeOf(pieces[..MaxPieces]), out _), CancellationToken.None);
                     else
                         return await register(Assemble(pieces, size, out ObjectArgument space), space);
                 }
@@ -84,7 +85,8 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
         {
             parts.Add(Join(commands, [.. group.Select(piece => DropPast(commands, piece, now))]));
             if (group.Key < end)
-                commands.Add(new ReserveSpaceFor(SizeOf(group), group.Key, end), out ObjectArgument later).Add(new FusePeriods(parts[^1], later));
+                commands.Add(new ReserveSpaceFor(SizeOf(group), group.Key, end), out ObjectArgument later)
+                    .Add(new FusePeriods(parts[^1], later));
         }
 
         if (available < size)

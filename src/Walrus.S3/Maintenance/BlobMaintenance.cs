@@ -126,7 +126,8 @@ internal sealed partial class BlobMaintenance(
     {
         int moved = 0;
         Dictionary<BlobId, Exception> unreadable = [];
-        foreach (List<ExtentSummary> group in network.GroupIntoQuilts(files.OrderBy(static file => file.Length), static file => file.Length))
+        foreach (List<ExtentSummary> group in
+            network.GroupIntoQuilts(files.OrderBy(static file => file.Length), static file => file.Length))
         {
             List<Extent> extents = await catalog.QueryAsync(db => db.FindExtentsAsync(group.Select(static file => file.Id)));
             extents.RemoveAll(extent => extent.Location is { } location && network.IsBlocked(location.Blob));
@@ -194,6 +195,7 @@ internal sealed partial class BlobMaintenance(
         LogLoss(id);
     }
 
-    [LoggerMessage(1, LogLevel.Error, "The blob object {Blob} has expired or is missing from the ledger, so the S3 objects in it are lost.")]
+    [LoggerMessage(
+        1, LogLevel.Error, "The blob object {Blob} has expired or is missing from the ledger, so the S3 objects in it are lost.")]
     private partial void LogLoss(ObjectId blob);
 }

@@ -5,7 +5,9 @@ using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Maintains one bucket's blobs; the key is the bucket's id. Key 0 has the snapshots, and the blobs that no bucket claims.</summary>
+/// <summary>
+/// Maintains one bucket's blobs; the key is the bucket's id. Key 0 has the snapshots, and the blobs that no bucket claims.
+/// </summary>
 [Alias("walrus.bucket"), GrainInterfaceType("Walrus.S3.Keeping.IBucketGrain")]
 internal interface IBucketGrain : IGrainWithIntegerKey
 {
@@ -21,8 +23,8 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 /// <remarks>It activates at its caller, because only processes with the role s3 have the database and the key.</remarks>
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
-    BlobMaintenance blobs, Reconciler reconciler, CatalogSnapshots snapshots, S3Health health, S3Metrics metrics, NetworkClock clock,
-    IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    BlobMaintenance blobs, ObjectMaintenance objects, Reconciler reconciler, CatalogSnapshots snapshots, S3Health health, S3Metrics metrics,
+    NetworkClock clock, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     /// <summary>The name of this task in metrics.</summary>
     public const string Extend = "prolong";
@@ -45,6 +47,7 @@ internal sealed class BucketGrain(
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }
 
+        done += await RunAsync("walk", () => objects.WalkAsync(bucket, stopping), RetryPause);
         done += await RunAsync("pack", () => blobs.PackAsync(bucket, stopping), RetryPause);
         done += await RunAsync("rewrite", () => blobs.RewriteAsync(bucket, stopping), RetryPause);
         return done + await RunAsync("delete", () => blobs.DeleteAsync(bucket, stopping), TimeSpan.Zero) > 0;

@@ -73,7 +73,8 @@ internal sealed class CatalogSnapshots(
     public Task<bool> TakeIfChangedAsync(CancellationToken cancellationToken) => TakeIfAsync(IsBehind, cancellationToken);
 
     public Task<bool> TakeIfDueAsync(CancellationToken cancellationToken) => TakeIfAsync(
-        state => IsMissing(state) || (state.HasChanges && (state.Taken is not { } taken || (clock.GetUtcNow() - taken).Duration() >= Period)),
+        state =>
+            IsMissing(state) || (state.HasChanges && (state.Taken is not { } taken || (clock.GetUtcNow() - taken).Duration() >= Period)),
         cancellationToken);
 
     /// <summary>Keeps the blobs of every snapshot that was the newest within this time, and releases the others.</summary>
@@ -165,7 +166,8 @@ internal sealed class CatalogSnapshots(
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
         await CheckAsync(newest);
         (long number, string token) = await catalog.WriteAsync(
-            db => SnapshotState.StartAttemptAsync(db, newest?.Label.Number ?? 0, RandomNumberGenerator.GetHexString(16)), cancellationToken);
+            db => SnapshotState.StartAttemptAsync(db, newest?.Label.Number ?? 0, RandomNumberGenerator.GetHexString(16)),
+            cancellationToken);
         await using FileStream file = CreateTemporaryFile();
         (SnapshotState saved, SnapshotLabel label) = await catalog.ReadAsync(db => WriteRowsAsync(db, file));
         SnapshotLink head = await UploadAsync(file, label with { Number = number, Token = token }, cancellationToken);
@@ -237,7 +239,8 @@ internal sealed class CatalogSnapshots(
 
     private FileStream CreateTemporaryFile()
     {
-        FileStreamOptions settings = new() { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose };
+        FileStreamOptions settings =
+            new() { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose };
         if (!OperatingSystem.IsWindows())
             settings.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         return new FileStream(Path.Combine(Directory.CreateDirectory(space.Folder).FullName, Path.GetRandomFileName()), settings);

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
@@ -56,7 +55,7 @@ internal sealed class DeclaredBuckets(
         foreach (string name in options.Settings.Buckets)
         {
             if (await db.FindBucketAsync(name) is null)
-                await db.InsertBucketAsync(new Bucket(Id: 0, name, AccessKeys.RootUser, IsPublic: false, clock.Underlying.GetUtcNow()));
+                await db.InsertBucketAsync(new Bucket(Id: 0, name, S3Options.RootUser, IsPublic: false, clock.Underlying.GetUtcNow()));
         }
     }
 }

@@ -88,6 +88,7 @@ internal sealed partial class MaintenanceDriver(
     private async Task<bool> RunRoundAsync(CancellationToken cancellationToken)
     {
         List<long> busy = await services.GetRequiredService<BlobMaintenance>().FindBusyBucketsAsync();
+        busy.AddRange(await services.GetRequiredService<ObjectMaintenance>().FindBusyBucketsAsync());
         long[] buckets = [.. busy.Union([BlobTable.NoBucket]).OrderDescending()];
         Health.ForgetTasksExcept(buckets);
         bool hasWorked = false;

@@ -59,7 +59,8 @@ internal sealed class S3Health(
         network.LacksSpace && await catalog.QueryAsync(static db => db.FindReleasedBlobsAsync(evenInSnapshot: true, limit: 1)) is [];
 
     private void ReportFailures() => board.Report(
-        Failing, _failures.Select(static failure => $"The S3 task '{failure.Key.Task}' failed and will be retried: {failure.Value}").FirstOrDefault());
+        Failing, _failures.Select(static failure => $"The S3 task '{failure.Key.Task}' failed and will be retried: {failure.Value}")
+            .FirstOrDefault());
 
     private async Task<(SnapshotState, TimeSpan)> MeasureUnsavedAsync(SqlSession db)
     {

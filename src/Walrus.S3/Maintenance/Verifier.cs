@@ -16,23 +16,26 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
 
     private static readonly BlobTrouble NoExtent = new(IsLost: true, "the database does not say where its bytes are");
 
-    /// <summary>The extents of some objects, or of some open uploads. A missing extent is null.</summary>
-    private sealed record Entry(string Key, string? Upload, Extent?[] Extents);
+    /// <summary>The extents of a version or of an open upload. A missing extent is null.</summary>
+    private sealed record Entry(string Key, string? Version, string? Upload, Extent?[] Extents);
 
     /// <summary>Yields one batch for each page of keys, so that a long run shows progress.</summary>
-    public async IAsyncEnumerable<S3VerifiedBody> VerifyAsync(string? onlyBucket, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<S3VerifiedBody> VerifyAsync(
+        string? onlyBucket, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ContentAudit audit = ActivatorUtilities.CreateInstance<ContentAudit>(services);
         ConcurrentDictionary<ObjectId, BlobTrouble?> verdicts = [];
         ParallelOptions parallel = new() { MaxDegreeOfParallelism = BlobsAtOnce, CancellationToken = cancellationToken };
-        List<Bucket> buckets = await catalog.QueryAsync(async db => onlyBucket is null ? await db.ListBucketsAsync() : [await db.GetBucketAsync(onlyBucket)]);
+        List<Bucket> buckets = await catalog.QueryAsync(
+            async db => onlyBucket is null ? await db.ListBucketsAsync() : [await db.GetBucketAsync(onlyBucket)]);
         foreach (Bucket bucket in buckets)
         {
             await foreach (List<Entry> page in ReadPagesAsync(bucket))
             {
                 IEnumerable<BlobLocation> unseen = page.SelectMany(static entry => entry.Extents).Select(static extent => extent?.Location)
                     .OfType<BlobLocation>().DistinctBy(static blob => blob.Object).Where(blob => !verdicts.ContainsKey(blob.Object));
-                await Parallel.ForEachAsync(unseen, parallel, async (blob, stop) => verdicts[blob.Object] = await audit.CheckAsync(blob, stop));
+                await Parallel.ForEachAsync(
+                    unseen, parallel, async (blob, stop) => verdicts[blob.Object] = await audit.CheckAsync(blob, stop));
                 S3FindingBody[] findings = [.. page.Select(entry => Judge(bucket, entry, verdicts)).OfType<S3FindingBody>()];
                 yield return new S3VerifiedBody(page.Count, findings);
             }
@@ -46,17 +49,19 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
             from extent in entry.Extents
             let trouble = extent is null ? NoExtent : extent.Location is { } blob ? verdicts[blob.Object] : null
             where trouble is not null
-            select new S3FindingBody(bucket.Name, entry.Key, entry.Upload, trouble.IsLost, extent?.Location?.Blob.ToString(), trouble.Reason);
+            let blobId = extent?.Location?.Blob.ToString()
+            select new S3FindingBody(bucket.Name, entry.Key, entry.Upload, trouble.IsLost, blobId, trouble.Reason, entry.Version);
         return findings.MaxBy(static finding => finding.IsLost);
     }
 
     private async IAsyncEnumerable<List<Entry>> ReadPagesAsync(Bucket bucket)
     {
-        string after = "";
-        while (await catalog.ReadAsync(db => ReadObjectsAsync(db, bucket, after)) is [.., var last] objects)
+        KeyRange all = new(bucket, prefix: "", delimiter: "");
+        VersionPosition position = VersionPosition.Start;
+        while (await catalog.QueryAsync(db => all.ScanVersionsAsync(db, position, KeysPerPage)) is [.., var last] versions)
         {
-            yield return objects;
-            after = last.Key;
+            yield return await catalog.ReadAsync(db => ReadVersionsAsync(db, versions));
+            position = VersionPosition.After(last);
         }
 
         (string key, string token) = ("", "");
@@ -67,20 +72,23 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
         }
     }
 
-    private static async Task<List<Entry>> ReadObjectsAsync(SqlSession db, Bucket bucket, string after)
+    private static async Task<List<Entry>> ReadVersionsAsync(SqlSession db, List<ObjectSummary> page)
     {
-        List<StoredObject> objects = await db.ScanObjectsAsync(bucket, after, KeysPerPage);
+        long[] ids = [.. page.Where(static version => !version.IsMarker).Select(static version => version.Id)];
+        List<StoredObject> objects = [.. (await db.FindVersionsAsync(ids)).OrderBy(stored => Array.IndexOf(ids, stored.Summary.Id))];
         Dictionary<long, Extent> extents = await FindExtentsAsync(db, objects.SelectMany(static stored => stored.Segments));
-        return [.. objects.Select(stored => new Entry(stored.Summary.Key, Upload: null, Select(extents, stored.Segments)))];
+        return [.. objects.Select(stored =>
+            new Entry(stored.Summary.Key, stored.Summary.Version, Upload: null, Select(extents, stored.Segments)))];
     }
 
     private static async Task<List<Entry>> ReadUploadsAsync(SqlSession db, Bucket bucket, string key, string token)
     {
         List<Entry> entries = [];
-        foreach (MultipartUpload upload in await new KeyRange(bucket, prefix: "", delimiter: "").ListUploadsAsync(db, key, token, limit: 20))
+        foreach (MultipartUpload upload in
+            await new KeyRange(bucket, prefix: "", delimiter: "").ListUploadsAsync(db, key, token, limit: 20))
         {
             Segment[] segments = [.. (await db.ListPartsAsync(upload.Id)).SelectMany(static uploaded => uploaded.Part.Segments)];
-            entries.Add(new Entry(upload.Key, upload.Token, Select(await FindExtentsAsync(db, segments), segments)));
+            entries.Add(new Entry(upload.Key, Version: null, upload.Token, Select(await FindExtentsAsync(db, segments), segments)));
         }
 
         return entries;

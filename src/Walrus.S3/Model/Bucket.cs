@@ -1,10 +1,35 @@
 namespace Walrus.S3.Model;
 
-/// <summary>A bucket. It is public or private for life, because that decides whether its bytes are encrypted.</summary>
+/// <summary>A bucket. <c>IsPublic</c> says how it was created: only such a bucket can have objects that are not encrypted.</summary>
 internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic, DateTimeOffset Created)
 {
     private const string NamingRules = "Use 3 to 63 lower-case letters, digits, hyphens and dots, with a letter or digit at both ends "
         + "and around each dot. It must not look like an IP address.";
+
+    public BucketSettings Settings { get; init; } = BucketSettings.Initial(IsPublic);
+
+    /// <summary>The bytes that count against its quota, if it has one.</summary>
+    public long Used { get; init; }
+
+    /// <summary>Whether everyone may read it, as when it was created public.</summary>
+    public bool IsOpen => Settings is { IsOpen: true, PublicAccess: null or { IgnorePublicAcls: false, RestrictPublicBuckets: false } };
+
+    public bool HasAcls => Settings.Ownership != Ownership.BucketOwnerEnforced;
+
+    public bool Encrypts(ObjectAttributes stored) => !IsPublic || stored.IsSealed;
+
+    /// <summary>Whether an object with these attributes is so public that its bytes need no encryption.</summary>
+    public bool Publishes(ObjectAttributes stored) => IsOpen && (stored.Acl?.Any(static grant => grant.LetsAllRead) ?? true);
+
+    /// <summary>Whether the network shows the bytes of a version that is no longer public.</summary>
+    public bool Exposes(ObjectSummary version) => !version.IsMarker && !Encrypts(version.Attributes) && !Publishes(version.Attributes);
+
+    public void RequireRoomFor(long bytes)
+    {
+        if (bytes > 0 && Settings.Quota is { } quota && bytes > quota - Used)
+            throw S3Exception.QuotaExceeded(
+                $"The bucket '{Name}' holds {Used} bytes, and its quota of {quota} leaves no room for {bytes} more.");
+    }
 
     public static string RequireValidName(string name) =>
         IsValidName(name) ? name : throw new S3Exception(400, "InvalidBucketName", $"Invalid bucket name '{name}'. {NamingRules}");

@@ -15,7 +15,7 @@ internal sealed class MasterKey(byte[] secret)
     // Every value has a key of its own, derived from a random salt.
     private static readonly byte[] ZeroNonce = new byte[12];
 
-    public Ed25519Account Account { get; } = Ed25519Account.FromSeed(secret);
+    public Ed25519Account Account => field ??= Ed25519Account.FromSeed(secret);
 
     public S3Credentials DeriveRootKey() => S3Credentials.FromRandom(Derive("root key", salt: []));
 
@@ -43,4 +43,36 @@ internal sealed class MasterKey(byte[] secret)
 
     private byte[] Derive(string purpose, ReadOnlySpan<byte> salt) =>
         HMACSHA256.HashData(secret.AsSpan(), [.. Encoding.UTF8.GetBytes($"walrus s3 {purpose}\0"), .. salt]);
+}
+
+/// <summary>
+/// A key that the client sends with every request and the server never keeps. It seals the sealed keys of extents once more.
+/// </summary>
+internal sealed class CustomerKey(byte[] key)
+{
+    private const string CheckPurpose = "customer check", ExtentPurpose = "customer extent";
+
+    private readonly MasterKey _key = new(key);
+
+    public string Md5 => Convert.ToBase64String(ChecksumAlgorithm.Md5.Hash([key]));
+
+    /// <summary>A value that an object keeps, to recognize this key later.</summary>
+    public string CreateCheck() => Convert.ToBase64String(_key.Seal(CheckPurpose, []));
+
+    public bool Passes(string check)
+    {
+        try
+        {
+            _key.Open(CheckPurpose, Convert.FromBase64String(check));
+            return true;
+        }
+        catch (CryptographicException)
+        {
+            return false;
+        }
+    }
+
+    public Extent Wrap(Extent extent) => extent with { SealedKey = _key.Seal(ExtentPurpose, extent.SealedKey) };
+
+    public Extent Unwrap(Extent extent) => extent with { SealedKey = _key.Open(ExtentPurpose, extent.SealedKey) };
 }

@@ -2,11 +2,25 @@ using Walrus.Client.Reading;
 
 namespace Walrus.S3.Model;
 
-/// <summary>The columns of an object that a listing shows. The checksum is base64; a composite one ends in the number of parts.</summary>
+/// <summary>A version as a listing shows it. The checksum is base64; a composite one ends in the number of parts.</summary>
 internal sealed record ObjectSummary(
     string Key, DateTimeOffset Modified, long Size, string ETag, ChecksumAlgorithm Algorithm, string Checksum)
 {
-    /// <summary>The time as HTTP headers carry it.</summary>
+    public ObjectAttributes Attributes { get; init; } = ObjectAttributes.None;
+
+    /// <summary>The id of its row.</summary>
+    public long Id { get; init; }
+
+    /// <summary>Null is the version "null".</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The time at which a newer version replaced it; null while it is the latest.</summary>
+    public DateTimeOffset? Superseded { get; init; }
+
+    /// <summary>Whether this version only says that the key was deleted.</summary>
+    public bool IsMarker => ETag.Length == 0;
+
+    /// <summary>The time as clients get it. HTTP headers have whole seconds, and tools compare those with listings.</summary>
     public DateTimeOffset ModifiedSecond => DateTimeOffset.FromUnixTimeSeconds(Modified.ToUnixTimeSeconds());
 
     public bool IsMultipart => ETag.Contains('-', StringComparison.Ordinal);
@@ -23,12 +37,15 @@ internal sealed record StoredObject(
     public IEnumerable<Segment> Segments => Parts.SelectMany(static part => part.Segments);
 
     /// <summary>An object of a single part.</summary>
-    public static StoredObject Of(
-        string key, DateTimeOffset modified, Part part, ChecksumAlgorithm algorithm, Dictionary<string, string> headers)
+    public static StoredObject Of(string key, DateTimeOffset modified, Part part, ChecksumAlgorithm algorithm, ObjectMetadata metadata)
     {
         string checksum = Convert.ToBase64String(part.Checksums[algorithm]);
-        return new(new ObjectSummary(key, modified, part.Size, part.ETag, algorithm, checksum), headers, [part]);
+        ObjectSummary summary = new(key, modified, part.Size, part.ETag, algorithm, checksum) { Attributes = metadata.Attributes };
+        return new StoredObject(summary, metadata.Headers, [part]);
     }
+
+    public static StoredObject Marker(string key, DateTimeOffset modified, string? version = null) =>
+        new(new ObjectSummary(key, modified, Size: 0, ETag: "", ChecksumAlgorithm.Default, Checksum: "") { Version = version }, [], []);
 
     /// <summary>Each part with its position in the object.</summary>
     public IEnumerable<(Part Part, ByteRange Range)> LocateParts()
@@ -109,10 +126,12 @@ internal sealed record Part(int Number, Dictionary<ChecksumAlgorithm, byte[]> Ch
     }
 }
 
+/// <summary>All that a new object gets besides its bytes.</summary>
+internal sealed record ObjectMetadata(Dictionary<string, string> Headers, ObjectAttributes Attributes);
+
 /// <summary>A multipart upload in progress. <c>Token</c> is its id for clients; tokens sort by the time of their creation.</summary>
 internal sealed record MultipartUpload(
-    long Id, string Key, string Token, DateTimeOffset Created, ChecksumAlgorithm? Algorithm, bool IsComposite,
-    Dictionary<string, string> Headers)
+    long Id, string Key, string Token, DateTimeOffset Created, ChecksumAlgorithm? Algorithm, bool IsComposite, ObjectMetadata Metadata)
 {
     public string? ChecksumType => Algorithm is null ? null : ObjectSummary.TypeName(IsComposite);
 }

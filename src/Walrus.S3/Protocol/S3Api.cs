@@ -15,6 +15,8 @@ using Walrus.Ledger.Errors;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Storage.Spooling;
 
@@ -25,6 +27,8 @@ internal sealed partial class S3Api(
     S3Options options, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Metrics metrics,
     NetworkClock clock, ILogger<S3Api> logger)
 {
+    private const string RequestIdHeader = "x-amz-request-id";
+
     public async Task HandleAsync(HttpContext http)
     {
         long start = Stopwatch.GetTimestamp();
@@ -32,8 +36,10 @@ internal sealed partial class S3Api(
         (string name, int status) = ("Unknown", 0);
         try
         {
-            SetCommonHeaders(http);
-            S3Request request = new(http, options.Settings.Domains);
+            http.Response.Headers[RequestIdHeader] = http.TraceIdentifier;
+            S3Request request = new(http, options.Settings.Domains, clock.Underlying.GetUtcNow());
+            if (!HttpMethods.IsOptions(http.Request.Method))
+                http.Response.OnStarting(static state => CrossOrigin.AllowAsync((S3Request)state), request);
             S3Operation operation = routes.Find(request);
             name = operation.Name;
             await RunAsync(request, operation);
@@ -58,7 +64,7 @@ internal sealed partial class S3Api(
         if (operation.NeedsCatalog)
             await snapshots.RequireCurrentAsync(request.Aborted);
         if (operation.Action is { } action)
-            await AdmitAsync(request, action);
+            await AdmitAsync(request, operation, action);
 
         // Kestrel sends no 100 Continue for an empty body.
         if (request.Http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false)
@@ -66,18 +72,27 @@ internal sealed partial class S3Api(
         await operation.RunAsync(request);
     }
 
-    /// <summary>One query finds the caller's key, the bucket and the object of a read, since the database may be far away.</summary>
-    private async Task AdmitAsync(S3Request request, S3Action action)
+    /// <summary>One query finds the caller's key, the bucket and the object, since the database may be far away.</summary>
+    private async Task AdmitAsync(S3Request request, S3Operation operation, S3Action action)
     {
         Authenticator.Claim? claim = authenticator.ReadClaim(request);
-        string accessKey = claim?.Scope.AccessKey ?? "", key = action == S3Action.GetObject ? request.Key : "";
-        if (action.NeedsBucket() || accessKey != options.RootKey.AccessKey)
-            request.Found = await catalog.QueryAsync(db => db.LookUpAsync(accessKey, request.BucketName, key));
+        if (action.NeedsBucket() || claim?.AccessKey != options.RootKey.AccessKey)
+            request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.AccessKey ?? "", request.BucketName, request.Key));
 
         SignatureChain? signatures = null;
         if (claim is not null)
             (request.Caller, signatures) = authenticator.Verify(request, claim, request.Found.Key);
-        AccessRules.Authorize(request.Caller, action, action.NeedsBucket() ? request.Bucket : request.Found.Bucket);
+        Bucket? bucket = action.NeedsBucket() ? request.Bucket : null;
+        request.RequireExpectedOwner("x-amz-expected-bucket-owner", bucket);
+        request.Tags = TagDocument.FromHeader(request.Header(TagDocument.Header));
+        if (request.Version is not null && action == S3Action.PutObject && request.Version != ObjectTable.NullVersion)
+            throw S3Exception.InvalidArgument("A store makes a new version, so it takes no versionId.");
+        if (request.Version is { } version && action.ConcernsObject() && action != S3Action.PutObject)
+            request.Found =
+                request.Found with { Object = await catalog.QueryAsync(db => db.FindVersionAsync(bucket!, request.Key, version)) };
+
+        if (!operation.AsksPolicyItself || bucket?.Settings.Policy is null)
+            RequestAccess.AuthorizeOn(request.Ask(action), request.Version, request.Found.Object);
         request.Body = new RequestBody(request, signatures, options.Gateway.Limits.UploadSilence, clock.Underlying);
     }
 
@@ -91,20 +106,18 @@ internal sealed partial class S3Api(
             http.Response.Headers.Connection = "close";
     }
 
-    private static void SetCommonHeaders(HttpContext http)
-    {
-        http.Response.Headers["x-amz-request-id"] = http.TraceIdentifier;
-
-        // A presigned link is its own credential, so any page that has one may use it.
-        if (http.Request.Headers.Origin.Count > 0 && http.Request.Query.ContainsKey(Authenticator.SignatureParameter))
-            (http.Response.Headers.AccessControlAllowOrigin, http.Response.Headers.AccessControlExposeHeaders) = ("*", "*");
-    }
-
     private async Task<int> RefuseAsync(HttpContext http, string operation, Exception failure)
     {
         S3Exception? error = Translate(failure);
         if (error is null || http.Response.HasStarted)
             LogFailure(operation, http.TraceIdentifier, failure);
+        error ??= new S3Exception(500, "InternalError", "The request failed. The server's log has the cause under this request id.");
+        if (S3Xml.IsKeptAlive(http))
+        {
+            await S3Xml.WriteErrorAsync(http, error);
+            return error.Status;
+        }
+
         if (http.Response.HasStarted)
         {
             // Only a broken connection tells the client that the rest is missing.
@@ -112,11 +125,9 @@ internal sealed partial class S3Api(
             return StatusCodes.Status500InternalServerError;
         }
 
-        error ??= new S3Exception(500, "InternalError", "The request failed. The server's log has the cause under this request id.");
         http.Response.Clear();
-        SetCommonHeaders(http);
-        http.Response.StatusCode = error.Status;
-        if (error.Header is var (header, value))
+        (http.Response.StatusCode, http.Response.Headers[RequestIdHeader]) = (error.Status, http.TraceIdentifier);
+        foreach ((string header, string value) in error.Headers)
             http.Response.Headers[header] = value;
         if (error.Status == StatusCodes.Status503ServiceUnavailable)
             http.Response.Headers.RetryAfter = $"{(long)options.Gateway.Limits.RetryAfter.TotalSeconds}";
@@ -134,7 +145,8 @@ internal sealed partial class S3Api(
         BadHttpRequestException => new(400, "IncompleteBody", failure.Message),
         RefusalException { StatusCode: 451 } or LedgerRefusedException { Reason: Reason.EBlobDenied } =>
             S3Exception.AccessDenied("This object's blob is blocked."),
-        RefusalException { StatusCode: 404 } => S3Exception.ServiceUnavailable($"The network does not hold this object: {failure.Message}."),
+        RefusalException { StatusCode: 404 } =>
+            S3Exception.ServiceUnavailable($"The network does not hold this object: {failure.Message}."),
         BlobUnavailableException => S3Exception.ServiceUnavailable($"Too few storage nodes answer. {failure.Message}"),
         SpoolFullException => S3Exception.SlowDown($"The server has no room for this upload: {failure.Message}."),
         InsufficientConfirmationsException => S3Exception.SlowDown("Too few storage nodes have confirmed the upload."),

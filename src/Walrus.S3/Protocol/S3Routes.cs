@@ -8,31 +8,29 @@ namespace Walrus.S3.Protocol;
 /// An operation, and the action that its caller must be allowed; without one it is open to all. All but a few need a catalog that has
 /// the newest names.
 /// </summary>
-internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request, Task> RunAsync, bool NeedsCatalog = true);
+internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request, Task> RunAsync, bool NeedsCatalog = true)
+{
+    /// <summary>A policy's answer depends on a document or an upload, so under a policy the operation asks once it has read that.</summary>
+    public bool AsksPolicyItself { get; init; }
+}
 
 /// <summary>Chooses the operation by method, target and subresource.</summary>
 internal sealed class S3Routes(
-    BucketEndpoints buckets, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes, MultipartEndpoints multipart,
+    BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
+    DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
     ManagementEndpoints management)
 {
-    private static readonly HashSet<string> Subresources =
-    [
-        "abac", "accelerate", "acl", "analytics", "attributes", "cors", "delete", "encryption", "events", "intelligent-tiering",
-        "inventory", "legal-hold", "lifecycle", "location", "logging", "metadataConfiguration", "metadataTable", "metrics", "notification",
-        "object-lock", "ownershipControls", "policy", "policyStatus", "publicAccessBlock", "replication", "requestPayment", "restore",
-        "retention", "select", "session", "tagging", "torrent", "uploadId", "uploads", "versioning", "versions", "walrus", "website",
-    ];
-
     public S3Operation Find(S3Request request)
     {
         string method = request.Http.Request.Method, subresource = FindSubresource(request);
         return request switch
         {
-            _ when method == "OPTIONS" => new("Preflight", Action: null, AnswerPreflightAsync, NeedsCatalog: false),
+            _ when method == "OPTIONS" => new("Preflight", Action: null, cors.AnswerPreflightAsync, NeedsCatalog: false),
             { BucketName: ManagementEndpoints.Prefix } => ForManagement(method, request.Key),
             { BucketName: "" } => ForService(method, subresource),
-            { Key: "" } => ForBucket(method, subresource),
-            _ => ForObject(method, subresource, isCopy: request.Header(S3Request.CopySourceHeader) is not null),
+            { Key: "" } => ForBucket(method, subresource) ?? ForSetting(method, settings.Find(subresource)),
+            _ => ForObject(method, subresource, isCopy: request.Header(S3Request.CopySourceHeader) is not null)
+                ?? ForVersion(method, subresource),
         } ?? throw Unknown(request, method, subresource);
     }
 
@@ -45,9 +43,21 @@ internal sealed class S3Routes(
         ("HEAD", "") => Route("HeadBucket", S3Action.ListBucket, buckets.HeadAsync),
         ("DELETE", "") => Route("DeleteBucket", S3Action.DeleteBucket, buckets.DeleteAsync),
         ("GET", "") => Route("ListObjects", S3Action.ListBucket, lists.ListObjectsAsync),
+        ("GET", "versions") => Route("ListObjectVersions", S3Action.ListBucketVersions, lists.ListVersionsAsync),
         ("GET", "uploads") => Route("ListMultipartUploads", S3Action.ListBucketMultipartUploads, lists.ListUploadsAsync),
-        ("POST", "delete") => Route("DeleteObjects", S3Action.DeleteObject, writes.DeleteManyAsync),
-        ("GET", _) => Route("GetBucketSetting", S3Action.GetBucketSetting, request => buckets.GetSettingAsync(request, subresource)),
+        ("POST", "delete") => Route("DeleteObjects", S3Action.DeleteObject, deletes.DeleteManyAsync) with { AsksPolicyItself = true },
+
+        // The key and the signature are in the body, so the form asks for PutObject itself.
+        ("POST", "") => new("PostObject", Action: null, forms.PostAsync),
+        _ => null,
+    };
+
+    private S3Operation? ForSetting(string method, BucketSetting? setting) => (method, setting) switch
+    {
+        ("GET", not null) => Route("GetBucketSetting", setting.Get, setting.AnswerAsync),
+        ("PUT", { Put: { } action }) => Route("PutBucketSetting", action, request => settings.PutAsync(request, setting)),
+        ("DELETE", { Remove: not null, Delete: { } action }) =>
+            Route("DeleteBucketSetting", action, request => settings.DeleteAsync(request, setting)),
         _ => null,
     };
 
@@ -55,19 +65,34 @@ internal sealed class S3Routes(
     {
         ("PUT", "") when isCopy => Route("CopyObject", S3Action.PutObject, writes.CopyAsync),
         ("PUT", "") => new("PutObject", S3Action.PutObject, writes.PutAsync),
-        ("DELETE", "") => Route("DeleteObject", S3Action.DeleteObject, writes.DeleteAsync),
+        ("DELETE", "") => Route("DeleteObject", S3Action.DeleteObject, deletes.DeleteAsync),
         ("GET", "") => Route("GetObject", S3Action.GetObject, reads.GetAsync),
         ("HEAD", "") => Route("HeadObject", S3Action.GetObject, reads.GetAsync),
         ("GET", "attributes") => Route("GetObjectAttributes", S3Action.GetObject, ReadEndpoints.GetAttributesAsync),
-        ("GET", "acl") => Route("GetObjectAcl", S3Action.GetObject, ReadEndpoints.GetAclAsync),
-        ("GET", "tagging") => Route("GetObjectTagging", S3Action.GetObject, ReadEndpoints.GetTagsAsync),
         ("GET", "walrus") => Route("GetObjectPlacement", S3Action.GetObject, reads.GetPlacementAsync),
         ("POST", "uploads") => Route("CreateMultipartUpload", S3Action.PutObject, multipart.CreateAsync),
-        ("PUT", "uploadId") when isCopy => Route("UploadPartCopy", S3Action.PutObject, multipart.CopyPartAsync),
-        ("PUT", "uploadId") => new("UploadPart", S3Action.PutObject, multipart.PutPartAsync),
+        ("PUT", "uploadId") when isCopy =>
+            Route("UploadPartCopy", S3Action.PutObject, multipart.CopyPartAsync) with { AsksPolicyItself = true },
+        ("PUT", "uploadId") => new("UploadPart", S3Action.PutObject, multipart.PutPartAsync) { AsksPolicyItself = true },
         ("GET", "uploadId") => Route("ListParts", S3Action.ListMultipartUploadParts, multipart.ListPartsAsync),
-        ("POST", "uploadId") => new("CompleteMultipartUpload", S3Action.PutObject, multipart.CompleteAsync),
+        ("POST", "uploadId") => new("CompleteMultipartUpload", S3Action.PutObject, multipart.CompleteAsync) { AsksPolicyItself = true },
         ("DELETE", "uploadId") => Route("AbortMultipartUpload", S3Action.AbortMultipartUpload, multipart.AbortAsync),
+        _ => null,
+    };
+
+    private S3Operation? ForVersion(string method, string subresource) => (method, subresource) switch
+    {
+        ("GET", "acl") => Route("GetObjectAcl", S3Action.GetObjectAcl, ObjectSettingEndpoints.GetAclAsync),
+        ("PUT", "acl") => Route("PutObjectAcl", S3Action.PutObjectAcl, versions.PutAclAsync),
+        ("GET", "tagging") => Route("GetObjectTagging", S3Action.GetObjectTagging, ObjectSettingEndpoints.GetTagsAsync),
+        ("PUT", "tagging") => Route("PutObjectTagging", S3Action.PutObjectTagging, versions.PutTagsAsync) with { AsksPolicyItself = true },
+        ("DELETE", "tagging") => Route("DeleteObjectTagging", S3Action.DeleteObjectTagging, versions.DeleteTagsAsync),
+        ("GET", "retention") => Route("GetObjectRetention", S3Action.GetObjectRetention, ObjectSettingEndpoints.GetRetentionAsync),
+        ("PUT", "retention") =>
+            Route("PutObjectRetention", S3Action.PutObjectRetention, versions.PutRetentionAsync) with { AsksPolicyItself = true },
+        ("GET", "legal-hold") => Route("GetObjectLegalHold", S3Action.GetObjectLegalHold, ObjectSettingEndpoints.GetHoldAsync),
+        ("PUT", "legal-hold") =>
+            Route("PutObjectLegalHold", S3Action.PutObjectLegalHold, versions.PutHoldAsync) with { AsksPolicyItself = true },
         _ => null,
     };
 
@@ -79,6 +104,7 @@ internal sealed class S3Routes(
         ("GET", ["keys"]) => Route("ListKeys", S3Action.Administer, management.ListKeysAsync),
         ("POST", ["keys"]) => Route("CreateKey", S3Action.Administer, management.CreateKeyAsync),
         ("DELETE", ["keys", string id]) => Route("DeleteKey", S3Action.Administer, request => management.DeleteKeyAsync(request, id)),
+        ("PUT", ["quotas", string bucket]) => Route("SetQuota", S3Action.Administer, request => management.SetQuotaAsync(request, bucket)),
         ("POST", ["snapshot"]) => Route("Snapshot", S3Action.Administer, management.TakeSnapshotAsync),
         ("GET", ["extents"]) => Route("ReadExtents", S3Action.Administer, management.ReadExtentsAsync),
         ("GET", ["restore"]) => Route("RestoreProgress", S3Action.Administer, management.GetProgressAsync) with { NeedsCatalog = false },
@@ -100,7 +126,7 @@ internal sealed class S3Routes(
         return string.Join('&',
             from pair in request.Query
             let isBare = pair is { Value: "", Key: not "versionId" } && !S3Request.IsAmazonHeader(pair.Key)
-            where Subresources.Contains(pair.Key) || (writes && isBare)
+            where S3Request.Subresources.Contains(pair.Key) || (writes && isBare)
             select pair.Key);
     }
 
@@ -108,17 +134,6 @@ internal sealed class S3Routes(
     {
         _ when subresource.Length > 0 => S3Exception.NotImplemented($"{method} ?{subresource}"),
         ("POST", { BucketName: "" }) => S3Exception.NotImplemented("IAM or STS"),
-        ("POST", { Key: "" }) => S3Exception.NotImplemented("uploads by POST form; use a presigned PUT"),
         _ => new S3Exception(405, "MethodNotAllowed", $"The method {method} is not allowed here."),
     };
-
-    private static Task AnswerPreflightAsync(S3Request request)
-    {
-        if (request.Parameter(Authenticator.SignatureParameter) is null)
-            throw S3Exception.NotImplemented("CORS rules; pages of other origins can use presigned links");
-
-        request.Response.Headers.AccessControlAllowMethods = "GET, HEAD, PUT, POST, DELETE";
-        request.Response.Headers.AccessControlAllowHeaders = "*";
-        return Task.CompletedTask;
-    }
 }

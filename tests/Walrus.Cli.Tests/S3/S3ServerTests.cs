@@ -33,6 +33,7 @@ public sealed class S3ServerTests : IDisposable
         {
             await FindServerAsync(server);
             await ManageBucketsAsync();
+            await ChangeBucketAsync();
             await ManageKeysAsync();
             JsonElement key = (await RunAsync("key create --bucket photos --json")).Json();
             signer = new(new Uri(Endpoint), key.GetProperty("accessKey").GetString()!, key.GetProperty("secretKey").GetString()!, TimeProvider.System);
@@ -88,6 +89,28 @@ public sealed class S3ServerTests : IDisposable
         (await RunAsync("bucket create photos/object")).AssertFails(1, "InvalidBucketName: ");
         Assert.Matches("photos +admin +private .*\nsite +admin +public ", (await RunAsync("bucket list")).Out);
         Assert.Equal([false, true], (await RunAsync("bucket list --json")).Json().EnumerateArray().Select(static bucket => bucket.GetProperty("isPublic").GetBoolean()));
+    }
+
+    private async Task ChangeBucketAsync()
+    {
+        (await RunAsync("bucket set photos")).AssertFails(2, "Name a setting");
+        (await RunAsync("bucket set photos --cors-origin app.example")).AssertFails(2, "an origin such as");
+        (await RunAsync("bucket set absent --quota 1KiB")).AssertFails(1, "NoSuchBucket: ");
+        (await RunAsync("bucket set photos --quota 1KiB --versioning on --cors-origin https://app.example/")).AssertDone();
+        Assert.Equal(1024, (await RunAsync("bucket list --json")).Json().EnumerateArray()
+            .Single(static bucket => bucket.GetProperty("name").GetString() == "photos").GetProperty("quotaBytes").GetInt64());
+        Assert.Equal([true, false], [await MayCallAsync("https://app.example"), await MayCallAsync("https://other.example")]);
+        (await RunAsync("bucket set photos --quota none --cors-origin none")).AssertDone();
+        Assert.DoesNotContain("quotaBytes", (await RunAsync("bucket list --json")).Out, StringComparison.Ordinal);
+
+        async Task<bool> MayCallAsync(string origin)
+        {
+            using HttpRequestMessage preflight = new(HttpMethod.Options, $"{Endpoint}/photos/key");
+            preflight.Headers.Add("Origin", origin);
+            preflight.Headers.Add("Access-Control-Request-Method", "PUT");
+            using HttpResponseMessage answer = await _http.SendAsync(preflight, TestContext.Current.CancellationToken);
+            return answer.IsSuccessStatusCode;
+        }
     }
 
     private async Task ManageKeysAsync()

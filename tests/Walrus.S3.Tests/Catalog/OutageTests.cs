@@ -35,7 +35,8 @@ public sealed class OutageTests(Networks networks)
         await AssertSlowDownAsync();
 
         async Task AssertSlowDownAsync() => Assert.All(
-            await Task.WhenAll(new[] { "PUT key", "DELETE key", "GET key", "GET ", "GET /_walrus/health" }.Select(line => bucket.SendAsync(line))),
+            await Task.WhenAll(
+                new[] { "PUT key", "DELETE key", "GET key", "GET ", "GET /_walrus/health" }.Select(line => bucket.SendAsync(line))),
             static reply => reply.Is("503 SlowDown"));
     }
 
@@ -98,7 +99,8 @@ public sealed class OutageTests(Networks networks)
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutAsync("key", [1]);
-        await bucket.Service<CatalogDatabase>().WriteAsync(static db => db.RunScriptAsync("PRAGMA max_page_count = 1"), CancellationToken.None);
+        await bucket.Service<CatalogDatabase>().WriteAsync(
+            static db => db.RunScriptAsync("PRAGMA max_page_count = 1"), CancellationToken.None);
 
         (await bucket.SendAsync("PUT key", TestBucket.Bytes(60_000))).Is("503 SlowDown");
 

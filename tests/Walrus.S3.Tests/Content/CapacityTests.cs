@@ -41,7 +41,8 @@ public sealed class CapacityTests(Networks networks)
         await bucket.WaitAsync(minutes: 15);
 
         // Not even a snapshot fits any more, and the last one names every blob.
-        await network.Holder.SubmitAsync(new ReserveSpace(network.Ledger.Read(static machine => machine.TotalCapacity - machine.UsedCapacity), 9));
+        await network.Holder.SubmitAsync(
+            new ReserveSpace(network.Ledger.Read(static machine => machine.TotalCapacity - machine.UsedCapacity), 9));
         (await bucket.SendAsync("PUT more", TestBucket.Bytes(300_000))).Is("403 QuotaExceeded");
         await bucket.WaitAsync(minutes: 1);
         Assert.Equal(["s3_network_full"], bucket.Problems());
@@ -91,7 +92,9 @@ public sealed class CapacityTests(Networks networks)
         while ((await bucket.SendAsync($"PUT {stored}", TestBucket.Bytes(70_000, stored))).Status == 200)
             Assert.InRange(++stored, 1, 20);
 
-        Assert.Contains("14 days", (await bucket.SendAsync("PUT more", TestBucket.Bytes(70_000))).Is("403 QuotaExceeded").Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "14 days", (await bucket.SendAsync("PUT more", TestBucket.Bytes(70_000))).Is("403 QuotaExceeded").Text,
+            StringComparison.Ordinal);
         Assert.InRange(account.EpochsCovered(stored)!.Value, 14 * 24UL, 20 * 24UL);
         await bucket.WaitAsync(minutes: 1);
         Assert.Equal(["s3_funds_low"], bucket.Problems());

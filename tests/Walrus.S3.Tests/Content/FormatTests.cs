@@ -5,7 +5,9 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Tests.Content;
 
-/// <summary>Stored data depend on these formats. The encrypted values were computed with another implementation, from docs/reference/s3.md.</summary>
+/// <summary>
+/// Stored data depend on these formats. The encrypted values were computed with another implementation, from docs/reference/s3.md.
+/// </summary>
 public sealed class FormatTests
 {
     private static readonly MasterKey Master = new([.. Enumerable.Range(0, 32).Select(static value => (byte)value)]);

@@ -9,19 +9,23 @@ internal sealed class ListingModel
 {
     // The last two sort the other way round in UTF-16.
     private static readonly string[] Letters = ["a", "b", "/", "/", ".", "0", " ", "+", "%", "\u0001", "é", "\uFF5E", "🦭"];
-    private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right));
+    private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create(
+        static (left, right) => left.AsSpan().SequenceCompareTo(right));
 
     private readonly Random _random;
 
     public ListingModel(int count, Func<string, bool>? allows = null)
     {
         _random = new Random(count);
-        Keys = [.. Enumerable.Range(0, int.MaxValue).Select(_ => Draw(1, 9)).Where(key => allows?.Invoke(key) ?? true).Distinct().Take(count).OrderBy(ToUtf8, ByBytes)];
+        Keys = [.. Enumerable.Range(0, int.MaxValue).Select(_ => Draw(1, 9)).Where(key => allows?.Invoke(key) ?? true).Distinct()
+            .Take(count).OrderBy(ToUtf8, ByBytes)];
     }
 
     public string[] Keys { get; }
 
-    /// <summary>Pages through random listings. <paramref name="list"/> sends a query to a bucket that has the keys, and returns the XML.</summary>
+    /// <summary>
+    /// Pages through random listings. <paramref name="list"/> sends a query to a bucket that has the keys, and returns the XML.
+    /// </summary>
     public async Task CompareAsync(Func<string, Task<string>> list, int maxPage)
     {
         for (int round = 0; round < 100; round++)
@@ -30,7 +34,8 @@ internal sealed class ListingModel
             string marker = _random.Next(3) == 0 ? "" : _random.Next(4) == 0 ? Draw(1, 2) : prefix + Draw(0, 2);
             using IEnumerator<string> expected = Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal))
                 .SkipWhile(key => ByBytes.Compare(ToUtf8(key), ToUtf8(marker)) <= 0)
-                .Select(key => delimiter != "" && key.IndexOf(delimiter, prefix.Length, StringComparison.Ordinal) is >= 0 and var at ? key[..(at + delimiter.Length)] : key)
+                .Select(key => delimiter != "" && key.IndexOf(delimiter, prefix.Length,
+                    StringComparison.Ordinal) is >= 0 and var at ? key[..(at + delimiter.Length)] : key)
                 .Distinct().Where(name => isV2 || name != marker).GetEnumerator();
             string query = $"?encoding-type=url&prefix={Uri.EscapeDataString(prefix)}&delimiter={Uri.EscapeDataString(delimiter)}"
                 + (isV2 ? $"&list-type=2&start-after={Uri.EscapeDataString(marker)}&continuation-token=" : "&marker=");
@@ -55,7 +60,8 @@ internal sealed class ListingModel
 
     private static byte[] ToUtf8(string text) => Encoding.UTF8.GetBytes(text);
 
-    private static string[] All(XElement page, string element) => [.. page.Descendants(page.Name.Namespace + element).Select(static found => found.Value)];
+    private static string[] All(XElement page, string element) =>
+        [.. page.Descendants(page.Name.Namespace + element).Select(static found => found.Value)];
 
     private string Draw(int min, int max) => string.Concat(_random.GetItems(Letters, _random.Next(min, max + 1)));
 }

@@ -37,7 +37,8 @@ public sealed class MaintenanceTests(Networks networks)
         await bucket.WaitAsync(minutes: 60);
         string rewritten = (await bucket.LocateAsync("4")).BlobIds[0];
         Assert.NotEqual(mostlyDead, rewritten);
-        Assert.Equivalent(new[] { rewritten, mostlyAlive }, bucket.OwnedBlobs().Select(static blob => blob.BlobId.ToString()), strict: true);
+        Assert.Equivalent(
+            new[] { rewritten, mostlyAlive }, bucket.OwnedBlobs().Select(static blob => blob.BlobId.ToString()), strict: true);
 
         foreach (int file in new[] { 4, 5, 8, 9, 10, 11 })
         {
@@ -104,8 +105,10 @@ public sealed class MaintenanceTests(Networks networks)
         int blob = (int)bucket.Service<BlobNetwork>().ExtentBytes;
         byte[] bytes = TestBucket.Bytes(2 * blob + 700_000);
         Pipe body = new(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
-        DefaultHttpContext http = new() { Request = { Method = "PUT", Host = new("localhost"), ContentLength = bytes.Length, Body = body.Reader.AsStream() } };
-        http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = new S3Signer(new Uri(network.S3.Url), network.S3.AccessKey, network.S3.SecretKey, TimeProvider.System)
+        DefaultHttpContext http =
+            new() { Request = { Method = "PUT", Host = new("localhost"), ContentLength = bytes.Length, Body = body.Reader.AsStream() } };
+        http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = new S3Signer(
+            new Uri(network.S3.Url), network.S3.AccessKey, network.S3.SecretKey, TimeProvider.System)
             .Presign(HttpMethod.Put, "/bucket/slow", TimeSpan.FromHours(1)).PathAndQuery;
         using MemoryStream answer = new();
         http.Response.Body = answer;
@@ -156,7 +159,9 @@ public sealed class MaintenanceTests(Networks networks)
         await network.Holder.SubmitAsync(new BurnWal(network.Holder.Balance));
         await account.SubmitAsync([new BurnWal(account.Balance - 1000)], CancellationToken.None);
 
-        Assert.Contains($"send-wal --to {account.Address}", (await bucket.SendAsync("PUT small", [1])).Is("403 QuotaExceeded").Text, StringComparison.Ordinal);
+        Assert.Contains(
+            $"send-wal --to {account.Address}", (await bucket.SendAsync("PUT small", [1])).Is("403 QuotaExceeded").Text,
+            StringComparison.Ordinal);
         Assert.Equal(3UL, (await bucket.GetAsync("/_walrus/status")).Json(S3Json.Default.S3StatusBody).EpochsCovered);
         await bucket.AssertHoldsAsync("key", TestBucket.Bytes(70_000));
 

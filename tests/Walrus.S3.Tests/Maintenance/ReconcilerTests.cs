@@ -16,7 +16,8 @@ public sealed class ReconcilerTests(Networks networks)
         await using WalrusNetwork network = await networks.StartAsync(database, TimeSpan.FromHours(1));
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutAsync("key", TestBucket.Bytes(70_000));
-        await bucket.Service<CatalogDatabase>().WriteAsync(static db => db.Execute("UPDATE blob SET end_epoch = 500"), CancellationToken.None);
+        await bucket.Service<CatalogDatabase>().WriteAsync(
+            static db => db.Execute("UPDATE blob SET end_epoch = 500"), CancellationToken.None);
 
         await network.Clock.AdvanceEpochsAsync(28);
 
@@ -31,7 +32,8 @@ public sealed class ReconcilerTests(Networks networks)
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutAsync("lost", TestBucket.Bytes(70_000));
         await bucket.PutAsync("copy", [], $"x-amz-copy-source: {bucket.Name}/lost");
-        await bucket.PutAsync($"open?uploadId={await bucket.StartUploadAsync("open")}&partNumber=1", [], $"x-amz-copy-source: {bucket.Name}/lost");
+        await bucket.PutAsync(
+            $"open?uploadId={await bucket.StartUploadAsync("open")}&partNumber=1", [], $"x-amz-copy-source: {bucket.Name}/lost");
         BlobObject lost = Assert.Single(bucket.OwnedBlobs());
         await Task.WhenAll(bucket.PutAsync("safe", TestBucket.Bytes(70_001)), bucket.PutAsync("small", [1]), bucket.PutAsync("empty", []));
         Assert.Empty(await bucket.VerifyAsync());

@@ -25,6 +25,7 @@ public sealed class SnapshotTests(Networks networks)
         await PutAsync("large", 100_000);
         Assert.Equal(2, (await SnapshotAsync(bucket)).Length);
 
+        await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
         await PutAsync("é0", 10);
         await SnapshotAsync(bucket);
         await bucket.DeleteAsync("é1");
@@ -42,6 +43,7 @@ public sealed class SnapshotTests(Networks networks)
 
         Assert.Equal((1, objects.Count), (restored.Buckets, restored.Objects));
         Assert.Empty(bucket.Problems());
+        await bucket.AssertHoldsAsync("é1?versionId=null", TestBucket.Bytes(60_001));
         await PutAsync("afterwards", 20);
         await bucket.WaitAsync(minutes: 60);
         Assert.False((await bucket.LocateAsync("é2")).IsWaiting);
@@ -69,9 +71,11 @@ public sealed class SnapshotTests(Networks networks)
         await Open(right).WriteAsync(static db => db.Execute("INSERT INTO migration VALUES (99)"), CancellationToken.None);
         Assert.Contains("version 99", (await Assert.ThrowsAsync<S3Exception>(() => FindAsync(right))).Message, StringComparison.Ordinal);
 
-        CatalogDatabase Open(S3Options options) => ActivatorUtilities.CreateInstance<CatalogDatabase>(bucket.Network.Services(0), engine, options);
+        CatalogDatabase Open(S3Options options) =>
+            ActivatorUtilities.CreateInstance<CatalogDatabase>(bucket.Network.Services(0), engine, options);
 
-        Task<StoredObject> FindAsync(S3Options options) => Open(options).ReadAsync(async db => await db.GetObjectAsync(await db.GetBucketAsync(bucket.Name), "key"));
+        async Task<StoredObject> FindAsync(S3Options options) =>
+            (await Open(options).ReadAsync(db => db.LookUpAsync("", bucket.Name, "key"))).Object!;
     }
 
     [Fact]

@@ -15,7 +15,9 @@ public sealed class ChecksumTests(Networks networks)
     [InlineData("md5", "abc", "900150983cd24fb0d6963f7d28e17f72")]
     [InlineData("sha1", "abc", "a9993e364706816aba3e25717850c26c9cd0d89d")]
     [InlineData("sha256", "abc", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad")]
-    [InlineData("sha512", "abc", "ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9eeee64b55d39a2192992a274fc1a836ba3c23a3feebbd454d4423643ce80e2a9ac94fa54ca49f")]
+    [InlineData(
+        "sha512", "abc",
+        "ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9eeee64b55d39a2192992a274fc1a836ba3c23a3feebbd454d4423643ce80e2a9ac94fa54ca49f")]
     public async Task A_checksum_is_verified_and_kept(string algorithm, string text, string hex)
     {
         TestBucket bucket = await networks.CreateBucketAsync();

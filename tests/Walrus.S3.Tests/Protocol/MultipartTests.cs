@@ -16,7 +16,8 @@ public sealed class MultipartTests(Networks networks)
     {
         TestBucket bucket = await networks.CreateBucketAsync(database);
         string upload = await bucket.StartUploadAsync("key", headers);
-        (int, string) replaced = await PutAsync(7, [1]), last = await PutAsync(7, Last), unused = await PutAsync(9, [2]), first = await PutAsync(2, First);
+        (int, string) replaced = await PutAsync(7, [1]), last = await PutAsync(7, Last), unused = await PutAsync(9, [2]),
+        first = await PutAsync(2, First);
 
         Assert.Equal(["7"], (await bucket.GetAsync($"key?uploadId={upload}&part-number-marker=2&max-parts=1")).All("PartNumber"));
         (await bucket.CompleteAsync("key", upload, [last, first])).Is("400 InvalidPartOrder");
@@ -27,7 +28,8 @@ public sealed class MultipartTests(Networks networks)
         Reply done = (await bucket.CompleteAsync("key", upload, [first, last])).Is("200");
 
         Assert.Equal(done.Text, (await bucket.CompleteAsync("key", upload, [first, last])).Text);
-        Assert.Equal([$"\"{Convert.ToHexStringLower(MD5.HashData([.. MD5.HashData(First), .. MD5.HashData(Last)]))}-2\""], done.All("ETag"));
+        Assert.Equal(
+            [$"\"{Convert.ToHexStringLower(MD5.HashData([.. MD5.HashData(First), .. MD5.HashData(Last)]))}-2\""], done.All("ETag"));
         Assert.Equal(
             headers == "" ? Convert.ToBase64String(S3.Model.ChecksumAlgorithm.Default.Hash([Whole]))
                 : $"{Convert.ToBase64String(SHA256.HashData([.. SHA256.HashData(First), .. SHA256.HashData(Last)]))}-2",
@@ -37,7 +39,8 @@ public sealed class MultipartTests(Networks networks)
         Assert.Equal(["5242880", "100"], (await bucket.GetAsync("key?attributes", "x-amz-object-attributes: ObjectParts")).All("Size"));
         (await bucket.SendAsync($"DELETE key?uploadId={upload}")).Is("404 NoSuchUpload");
 
-        async Task<(int, string)> PutAsync(int number, byte[] bytes) => (number, (await bucket.PutAsync($"key?uploadId={upload}&partNumber={number}", bytes)).Headers["ETag"]);
+        async Task<(int, string)> PutAsync(int number, byte[] bytes) =>
+            (number, (await bucket.PutAsync($"key?uploadId={upload}&partNumber={number}", bytes)).Headers["ETag"]);
     }
 
     [Fact]
@@ -54,10 +57,12 @@ public sealed class MultipartTests(Networks networks)
         Assert.Equal($"\"{Convert.ToHexStringLower(MD5.HashData(Whole.AsSpan(10..100)))}\"", parts[1].Item2);
         await bucket.AssertHoldsAsync("copy", [.. Whole[50..], .. Whole[10..100]]);
         await bucket.DeleteAsync("copy");
-        Assert.Equal(0, (await bucket.GetAsync("/_walrus/status")).Json(S3Json.Default.S3StatusBody).Buckets.Single(found => found.Name == bucket.Name).Blobs);
+        Assert.Equal(0, (await bucket.GetAsync("/_walrus/status")).Json(S3Json.Default.S3StatusBody)
+            .Buckets.Single(found => found.Name == bucket.Name).Blobs);
 
         async Task<(int, string)> CopyAsync(int number, string range) => (number, (await bucket.PutAsync(
-            $"copy?uploadId={upload}&partNumber={number}", [], $"x-amz-copy-source: {bucket.Name}/source|x-amz-copy-source-range: bytes={range}")).All("ETag")[0]);
+            $"copy?uploadId={upload}&partNumber={number}", [],
+            $"x-amz-copy-source: {bucket.Name}/source|x-amz-copy-source-range: bytes={range}")).All("ETag")[0]);
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
@@ -72,7 +77,9 @@ public sealed class MultipartTests(Networks networks)
         {
             Reply page = await bucket.GetAsync($"?uploads&prefix=p&delimiter=/&max-uploads=1{marker}");
             listed.AddRange([.. page.All("Key"), .. page.All("CommonPrefixes")]);
-            marker = page.All("IsTruncated") is ["true"] ? $"&key-marker={page.All("NextKeyMarker")[0]}&upload-id-marker={page.All("NextUploadIdMarker")[0]}" : null;
+            marker = page.All("IsTruncated") is ["true"]
+                ? $"&key-marker={page.All("NextKeyMarker")[0]}&upload-id-marker={page.All("NextUploadIdMarker")[0]}"
+                : null;
         }
 
         Assert.Equal(["p", "p", "p/", "pz"], listed);

@@ -18,14 +18,16 @@ public sealed class ObjectTests(Networks networks)
         TestBucket bucket = await networks.CreateBucketAsync(database, isPublic);
         int blob = (int)bucket.Service<BlobNetwork>().ExtentBytes;
 
-        await Task.WhenAll(new[] { 0, 1, 65_535, 65_536, 65_537, 131_072, 200_000, 300_000, blob, blob + 1, 2 * blob + 70_000 }.Select(async size =>
+        await Task.WhenAll(
+            new[] { 0, 1, 65_535, 65_536, 65_537, 131_072, 200_000, 300_000, blob, blob + 1, 2 * blob + 70_000 }.Select(async size =>
         {
             byte[] bytes = TestBucket.Bytes(size);
             Assert.Equal($"\"{Convert.ToHexStringLower(MD5.HashData(bytes))}\"", (await bucket.PutAsync($"{size}", bytes)).Headers["ETag"]);
             await bucket.AssertHoldsAsync($"{size}", bytes);
             int blobs = (size - 1) / blob + 1, piece = (size + blobs - 1) / blobs;
             int[] edges = [.. new[] { 0, 65_535, 65_536, piece - 1, piece, size - 1 }.Where(edge => edge >= 0 && edge < size).Distinct()];
-            foreach ((int first, int last) in edges.SelectMany(first => edges.Where(last => last >= first), static (first, last) => (first, last)))
+            foreach ((int first, int last) in
+                edges.SelectMany(first => edges.Where(last => last >= first), static (first, last) => (first, last)))
             {
                 Reply part = (await bucket.SendAsync($"GET {size}", headers: $"Range: bytes={first}-{last}")).Is("206");
                 Assert.True(bytes.AsSpan(first..(last + 1)).SequenceEqual(part.Body), $"{first}-{last} of {size}");
@@ -66,14 +68,16 @@ public sealed class ObjectTests(Networks networks)
 
         string first = await RaceAsync("If-None-Match: *", round: 1), second = await RaceAsync($"If-Match: {first}", round: 2);
 
-        Assert.Equal(1, (await bucket.GetAsync("/_walrus/status")).Json(S3Json.Default.S3StatusBody).Buckets.Single(found => found.Name == bucket.Name).WaitingFiles);
+        Assert.Equal(1, (await bucket.GetAsync("/_walrus/status")).Json(S3Json.Default.S3StatusBody)
+            .Buckets.Single(found => found.Name == bucket.Name).WaitingFiles);
         (await bucket.SendAsync("DELETE key", headers: $"If-Match: {first}")).Is("412 PreconditionFailed");
         (await bucket.SendAsync("DELETE key", headers: $"If-Match: {second}")).Is("204");
-        (await bucket.SendAsync("DELETE key", headers: $"If-Match: {second}")).Is("204");
+        (await bucket.SendAsync("DELETE key", headers: $"If-Match: {second}")).Is("404 NoSuchKey");
 
         async Task<string> RaceAsync(string condition, byte round)
         {
-            Reply[] replies = await Task.WhenAll(Enumerable.Range(0, 100).Select(writer => bucket.SendAsync("PUT key", [round, (byte)writer], condition)));
+            Reply[] replies = await Task.WhenAll(
+                Enumerable.Range(0, 100).Select(writer => bucket.SendAsync("PUT key", [round, (byte)writer], condition)));
             (int winner, Reply reply) = Assert.Single(replies.Index(), static entry => entry.Item.Outcome != "412 PreconditionFailed");
             await bucket.AssertHoldsAsync("key", [round, (byte)winner]);
             return reply.Headers["ETag"];
@@ -90,16 +94,20 @@ public sealed class ObjectTests(Networks networks)
         List<string> keys = ["100%2F", "<a&b>'\"", "a b+c", "a//b", "dir/", "line\r\nend", "q?x=1#y", "é日本🦭"];
         foreach (string key in keys)
         {
-            await sdk.PutObjectAsync(new() { BucketName = bucket.Name, Key = key, ContentBody = key, ContentType = "text/x;  a=b", Metadata = { ["Note"] = "a, b" } });
+            await sdk.PutObjectAsync(new() { BucketName = bucket.Name, Key = key, ContentBody = key, ContentType = "text/x;  a=b",
+                Metadata = { ["Note"] = "a, b" } });
             await sdk.CopyObjectAsync(bucket.Name, key, bucket.Name, "!copy");
             using GetObjectResponse copy = await sdk.GetObjectAsync(bucket.Name, "!copy");
             using StreamReader text = new(copy.ResponseStream);
             Assert.Equal((key, "a, b", null), (await text.ReadToEndAsync(), copy.Metadata["note"], copy.Headers.ContentEncoding));
         }
 
-        Assert.Equal(["!copy", .. keys], (await sdk.ListObjectsV2Async(new() { BucketName = bucket.Name })).S3Objects.Select(static found => found.Key));
-        Assert.Equal(S3Permission.FULL_CONTROL, Assert.Single((await sdk.GetBucketAclAsync(new() { BucketName = bucket.Name })).Grants).Permission);
-        await sdk.DeleteObjectsAsync(new() { BucketName = bucket.Name, Objects = [.. keys.Append("!copy").Select(static key => new KeyVersion { Key = key })] });
+        Assert.Equal(["!copy", .. keys], (await sdk.ListObjectsV2Async(new() { BucketName = bucket.Name })).S3Objects.Select(
+            static found => found.Key));
+        Assert.Equal(
+            S3Permission.FULL_CONTROL, Assert.Single((await sdk.GetBucketAclAsync(new() { BucketName = bucket.Name })).Grants).Permission);
+        await sdk.DeleteObjectsAsync(
+            new() { BucketName = bucket.Name, Objects = [.. keys.Append("!copy").Select(static key => new KeyVersion { Key = key })] });
         await sdk.DeleteBucketAsync(bucket.Name);
         (await bucket.SendAsync("HEAD ")).Is("404");
     }
@@ -111,21 +119,26 @@ public sealed class ObjectTests(Networks networks)
         byte[] bytes = TestBucket.Bytes(1_700_000);
         await secret.PutAsync("key", bytes, "x-amz-meta-a: kept");
 
-        await secret.PutAsync("shared", [], $"x-amz-copy-source: {secret.Name}/key|x-amz-metadata-directive: REPLACE|x-amz-checksum-algorithm: SHA256");
+        await secret.PutAsync(
+            "shared", [], $"x-amz-copy-source: {secret.Name}/key|x-amz-metadata-directive: REPLACE|x-amz-checksum-algorithm: SHA256");
         await open.PutAsync("key", [], $"x-amz-copy-source: /{secret.Name}/key");
         await secret.PutAsync("back", [], $"x-amz-copy-source: /{open.Name}/key");
 
         Reply shared = await secret.GetAsync("shared", "x-amz-checksum-mode: ENABLED");
         Assert.Equal(Convert.ToBase64String(SHA256.HashData(bytes)), shared.Headers["x-amz-checksum-sha256"]);
         Assert.Equal((await secret.LocateAsync("key")).BlobIds, (await secret.LocateAsync("shared")).BlobIds);
-        Assert.Equal((null, "kept"), (shared.Headers.GetValueOrDefault("x-amz-meta-a"), (await secret.GetAsync("back")).Headers["x-amz-meta-a"]));
-        Assert.Equal((false, true, false), (await ShowsAsync(secret, "key"), await ShowsAsync(open, "key"), await ShowsAsync(secret, "back")));
-        (await open.SendAsync("PUT other", headers: $"x-amz-copy-source: {secret.Name}/key|x-amz-copy-source-if-match: x")).Is("412 PreconditionFailed");
+        Assert.Equal(
+            (null, "kept"), (shared.Headers.GetValueOrDefault("x-amz-meta-a"), (await secret.GetAsync("back")).Headers["x-amz-meta-a"]));
+        Assert.Equal(
+            (false, true, false), (await ShowsAsync(secret, "key"), await ShowsAsync(open, "key"), await ShowsAsync(secret, "back")));
+        (await open.SendAsync("PUT other", headers: $"x-amz-copy-source: {secret.Name}/key|x-amz-copy-source-if-match: x"))
+            .Is("412 PreconditionFailed");
 
         async Task<bool> ShowsAsync(TestBucket bucket, string key)
         {
             await bucket.AssertHoldsAsync(key, bytes);
-            byte[] blob = await bucket.Network.Gateway.GetByteArrayAsync($"/v1/blobs/{(await bucket.SendAsync($"HEAD {key}")).Headers["x-walrus-blob-id"]}");
+            byte[] blob = await bucket.Network.Gateway.GetByteArrayAsync(
+                $"/v1/blobs/{(await bucket.SendAsync($"HEAD {key}")).Headers["x-walrus-blob-id"]}");
             return blob.AsSpan().IndexOf(bytes.AsSpan(0, 16)) >= 0;
         }
     }
@@ -138,7 +151,8 @@ public sealed class ObjectTests(Networks networks)
         await bucket.PutAsync("key", TestBucket.Bytes(150_000));
         using HttpClient http = new();
 
-        Assert.Equal(TestBucket.Bytes(150_000), await http.GetByteArrayAsync(signer.Presign(HttpMethod.Get, $"/{bucket.Name}/key", TimeSpan.FromHours(1))));
+        Assert.Equal(TestBucket.Bytes(150_000), await http.GetByteArrayAsync(
+            signer.Presign(HttpMethod.Get, $"/{bucket.Name}/key", TimeSpan.FromHours(1))));
     }
 
     [Fact]

@@ -33,17 +33,26 @@ public sealed class RefusalTests(Networks networks)
     [InlineData("GET ?list-type=2&continuation-token=*", "", "400 InvalidArgument", "earlier page")]
     [InlineData("GET ?object-lock", "", "404 ObjectLockConfigurationNotFoundError", "object-lock")]
     [InlineData("GET ?policy", "", "404 NoSuchBucketPolicy", "policy")]
-    [InlineData("GET ?versions", "", "501 NotImplemented", "?versions")]
-    [InlineData("PUT ?versioning", "", "501 NotImplemented", "?versioning")]
-    [InlineData("PUT key?tagging", "", "501 NotImplemented", "?tagging")]
+    [InlineData("PUT ?website", "", "501 NotImplemented", "?website")]
     [InlineData("PUT key?renameObject", "", "501 NotImplemented", "?renameObject")]
-    [InlineData("DELETE key?tagging", "", "501 NotImplemented", "?tagging")]
-    [InlineData("DELETE key?versionId=3", "", "501 NotImplemented", "versions")]
-    [InlineData("PUT key", "x-amz-acl: public-read", "501 NotImplemented", "is private")]
-    [InlineData("PUT key", "x-amz-server-side-encryption: aws:kms", "501 NotImplemented", "always encrypted")]
-    [InlineData("PUT key", "x-amz-object-lock-mode: COMPLIANCE", "501 NotImplemented", "object locks")]
+    [InlineData("PUT key", "x-amz-server-side-encryption: aws:kms", "501 NotImplemented", "KMS")]
+    [InlineData("PUT key", "x-amz-server-side-encryption: ROT13", "400 InvalidArgument", "AES256")]
+    [InlineData("PUT key", "x-amz-server-side-encryption-customer-algorithm: AES256", "400 InvalidArgument", "three headers")]
+    [InlineData("PUT key", "x-amz-acl: everyone", "400 InvalidArgument", "public-read")]
+    [InlineData("PUT key", "x-amz-grant-read: id=misspelt", "400 InvalidArgument", "unknown user")]
+    [InlineData("PUT key", "x-amz-tagging: =empty", "400 InvalidTag", "1 to 128")]
+    [InlineData("PUT key", "x-amz-object-lock-mode: COMPLIANCE", "400 InvalidArgument", "together")]
+    [InlineData("PUT key", "x-amz-object-lock-legal-hold: ON", "400 InvalidRequest", "no object lock")]
+    [InlineData("PUT key", "x-amz-expected-bucket-owner: another", "403 AccessDenied", "does not belong")]
+    [InlineData("PUT key?tagging", "", "400 MalformedXML", "Tagging")]
+    [InlineData("PUT ?versioning", "", "400 MalformedXML", "VersioningConfiguration")]
+    [InlineData("PUT ?acl", "", "400 MissingSecurityHeader", "x-amz-acl")]
+    [InlineData("POST ", "", "412 PreconditionFailed", "multipart/form-data")]
+    [InlineData("DELETE key?versionId=3", "", "400 InvalidArgument", "versionId")]
+    [InlineData("DELETE missing", "If-Match: *", "404 NoSuchKey", "missing")]
     [InlineData("POST /_walrus/keys?readonly=true", "", "400 InvalidArgument", "read-only")]
-    public async Task Wrong_input_gets_its_code_and_a_sentence_and_changes_nothing(string line, string headers, string outcome, string words)
+    public async Task Wrong_input_gets_its_code_and_a_sentence_and_changes_nothing(
+        string line, string headers, string outcome, string words)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.PutAsync("key", [1, 2, 3]);
@@ -64,7 +73,8 @@ public sealed class RefusalTests(Networks networks)
         (await bucket.SendAsync($"PUT {new string('é', 512)}x")).Is("400 KeyTooLongError");
         (await bucket.SendAsync("PUT key", headers: $"x-amz-meta-a: {new string('x', 9000)}")).Is("400 MetadataTooLarge");
         (await bucket.SendAsync("POST ?delete", string.Concat(Enumerable.Repeat("<Delete>", 500_000)).ToUtf8())).Is("400 MalformedXML");
-        (await bucket.SendAsync("POST ?delete", "<!DOCTYPE Delete [<!ENTITY a 'a'>]><Delete><Object><Key>&a;</Key></Object></Delete>".ToUtf8())).Is("400 MalformedXML");
+        (await bucket.SendAsync("POST ?delete",
+            "<!DOCTYPE Delete [<!ENTITY a 'a'>]><Delete><Object><Key>&a;</Key></Object></Delete>".ToUtf8())).Is("400 MalformedXML");
         (await bucket.SendAsync("POST ?delete", new byte[9 << 20])).Is("400 MaxMessageLengthExceeded");
     }
 }

@@ -47,7 +47,8 @@ public sealed class SignatureTests(Networks networks)
     public async Task Chunks_must_add_up_but_need_no_trailer(string body, string outcome)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
-        const string Headers = "x-amz-content-sha256: STREAMING-UNSIGNED-PAYLOAD-TRAILER|x-amz-decoded-content-length: 3|x-amz-trailer: x-amz-checksum-crc32";
+        const string Headers =
+            "x-amz-content-sha256: STREAMING-UNSIGNED-PAYLOAD-TRAILER|x-amz-decoded-content-length: 3|x-amz-trailer: x-amz-checksum-crc32";
 
         (await bucket.SendAsync("PUT key", body.ToUtf8(), Headers)).Is(outcome);
 
@@ -69,14 +70,16 @@ public sealed class SignatureTests(Networks networks)
         (await bucket.SendAsync(Link(0, TimeSpan.FromDays(8)))).Is("400 AuthorizationQueryParametersError");
         (await (bucket with { Key = bucket.Key! with { SecretKey = "another" } }).SendAsync("PUT key")).Is("403 SignatureDoesNotMatch");
         (await (bucket with { Key = bucket.Key! with { AccessKey = "another" } }).SendAsync("PUT key")).Is("403 InvalidAccessKeyId");
-        (await (bucket with { Key = null }).SendAsync("PUT key?AWSAccessKeyId=a&Signature=b&Expires=1")).Is("400 InvalidRequest");
+        (await (bucket with { Key = null }).SendAsync("PUT key?AWSAccessKeyId=a&Signature=b&Expires=1")).Is("403 AccessDenied");
         Assert.Empty(await bucket.ListAsync());
         (await bucket.SendAsync(Link(-50, TimeSpan.FromHours(1)))).Is("200");
 
         S3Signer Signer(int minutes) =>
-            new(new Uri(bucket.Network.S3.Url), bucket.Key!.AccessKey, bucket.Key.SecretKey, new FixedTime(DateTimeOffset.UtcNow.AddMinutes(minutes)));
+            new(new Uri(bucket.Network.S3.Url), bucket.Key!.AccessKey, bucket.Key.SecretKey, new FixedTime(
+                DateTimeOffset.UtcNow.AddMinutes(minutes)));
 
-        HttpRequestMessage Link(int minutes, TimeSpan lifetime) => new(HttpMethod.Put, Signer(minutes).Presign(HttpMethod.Put, path, lifetime));
+        HttpRequestMessage Link(int minutes, TimeSpan lifetime) =>
+            new(HttpMethod.Put, Signer(minutes).Presign(HttpMethod.Put, path, lifetime));
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
@@ -86,9 +89,11 @@ public sealed class SignatureTests(Networks networks)
         await root.PutAsync("key", [1]);
         TestBucket reader = await root.WithNewKeyAsync("read-only=true"), narrow = await root.WithNewKeyAsync($"bucket={other.Name}");
         TestBucket stranger = await root.WithNewKeyAsync("user=stranger"), anonymous = root with { Key = null };
-        string[] writes = ["PUT key", "DELETE key", "POST ?delete", "POST key?uploads", "DELETE ", "POST /_walrus/keys", "GET /_walrus/keys", "POST /_walrus/restore",
+        string[] writes = ["PUT key", "DELETE key", "POST ?delete", "POST key?uploads", "DELETE ", "POST /_walrus/keys",
+            "GET /_walrus/keys", "POST /_walrus/restore",
             "GET /_walrus/verify"];
-        string[] reads = ["GET key", "GET missing", "GET ", "GET ?list-type=2", "GET ?uploads", "GET key?walrus", "GET key?attributes", "GET ?acl"];
+        string[] reads =
+            ["GET key", "GET missing", "GET ", "GET ?list-type=2", "GET ?uploads", "GET key?walrus", "GET key?attributes", "GET ?acl"];
 
         foreach (TestBucket caller in new[] { reader, narrow, stranger, anonymous })
         {
@@ -151,7 +156,8 @@ public sealed class SignatureTests(Networks networks)
 
         using HttpRequestMessage request = new S3Signer(server, bucket.Key.AccessKey, bucket.Key.SecretKey, time)
             .CreateRequest(HttpMethod.Put, $"/{bucket.Name}/a+b/../c", new() { ["x-id"] = "PutObject" }, headers, "123456789".ToUtf8());
-        string lines = string.Concat(request.Headers.NonValidated.Concat(request.Content!.Headers.NonValidated).Select(static header => $"{header.Key}: {header.Value}\r\n"));
+        string lines = string.Concat(request.Headers.NonValidated.Concat(request.Content!.Headers.NonValidated).Select(
+            static header => $"{header.Key}: {header.Value}\r\n"));
         return $"PUT {request.RequestUri!.PathAndQuery} HTTP/1.1\r\n{lines}\r\n{WriteBody(request.Headers.NonValidated["Authorization"].ToString()[^64..])}";
 
         string WriteBody(string signature)

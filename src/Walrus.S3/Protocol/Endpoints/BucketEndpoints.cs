@@ -1,21 +1,17 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
-using Walrus.Grains.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>Lists, creates and deletes buckets, and answers for the settings that clients probe.</summary>
-internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Options options, NetworkClock clock)
+/// <summary>Lists, creates and deletes buckets.</summary>
+internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Options options)
 {
-    private const string AllUsers = "http://acs.amazonaws.com/groups/global/AllUsers";
-
-    private static readonly XNamespace Xsi = "http://www.w3.org/2001/XMLSchema-instance";
-
     private string Region => options.Settings.Region;
 
     public async Task ListAsync(S3Request request)
@@ -40,27 +36,26 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Options options
     /// <summary>Creating a bucket again succeeds for its owner, as in Amazon's first region, so that a retry is harmless.</summary>
     public async Task CreateAsync(S3Request request)
     {
-        bool? isPublic = ObjectHeaders.ReadAcl(request);
-        string name = Bucket.RequireValidName(request.BucketName);
+        Bucket bucket = ReadBucket(request);
         ObjectHeaders.RefuseMissingFeatures(request);
         IEnumerable<XElement> settings = request.Document.Length > 0 ? Parse(request.Document, "CreateBucketConfiguration").Elements() : [];
         if (settings.FirstOrDefault(static setting => setting.HasElements) is { } unknown)
             throw S3Exception.NotImplemented($"the bucket setting {unknown.Name.LocalName}");
 
-        Bucket bucket = new(Id: 0, name, request.Caller.Key!.User, isPublic ?? false, clock.Underlying.GetUtcNow());
         await catalog.WriteAsync(
             async db =>
             {
                 // The bucket may have been deleted since the request was authorized.
-                Bucket? existing = await db.FindBucketAsync(name);
-                AccessRules.Authorize(request.Caller, S3Action.CreateBucket, existing);
+                Bucket? existing = await db.FindBucketAsync(bucket.Name);
+                AccessRules.Authorize(new AccessRequest(request.Caller, S3Action.CreateBucket, existing));
+                await BucketSettingEndpoints.RequireUsersAsync(db, bucket.Settings.Acl, bucket.Owner);
                 if (existing is null)
                     await db.InsertBucketAsync(bucket);
                 else
-                    RequireSameBucket(request.Caller, existing, isPublic);
+                    RequireSameBucket(request, existing, bucket);
             },
             request.Aborted);
-        request.Response.Headers.Location = $"/{name}";
+        request.Response.Headers.Location = $"/{bucket.Name}";
     }
 
     public Task HeadAsync(S3Request request)
@@ -75,54 +70,41 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Options options
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    /// <summary>No setting can be changed, so every bucket answers like a new one.</summary>
-    public Task GetSettingAsync(S3Request request, string setting) => setting switch
+    /// <summary>The ACL public-read creates an open bucket. Any other is an ordinary ACL, and the bucket's objects are encrypted.</summary>
+    private static Bucket ReadBucket(S3Request request)
     {
-        "location" => request.AnswerAsync("LocationConstraint", Region == "us-east-1" ? null : Region),
-        "versioning" => request.AnswerAsync("VersioningConfiguration"),
-        "requestPayment" => request.AnswerAsync("RequestPaymentConfiguration", Field("Payer", "BucketOwner")),
-        "acl" => AnswerAclAsync(request),
-        _ => throw new S3Exception(404, setting switch
-        {
-            "object-lock" => "ObjectLockConfigurationNotFoundError",
-            "policy" => "NoSuchBucketPolicy",
-            "cors" => "NoSuchCORSConfiguration",
-            "lifecycle" => "NoSuchLifecycleConfiguration",
-            "tagging" => "NoSuchTagSet",
-            "website" => "NoSuchWebsiteConfiguration",
-            "encryption" => "ServerSideEncryptionConfigurationNotFoundError",
-            _ => throw S3Exception.NotImplemented($"GET ?{setting}"),
-        }, $"The bucket has no {setting} configuration."),
-    };
-
-    /// <summary>The access control list of a bucket, and of every object in it.</summary>
-    public static Task AnswerAclAsync(S3Request request) => request.AnswerAsync(
-        "AccessControlPolicy",
-        User("Owner", request.Bucket.Owner),
-        Element(
-            "AccessControlList",
-            Grant("CanonicalUser", User("Grantee", request.Bucket.Owner), "FULL_CONTROL"),
-            request.Bucket.IsPublic ? Grant("Group", Element("Grantee", Field("URI", AllUsers)), "READ") : null));
-
-    private static void RequireSameBucket(Caller caller, Bucket existing, bool? isPublic)
-    {
-        if (!caller.Reaches(existing))
-            throw new S3Exception(409, "BucketAlreadyExists", $"Another user has a bucket named '{existing.Name}'.");
-        if (isPublic == true && !existing.IsPublic)
-            AccessRules.Authorize(caller, S3Action.ConfigureBucket, existing);
-
-        // A key for one bucket creates nothing, so it does not ask for the default.
-        bool wantsPublic = isPublic ?? (caller.Key!.Bucket is not null && existing.IsPublic);
-        if (wantsPublic != existing.IsPublic)
-        {
-            string access = existing.IsPublic ? "public" : "private";
-            throw new S3Exception(409, "BucketAlreadyOwnedByYou", $"The bucket '{existing.Name}' exists and stays {access}.");
-        }
+        string name = Bucket.RequireValidName(request.BucketName), owner = request.Caller.Key!.User;
+        Grant[]? acl = AclDocument.FromHeaders(request, owner, owner);
+        bool isPublic = request.Header(AclDocument.CannedHeader) == "public-read";
+        Bucket bucket = new(Id: 0, name, owner, isPublic, request.Now);
+        if (acl?.IsOnlyFor(owner) == false)
+            bucket = bucket with { Settings = bucket.Settings with { Acl = acl } };
+        if (request.Header("x-amz-object-ownership") is { Length: > 0 } ownership)
+            bucket = bucket with { Settings = BucketSettingEndpoints.WithOwnership(bucket, ownership) };
+        if (bool.TryParse(request.Header("x-amz-bucket-object-lock-enabled"), out bool locks) && locks)
+            bucket = bucket with { Settings = bucket.Settings with { HasLock = true, Versioning = Versioning.Enabled } };
+        return isPublic ? bucket with { Settings = bucket.Settings with { Acl = null } } : bucket;
     }
 
-    private static XElement Grant(string type, XElement grantee, string permission)
+    /// <summary>Creating a bucket again changes nothing, so it fails if it asks for something that the bucket lacks.</summary>
+    private static void RequireSameBucket(S3Request request, Bucket existing, Bucket wanted)
     {
-        grantee.Add(new XAttribute(XNamespace.Xmlns + "xsi", Xsi), new XAttribute(Xsi + "type", type));
-        return Element("Grant", grantee, Field("Permission", permission));
+        if (!request.Caller.Reaches(existing))
+            throw new S3Exception(409, "BucketAlreadyExists", $"Another user has a bucket named '{existing.Name}'.");
+
+        (BucketSettings has, BucketSettings asks) = (existing.Settings, wanted.Settings);
+        bool opens = asks.IsOpen && !has.IsOpen;
+        bool reconfigures = (asks.HasLock && !has.HasLock) || (asks.Ownership ?? has.Ownership) != has.Ownership
+            || asks.Acl?.SequenceEqual(has.Acl ?? []) == false;
+        if (opens || reconfigures)
+            AccessRules.Authorize(request.Ask(S3Action.PutBucketAcl) with { Bucket = existing });
+
+        // A key for one bucket creates nothing, so it does not ask for the default.
+        bool asksForPrivate = !asks.IsOpen && (request.Caller.Key!.Bucket is null || request.Header(AclDocument.CannedHeader) is not null);
+        if (opens || reconfigures || (asksForPrivate && has.IsOpen))
+        {
+            string state = reconfigures ? "as it is" : has.IsOpen ? "public" : "private";
+            throw new S3Exception(409, "BucketAlreadyOwnedByYou", $"The bucket '{existing.Name}' exists and stays {state}.");
+        }
     }
 }

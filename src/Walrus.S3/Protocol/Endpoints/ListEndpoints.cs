@@ -10,7 +10,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>ListObjects in both versions, and ListMultipartUploads.</summary>
+/// <summary>The listings of objects, of versions and of multipart uploads.</summary>
 internal sealed class ListEndpoints(CatalogDatabase catalog)
 {
     public async Task ListObjectsAsync(S3Request request)
@@ -18,7 +18,9 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
         Page page = new(request, "max-keys");
         bool isV2 = request.Number("list-type", 1, 2) == 2;
         string? marker = request.Parameter(isV2 ? "start-after" : "marker"), token = isV2 ? request.Parameter("continuation-token") : null;
-        byte[] start = isV2 ? KeyRange.Max(KeyRange.After(marker ?? "", isPrefix: false), ParseToken(token)) : page.Range.After(marker ?? "");
+        byte[] start = isV2
+            ? KeyRange.Max(KeyRange.After(marker ?? "", isPrefix: false), ParseToken(token))
+            : page.Range.After(marker ?? "");
 
         List<ObjectSummary> rows = await catalog.QueryAsync(db => page.Range.ListObjectsAsync(db, start, page.Size + 1));
         string? last = page.Cut(rows)?.Key, lastPrefix = last is null ? null : page.Range.CommonPrefixOf(last);
@@ -34,10 +36,42 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
             Field("IsTruncated", last is not null), page.Describe(rows, static row => row.Key, Describe));
 
         XElement Describe(ObjectSummary row) => Element(
-            "Contents",
-            page.Name("Key", row.Key), Field("LastModified", row.Modified), Field("ETag", row.ETag),
-            Field("ChecksumAlgorithm", row.Algorithm.Name), Field("ChecksumType", row.ChecksumType), Field("Size", row.Size),
-            showsOwner ? User("Owner", request.Bucket.Owner) : null, Field("StorageClass", "STANDARD"));
+            "Contents", page.Name("Key", row.Key), Field("LastModified", row.ModifiedSecond), DescribeContent(row),
+            showsOwner ? OwnerOf(row, request) : null);
+    }
+
+    public async Task ListVersionsAsync(S3Request request)
+    {
+        Page page = new(request, "max-keys");
+        (string key, string? version) =
+            (request.Parameter("key-marker") ?? "", S3Request.ParseVersion(request.Parameter("version-id-marker")));
+        if (key.Length == 0 && version is not null)
+            throw S3Exception.InvalidArgument("A version-id-marker needs a key-marker.");
+
+        List<ObjectSummary> rows = await catalog.ReadAsync(
+            async db => await page.Range.ListVersionsAsync(db, await FindStartAsync(db), page.Size + 1));
+        ObjectSummary? last = page.Cut(rows);
+        string? lastPrefix = last is null ? null : page.Range.CommonPrefixOf(last.Key);
+        await request.AnswerAsync(
+            "ListVersionsResult",
+            Field("Name", request.BucketName), page.Name("KeyMarker", key), Field("VersionIdMarker", version ?? ""),
+            page.Name("NextKeyMarker", lastPrefix ?? last?.Key),
+            Field("NextVersionIdMarker", last is null || lastPrefix is not null ? null : NameOf(last)),
+            Field("MaxKeys", page.Size), Field("IsTruncated", last is not null), page.Describe(rows, static row => row.Key, Describe));
+
+        // The name "null" does not say where its version was. If that is gone, its key starts again.
+        async Task<VersionPosition> FindStartAsync(SqlSession db) => version is null
+            ? new VersionPosition(page.Range.After(key))
+            : new VersionPosition(
+                key.ToUtf8(),
+                ObjectTable.RowOf(version) ?? (await db.FindVersionAsync(request.Bucket, key, version))?.Summary.Id ?? long.MaxValue);
+
+        XElement Describe(ObjectSummary row) => Element(
+            row.IsMarker ? "DeleteMarker" : "Version",
+            page.Name("Key", row.Key), Field("VersionId", NameOf(row)), Field("IsLatest", row.Superseded is null),
+            Field("LastModified", row.ModifiedSecond), row.IsMarker ? null : DescribeContent(row), OwnerOf(row, request));
+
+        static string NameOf(ObjectSummary row) => row.Version ?? ObjectTable.NullVersion;
     }
 
     public async Task ListUploadsAsync(S3Request request)
@@ -56,6 +90,15 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
                 "Upload", page.Name("Key", row.Key), MultipartEndpoints.Describe(row, request.Bucket), Field("Initiated", row.Created))));
     }
 
+    private static XElement?[] DescribeContent(ObjectSummary row) =>
+    [
+        Field("ETag", row.ETag), Field("ChecksumAlgorithm", row.Algorithm.Name), Field("ChecksumType", row.ChecksumType),
+        Field("Size", row.Size), Field("StorageClass", row.Attributes.StorageClass ?? NewObject.Standard),
+    ];
+
+    private static XElement OwnerOf(ObjectSummary row, S3Request request) =>
+        User("Owner", (request.Bucket.HasAcls ? row.Attributes.Owner : null) ?? request.Bucket.Owner);
+
     /// <summary>A token is "1" and the last key, or "2" and the last common prefix, in base64url.</summary>
     private static string? CreateToken(string? key, string? prefix) =>
         key is null ? null : Base64Url.EncodeToString((prefix is null ? $"1{key}" : $"2{prefix}").ToUtf8());
@@ -72,7 +115,7 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
                 : throw S3Exception.InvalidValue("continuation-token", token, "the NextContinuationToken of an earlier page");
     }
 
-    /// <summary>The parameters and elements that all three listings share.</summary>
+    /// <summary>The parameters and elements that all listings share.</summary>
     private sealed class Page
     {
         private readonly string _prefix;

@@ -37,7 +37,10 @@ internal sealed class ManagementEndpoints(
             from bucket in all.Where(request.Caller.Reaches)
             let used = usage.GetValueOrDefault(bucket.Id) ?? new BucketUsage()
             let cost = account.CostPerEpoch(used.Units)
-            select new S3BucketBody(bucket.Name, bucket.Owner, bucket.IsPublic, bucket.Created, used.Blobs, cost, used.PendingFiles);
+            let quota = bucket.Settings.Quota
+            select new S3BucketBody(
+                bucket.Name, bucket.Owner, AccessRules.IsPublic(bucket), bucket.Created, used.Blobs, cost, used.PendingFiles,
+                quota, quota is null ? null : bucket.Used);
         long units = BucketUsage.Sum(usage.Values).Units;
         S3StatusBody status = new(
             request.Caller.Key!, account.Address.ToString(), account.Balance, account.CostPerEpoch(units), account.EpochsCovered(units),
@@ -62,7 +65,7 @@ internal sealed class ManagementEndpoints(
 
         string? bucket = request.Parameter("bucket") is { } name ? Bucket.RequireValidName(name) : null;
         string? owner = bucket is null ? null : (await catalog.QueryAsync(db => db.FindBucketAsync(bucket)))?.Owner;
-        string user = request.Parameter("user") ?? owner ?? AccessKeys.RootUser;
+        string user = request.Parameter("user") ?? owner ?? S3Options.RootUser;
         if (user.Length is 0 or > 128 || user.Visible() != user || user.Trim() != user)
             throw S3Exception.InvalidValue("user", user, "1 to 128 visible characters");
         if ((owner ?? user) != user)
@@ -76,8 +79,23 @@ internal sealed class ManagementEndpoints(
     public async Task DeleteKeyAsync(S3Request request, string id)
     {
         if (id == keys.Root.AccessKey)
-            throw S3Exception.InvalidRequest("The root key cannot be deleted. Replace it with Walrus__S3AccessKey and Walrus__S3SecretKey.");
+            throw S3Exception.InvalidRequest(
+                "The root key cannot be deleted. Replace it with Walrus__S3AccessKey and Walrus__S3SecretKey.");
         await catalog.WriteAsync(db => db.DeleteKeyAsync(id), request.Aborted);
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    /// <summary>A quota of 0 is none.</summary>
+    public async Task SetQuotaAsync(S3Request request, string name)
+    {
+        long bytes = request.Number("bytes", max: long.MaxValue) ?? throw S3Exception.InvalidArgument("The query has no bytes.");
+        await catalog.WriteAsync(
+            async db =>
+            {
+                Bucket bucket = await db.GetBucketAsync(name);
+                await db.SaveSettingsAsync(bucket, bucket.Settings with { Quota = bytes == 0 ? null : bytes });
+            },
+            request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 

@@ -4,6 +4,7 @@ using Microsoft.Net.Http.Headers;
 using Walrus.Client.Reading;
 using Walrus.Client.S3;
 using Walrus.Grains.Time;
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -12,7 +13,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Multipart uploads. Each part is stored when it arrives, at any gateway; completing only moves rows.</summary>
-internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver receiver, NetworkClock clock)
+internal sealed class MultipartEndpoints(S3Options options, CatalogDatabase catalog, PartReceiver receiver, NetworkClock clock)
 {
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
@@ -30,8 +31,16 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
         };
 
         string token = Guid.CreateVersion7(Now).ToString("N");
-        MultipartUpload upload = new(Id: 0, request.Key, token, Now, algorithm, isComposite, ObjectHeaders.Read(request));
-        await catalog.WriteAsync(db => db.InsertUploadAsync(request.Bucket, upload), request.Aborted);
+        MultipartUpload upload = new(Id: 0, request.Key, token, Now, algorithm, isComposite, NewObject.Read(request));
+        ObjectAttributes attributes = upload.Metadata.Attributes;
+        await catalog.WriteAsync(
+            async db =>
+            {
+                await BucketSettingEndpoints.RequireUsersAsync(db, attributes.Acl, request.Bucket.Owner, attributes.Owner);
+                await db.InsertUploadAsync(request.Bucket, upload);
+            },
+            request.Aborted);
+        EncryptionHeaders.Write(request, attributes);
         request.Response.Headers["x-amz-checksum-algorithm"] = algorithm?.Name;
         request.Response.Headers["x-amz-checksum-type"] = upload.ChecksumType;
         await request.AnswerAsync(
@@ -41,7 +50,10 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
     public async Task PutPartAsync(S3Request request)
     {
         (MultipartUpload upload, int number) = await StartPartAsync(request);
-        Part part = await CommitPartAsync(request, number, await receiver.ReceiveAsync(request, upload.Algorithm ?? ChecksumAlgorithm.Default));
+        request.Bucket.RequireRoomFor(request.Body.Length ?? 0);
+        ChecksumAlgorithm wanted = upload.Algorithm ?? ChecksumAlgorithm.Default;
+        NewPart received = await receiver.ReceiveAsync(request, upload.Metadata.Attributes, wanted, lengths: (0, long.MaxValue));
+        Part part = await CommitPartAsync(request, number, received);
         request.Response.Headers.ETag = part.ETag;
         foreach (ChecksumAlgorithm algorithm in new[] { upload.Algorithm, request.Body.Algorithm }.OfType<ChecksumAlgorithm>())
             request.Response.Headers[algorithm.Header] = Convert.ToBase64String(part.Checksums[algorithm]);
@@ -52,8 +64,9 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
         (MultipartUpload upload, int number) = await StartPartAsync(request);
         CopySource source = await receiver.FindSourceAsync(request);
         ByteRange range = ReadSourceRange(request, source.Object.Summary.Size);
-        NewPart copy = await receiver.CopyAsync(request, source, range, upload.Algorithm ?? ChecksumAlgorithm.Default);
-        Part part = await CommitPartAsync(request, number, copy);
+        Task<NewPart> copying = receiver.CopyAsync(
+            request, source, range, upload.Metadata.Attributes, upload.Algorithm ?? ChecksumAlgorithm.Default);
+        Part part = await CommitPartAsync(request, number, await request.KeepAliveAsync(copying, clock.Underlying));
         await request.AnswerAsync("CopyPartResult", Field("LastModified", Now), Field("ETag", part.ETag), ChecksumOf(upload, part));
     }
 
@@ -78,12 +91,13 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
 
     public async Task CompleteAsync(S3Request request)
     {
+        AuthorizeUpload(request);
         PartList list = new(Parse(await request.Body.ReadDocumentAsync(checksumCoversBody: false), "CompleteMultipartUpload"));
         ObjectSummary stored = await catalog.WriteAsync(db => CompleteAsync(db, request, list), request.Aborted);
-        string scheme = request.Header("X-Forwarded-Proto") == "https" || request.Http.Request.IsHttps ? "https" : "http";
+        NewObject.Describe(request, stored, options.Settings.Day);
         await request.AnswerAsync(
             "CompleteMultipartUploadResult",
-            Field("Location", $"{scheme}://{request.Header("Host")}{SignatureV4.EncodePath(request.Path)}"),
+            Field("Location", request.Origin + SignatureV4.EncodePath(request.Path)),
             Field("Bucket", request.BucketName), Field("Key", request.Key), Field("ETag", stored.ETag),
             Field(stored.Algorithm.Element, stored.Checksum), Field("ChecksumType", stored.ChecksumType));
     }
@@ -95,11 +109,24 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
     }
 
     /// <summary>The fields that ListParts and ListMultipartUploads share.</summary>
-    public static XElement?[] Describe(MultipartUpload upload, Bucket bucket) =>
-    [
-        Field("UploadId", upload.Token), User("Initiator", bucket.Owner), User("Owner", bucket.Owner), Field("StorageClass", "STANDARD"),
-        Field("ChecksumAlgorithm", upload.Algorithm?.Name), Field("ChecksumType", upload.ChecksumType),
-    ];
+    public static XElement?[] Describe(MultipartUpload upload, Bucket bucket)
+    {
+        ObjectAttributes attributes = upload.Metadata.Attributes;
+        return
+        [
+            Field("UploadId", upload.Token), User("Initiator", attributes.Owner ?? bucket.Owner),
+            User("Owner", attributes.Owner ?? bucket.Owner),
+            Field("StorageClass", attributes.StorageClass ?? NewObject.Standard), Field("ChecksumAlgorithm", upload.Algorithm?.Name),
+            Field("ChecksumType", upload.ChecksumType),
+        ];
+    }
+
+    /// <summary>
+    /// The headers that set up the object were judged when its upload was created, and clients do not repeat them. A policy that
+    /// demands one, such as that for encryption, must not refuse the parts.
+    /// </summary>
+    private static void AuthorizeUpload(S3Request request) =>
+        AccessRules.Authorize(request.Ask(S3Action.PutObject) with { ContinuesUpload = true });
 
     private static Task<MultipartUpload> GetUploadAsync(SqlSession db, S3Request request) =>
         db.GetUploadAsync(request.Bucket, request.Key, request.Query["uploadId"]);
@@ -107,7 +134,8 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
     private async Task<ObjectSummary> CompleteAsync(SqlSession db, S3Request request, PartList list)
     {
         // A client whose answer was lost repeats the request.
-        StoredObject? current = await db.FindObjectAsync(request.Bucket, request.Key);
+        KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
+        StoredObject? current = state.Current;
         if (current?.Upload == request.Query["uploadId"] && list.Select(current.Parts).Count == current.Parts.Count)
             return current.Summary;
 
@@ -116,14 +144,17 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
         StoredObject assembled = list.Assemble(request, upload, uploaded.Select(static entry => entry.Part), Now);
         Conditions.RequireForWrite(request, current?.Summary);
         await db.DeleteUploadAsync(upload.Id, kept: assembled.Parts);
-        return await db.PutObjectAsync(request.Bucket, assembled, current);
+        return await db.PutObjectAsync(state, assembled);
     }
 
     private async Task<(MultipartUpload, int)> StartPartAsync(S3Request request)
     {
         ObjectHeaders.RefuseMissingFeatures(request);
         long number = request.Number("partNumber", 1, Part.MaxNumber) ?? throw S3Exception.InvalidArgument("The query has no partNumber.");
-        return (await catalog.QueryAsync(db => GetUploadAsync(db, request)), (int)number);
+        AuthorizeUpload(request);
+        MultipartUpload upload = await catalog.QueryAsync(db => GetUploadAsync(db, request));
+        EncryptionHeaders.Write(request, upload.Metadata.Attributes);
+        return (upload, (int)number);
     }
 
     private Task<Part> CommitPartAsync(S3Request request, int number, NewPart received) => catalog.WriteAsync(
@@ -131,6 +162,8 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
         {
             MultipartUpload upload = await GetUploadAsync(db, request);
             Part part = await received.AddAsync(db, request.Bucket, number);
+            if (request.Bucket.Settings.Quota is not null)
+                (await db.RequireBucketAsync(request.Bucket)).RequireRoomFor(part.Size);
             await db.PutPartAsync(upload.Id, part, Now);
             return part;
         },
@@ -145,7 +178,9 @@ internal sealed class MultipartEndpoints(CatalogDatabase catalog, PartReceiver r
         if (request.Header(Header) is not { } text)
             return new ByteRange(0, size);
 
-        RangeItemHeaderValue[] ranges = RangeHeaderValue.TryParse(text, out RangeHeaderValue? all) && all.Unit == "bytes" ? [.. all.Ranges] : [];
+        RangeItemHeaderValue[] ranges = RangeHeaderValue.TryParse(text, out RangeHeaderValue? all) && all.Unit == "bytes"
+            ? [.. all.Ranges]
+            : [];
         return ranges is [{ From: { } first, To: { } last }] && last < size
             ? new ByteRange(first, last - first + 1)
             : throw S3Exception.InvalidValue(Header, text, $"bytes=first-last within the source's {size} bytes");

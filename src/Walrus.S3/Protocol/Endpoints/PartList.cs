@@ -17,7 +17,8 @@ internal sealed class PartList(XElement list)
         long size = parts.Sum(static part => part.Size);
         if (request.HeaderNumber("x-amz-mp-object-size") is { } announced && announced != size)
             throw S3Exception.InvalidRequest($"The parts have {size} bytes, but x-amz-mp-object-size says {announced}.");
-        if (request.Header("x-amz-checksum-type") is { } type && !type.Equals(upload.ChecksumType ?? type, StringComparison.OrdinalIgnoreCase))
+        if (request.Header("x-amz-checksum-type") is { } type
+            && !type.Equals(upload.ChecksumType ?? type, StringComparison.OrdinalIgnoreCase))
             throw S3Exception.InvalidRequest($"The upload was created with the checksum type {upload.ChecksumType}, not {type}.");
 
         ChecksumAlgorithm? sent = request.FindChecksumHeader();
@@ -32,7 +33,8 @@ internal sealed class PartList(XElement list)
 
         string etag = $"\"{Convert.ToHexStringLower(HashOfHashes(ChecksumAlgorithm.Md5))}-{parts.Count}\"";
         string text = Convert.ToBase64String(checksum) + (upload.IsComposite ? $"-{parts.Count}" : "");
-        return new StoredObject(new ObjectSummary(upload.Key, now, size, etag, algorithm, text), upload.Headers, parts, upload.Token);
+        ObjectSummary summary = new(upload.Key, now, size, etag, algorithm, text) { Attributes = upload.Metadata.Attributes };
+        return new StoredObject(summary, upload.Metadata.Headers, parts, upload.Token);
 
         byte[] HashOfHashes(ChecksumAlgorithm hash) => hash.Hash(parts.Select(part => part.Checksums[hash]));
     }

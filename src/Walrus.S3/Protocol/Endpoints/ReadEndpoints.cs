@@ -6,16 +6,18 @@ using Microsoft.Net.Http.Headers;
 using Walrus.Client.Reading;
 using Walrus.Client.S3;
 using Walrus.Core.Quilts;
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>GetObject, HeadObject, and the other questions about one object.</summary>
-internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reader)
+internal sealed class ReadEndpoints(S3Options options, CatalogDatabase catalog, ContentReader reader)
 {
     private const int FlushBytes = 256 << 10;
 
@@ -24,6 +26,9 @@ internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reade
     public async Task GetAsync(S3Request request)
     {
         ObjectHeaders.RefuseMissingFeatures(request);
+        if (request.Header(EncryptionHeaders.Own) is not null)
+            throw S3Exception.InvalidArgument($"{EncryptionHeaders.Own} is a header of stores. A read decrypts by itself.");
+
         bool hasBody = HttpMethods.IsGet(request.Http.Request.Method);
 
         List<(Segment Segment, Extent Extent)> content = await SelectContentAsync(request, hasBody ? int.MaxValue : 1);
@@ -39,7 +44,8 @@ internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reade
             return;
 
         // Kestrel does not flush the end of an answer whose length is known.
-        await reader.CopyToAsync(content, bytes => SendAsync(request, bytes), request.Aborted);
+        await reader.CopyToAsync(
+            PartReceiver.Unwrap(content, EncryptionHeaders.ReadCustomerKey(request)), bytes => SendAsync(request, bytes), request.Aborted);
         await request.Response.BodyWriter.FlushAsync(request.Aborted);
     }
 
@@ -52,6 +58,8 @@ internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reade
 
         StoredObject found = Find(request);
         ObjectSummary summary = found.Summary;
+        EncryptionHeaders.RequireCustomerKey(request, summary.Attributes);
+        request.WriteVersion(summary);
         if (!SetValidators(request, summary))
             return;
 
@@ -61,36 +69,31 @@ internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reade
             Field("ETag", summary.ETag.Trim('"')),
             Element("Checksum", checksum, Field("ChecksumType", summary.ChecksumType)),
             summary.IsMultipart ? DescribeParts(request, found) : null,
-            Field("StorageClass", "STANDARD"),
+            Field("StorageClass", summary.Attributes.StorageClass ?? NewObject.Standard),
             Field("ObjectSize", summary.Size),
         ];
         await request.AnswerAsync("GetObjectAttributesResponse", all.Where(attribute => wanted.Contains(attribute?.Name.LocalName)));
     }
 
-    public static Task GetAclAsync(S3Request request)
-    {
-        Find(request);
-        return BucketEndpoints.AnswerAclAsync(request);
-    }
-
-    /// <summary>Objects have no tags, but aws-cli asks before it copies a large one.</summary>
-    public static Task GetTagsAsync(S3Request request)
-    {
-        Find(request);
-        return request.AnswerAsync("Tagging", Element("TagSet"));
-    }
-
     public async Task GetPlacementAsync(S3Request request)
     {
         List<(Segment Segment, Extent Extent)> content = await catalog.ReadAsync(
-            async db => await db.LocateAsync([.. (await db.GetObjectAsync(request.Bucket, request.Key)).Segments]));
+            async db => await db.LocateAsync([.. (await FindAgainAsync(db, request)).Segments]));
         BlobLocation[] stored = [.. content.Select(static piece => piece.Extent.Location).OfType<BlobLocation>()];
         string[] blobs = [.. stored.Select(static location => location.Blob.ToString()).Distinct()];
         S3PlacementBody placement = new(blobs, stored.Min(static location => (long?)location.EndEpoch), stored.Length < content.Count);
         await request.Response.WriteAsJsonAsync(placement, S3Json.Default.S3PlacementBody);
     }
 
-    private static StoredObject Find(S3Request request) => request.Found.Object ?? throw S3Exception.NoSuchKey(request.Key);
+    private static StoredObject Find(S3Request request) => request.RequireObject(request.Found.Object);
+
+    /// <summary>The object may have been replaced by one that the caller may not read.</summary>
+    private static async Task<StoredObject> FindAgainAsync(SqlSession db, S3Request request)
+    {
+        StoredObject? found = await db.FindVersionAsync(request.Bucket, request.Key, request.Version);
+        RequestAccess.AuthorizeOn(request.Ask(S3Action.GetObject), request.Version, found);
+        return request.RequireObject(found);
+    }
 
     /// <summary>Sets status and headers, and finds the first segments of the bytes to send. Most objects need no further query.</summary>
     private async Task<List<(Segment, Extent)>> SelectContentAsync(S3Request request, int maxSegments)
@@ -101,9 +104,10 @@ internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reade
             return [.. Select(found).Select(segment => (segment, first!))];
 
         // One transaction finds the object and its bytes, so an overwrite cannot come between them.
-        return await catalog.ReadAsync(async db => await db.LocateAsync(Select(await db.GetObjectAsync(request.Bucket, request.Key))));
+        return await catalog.ReadAsync(async db => await db.LocateAsync(Select(await FindAgainAsync(db, request))));
 
-        List<Segment> Select(StoredObject stored) => Announce(request, stored) is { } range ? [.. stored.Slice(range).Take(maxSegments)] : [];
+        List<Segment> Select(StoredObject stored) =>
+            Announce(request, stored) is { } range ? [.. stored.Slice(range).Take(maxSegments)] : [];
     }
 
     /// <summary>The first bytes start the answer. Later frames go several at a time: each flush wakes the socket's thread.</summary>
@@ -117,10 +121,13 @@ internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reade
     }
 
     /// <summary>Sets status and headers. Returns the bytes to send; null for "not modified".</summary>
-    private static ByteRange? Announce(S3Request request, StoredObject found)
+    private ByteRange? Announce(S3Request request, StoredObject found)
     {
         (ObjectSummary summary, IHeaderDictionary headers) = (found.Summary, request.Response.Headers);
+        EncryptionHeaders.RequireCustomerKey(request, summary.Attributes);
         ObjectHeaders.Write(request, found.Headers);
+        NewObject.Describe(request, summary, options.Settings.Day);
+        DescribeAttributes(request, summary);
         if (!SetValidators(request, summary))
             return null;
 
@@ -149,10 +156,26 @@ internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reade
         return range;
     }
 
+    /// <summary>The right to read an object does not include its tags and locks.</summary>
+    private static void DescribeAttributes(S3Request request, ObjectSummary summary)
+    {
+        ObjectAttributes stored = summary.Attributes;
+        request.Response.Headers[NewObject.StorageClassHeader] = stored.StorageClass;
+        if (stored.Tags is { } tags && May(S3Action.GetObjectTagging))
+            request.Response.Headers["x-amz-tagging-count"] = $"{tags.Length}";
+        LockDocument.WriteHeaders(
+            request.Response.Headers,
+            stored.Retention is not null && May(S3Action.GetObjectRetention) ? stored.Retention : null,
+            stored.LegalHold is not null && May(S3Action.GetObjectLegalHold) ? stored.LegalHold : null);
+
+        bool May(S3Action action) => AccessRules.Allows(request.Ask(action, summary));
+    }
+
     /// <summary>Returns false if the answer is 304.</summary>
     private static bool SetValidators(S3Request request, ObjectSummary summary)
     {
-        (request.Response.Headers.ETag, request.Response.Headers.LastModified) = (summary.ETag, HeaderUtilities.FormatDate(summary.Modified));
+        (request.Response.Headers.ETag, request.Response.Headers.LastModified) =
+            (summary.ETag, HeaderUtilities.FormatDate(summary.Modified));
         if (Conditions.IsModified(request, summary))
             return true;
         request.Response.StatusCode = StatusCodes.Status304NotModified;
@@ -185,7 +208,7 @@ internal sealed class ReadEndpoints(CatalogDatabase catalog, ContentReader reade
             return new ByteRange(first, last - first + 1);
         throw new S3Exception(416, "InvalidRange", $"The range {range} lies outside the object's {size} bytes.")
         {
-            Header = ("Content-Range", $"bytes */{size}"),
+            Headers = [("Content-Range", $"bytes */{size}")],
         };
     }
 

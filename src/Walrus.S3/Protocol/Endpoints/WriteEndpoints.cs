@@ -1,6 +1,4 @@
-using System.Text;
 using System.Xml.Linq;
-using Microsoft.AspNetCore.Http;
 using Walrus.Client.Reading;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
@@ -11,138 +9,116 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>
-/// Stores, copies and deletes objects. The bytes are durable first; then one transaction checks the conditions and changes the name.
+/// Stores and copies objects. The bytes are durable first; then one transaction checks the conditions and changes the name.
 /// </summary>
-internal sealed class WriteEndpoints(CatalogDatabase catalog, PartReceiver parts, NetworkClock clock)
+internal sealed class WriteEndpoints(S3Options options, CatalogDatabase catalog, PartReceiver parts, NetworkClock clock)
 {
+    private const string MetadataDirective = "x-amz-metadata-directive", TaggingDirective = "x-amz-tagging-directive";
+
     // The machine's clock, because clients compare it with the times of their files.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
-    public async Task PutAsync(S3Request request)
+    public Task PutAsync(S3Request request) => request.Parameter("partNumber") is null
+        ? StoreAsync(request, (0, long.MaxValue))
+        : throw S3Exception.InvalidArgument("A partNumber needs an uploadId.");
+
+    /// <summary>Stores the request's body, which must have one of these lengths.</summary>
+    public async Task<ObjectSummary> StoreAsync(S3Request request, (long Min, long Max) lengths)
     {
-        if (request.Parameter("partNumber") is not null)
-            throw S3Exception.InvalidArgument("A partNumber needs an uploadId.");
-
-        Dictionary<string, string> headers = ObjectHeaders.Read(request);
+        ObjectMetadata metadata = NewObject.Read(request);
         ChecksumAlgorithm algorithm = request.Body.Algorithm ?? ChecksumAlgorithm.Default;
-        ObjectSummary stored = await CommitAsync(request, await parts.ReceiveAsync(request, algorithm), algorithm, headers);
+        RequireReplaceable(request, request.Bucket, request.Found.Object, request.Body.Length ?? 0);
+        NewPart part = await parts.ReceiveAsync(request, metadata.Attributes, algorithm, lengths);
+        ObjectSummary stored = await CommitAsync(request, part, algorithm, metadata);
 
+        NewObject.Describe(request, stored, options.Settings.Day);
         request.Response.Headers.ETag = stored.ETag;
         request.Response.Headers[algorithm.Header] = stored.Checksum;
         request.Response.Headers["x-amz-checksum-type"] = stored.ChecksumType;
+        return stored;
     }
 
     public async Task CopyAsync(S3Request request)
     {
-        const string Directive = "x-amz-metadata-directive";
-        Dictionary<string, string> sent = ObjectHeaders.Read(request);
+        ObjectMetadata sent = NewObject.Read(request);
         ChecksumAlgorithm? wanted = ChecksumAlgorithm.Parse(request.Header("x-amz-checksum-algorithm"));
         CopySource source = await parts.FindSourceAsync(request);
         ObjectSummary original = source.Object.Summary;
-        bool isSelf = source.Bucket.Id == request.Bucket.Id && original.Key == request.Key;
-        Dictionary<string, string> headers = request.Header(Directive)?.ToUpperInvariant() switch
-        {
-            "REPLACE" => sent,
-            not (null or "COPY") => throw S3Exception.InvalidValue(Directive, request.Header(Directive), "COPY or REPLACE"),
-            _ when isSelf && wanted is null && request.Header("x-amz-storage-class") is null => throw S3Exception.InvalidRequest(
-                $"Copying an object onto itself changes nothing. To change its metadata, send {Directive}: REPLACE."),
-            _ => source.Object.Headers,
-        };
+        ObjectMetadata metadata = new(
+            Replaces(request, MetadataDirective) ? sent.Headers : source.Object.Headers,
+            Replaces(request, TaggingDirective) ? sent.Attributes : sent.Attributes with { Tags = source.Tags });
+        if (source.Bucket.Id == request.Bucket.Id && original.Key == request.Key && source.Version is null && !ChangesSomething(request))
+            throw S3Exception.InvalidRequest(
+                $"Copying an object onto itself changes nothing. To change its metadata, send {MetadataDirective}: REPLACE.");
 
+        RequireReplaceable(request, request.Bucket, request.Found.Object, original.Size);
         ChecksumAlgorithm algorithm = wanted ?? original.Algorithm;
-        ByteRange all = new(0, original.Size);
-        ObjectSummary stored = source.Bucket.IsPublic == request.Bucket.IsPublic && algorithm == original.Algorithm
-            ? await ShareAsync(request, source.Object, headers)
-            : await CommitAsync(request, await parts.CopyAsync(request, source, all, algorithm), algorithm, headers);
-        await request.AnswerAsync(
-            "CopyObjectResult",
-            Field("LastModified", stored.Modified), Field("ETag", stored.ETag), Field(algorithm.Element, stored.Checksum),
-            Field("ChecksumType", stored.ChecksumType));
+        Task<ObjectSummary> copying = source.CanShareWith(request, metadata.Attributes) && algorithm == original.Algorithm
+            ? ShareAsync(request, source.Object, metadata)
+            : StoreCopyAsync();
+        ObjectSummary stored = await request.KeepAliveAsync(copying, clock.Underlying);
+        if (!request.Response.HasStarted)
+            NewObject.Describe(request, stored, options.Settings.Day);
+        XElement?[] checksum = [Field(algorithm.Element, stored.Checksum), Field("ChecksumType", stored.ChecksumType)];
+        await request.AnswerAsync("CopyObjectResult", Field("LastModified", stored.ModifiedSecond), Field("ETag", stored.ETag), checksum);
+
+        async Task<ObjectSummary> StoreCopyAsync() => await CommitAsync(
+            request, await parts.CopyAsync(request, source, new ByteRange(0, original.Size), metadata.Attributes, algorithm), algorithm,
+            metadata);
     }
 
-    public async Task DeleteAsync(S3Request request)
+    /// <summary>Checks conditions and quota: before the body, so that nothing is stored in vain, and again at the commit.</summary>
+    private static void RequireReplaceable(S3Request request, Bucket bucket, StoredObject? latest, long size)
     {
-        ObjectHeaders.RefuseMissingFeatures(request);
-        string? etag = request.Header("If-Match");
-        await catalog.WriteAsync(db => DeleteAsync(db, request.Bucket, request.Key, etag), request.Aborted);
-        request.Response.StatusCode = StatusCodes.Status204NoContent;
+        ObjectSummary? current = latest is { Summary.IsMarker: false } ? latest.Summary : null;
+        Conditions.RequireForWrite(request, current);
+        bool freesCurrent = current is { Version: null } && bucket.Settings.Versioning != Versioning.Enabled;
+        bucket.RequireRoomFor(size - (freesCurrent ? current!.Size : 0));
     }
 
-    public async Task DeleteManyAsync(S3Request request)
+    private static bool Replaces(S3Request request, string directive) => request.Header(directive)?.ToUpperInvariant() switch
     {
-        XElement document = Parse(request.Document, "Delete");
-        XElement[] entries = [.. document.Children("Object")];
-        if (entries.Length is 0 or > S3Request.MaxPageSize || !entries.All(static entry => IsKey(entry.Text("Key"))))
-            throw S3Exception.MalformedXml($"A request deletes 1 to {S3Request.MaxPageSize} objects, and each needs a Key of valid Unicode.");
+        "REPLACE" => true,
+        null or "COPY" => false,
+        _ => throw S3Exception.InvalidValue(directive, request.Header(directive), "COPY or REPLACE"),
+    };
 
-        List<XElement> results = [];
-        await catalog.WriteAsync(
-            async db =>
-            {
-                foreach (XElement entry in entries)
-                    results.Add(await DeleteEntryAsync(db, request.Bucket, entry));
-            },
-            request.Aborted);
-        bool isQuiet = bool.TryParse(document.Text("Quiet"), out bool quiet) && quiet;
-        await request.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result.Name.LocalName == "Error"));
-
-        // Half of a surrogate pair would be encoded as the replacement character, which is another key.
-        static bool IsKey(string? key) => key is { Length: > 0 } && Encoding.UTF8.GetString(key.ToUtf8()) == key;
-    }
-
-    /// <summary>The key's present object, if the request's conditions allow it to be replaced.</summary>
-    public static async Task<StoredObject?> FindReplacedAsync(SqlSession db, S3Request request)
+    private static bool ChangesSomething(S3Request request)
     {
-        StoredObject? current = await db.FindObjectAsync(request.Bucket, request.Key);
-        Conditions.RequireForWrite(request, current?.Summary);
-        return current;
+        string[] headers = ["x-amz-checksum-algorithm", NewObject.StorageClassHeader, EncryptionHeaders.Own];
+        return Replaces(request, MetadataDirective) || Replaces(request, TaggingDirective)
+            || headers.Any(name => request.Header(name) is not null)
+            || EncryptionHeaders.ReadCustomerKey(request) is not null
+            || EncryptionHeaders.ReadCustomerKey(request, EncryptionHeaders.OfSource) is not null;
     }
 
-    private Task<ObjectSummary> CommitAsync(S3Request request, NewPart part, ChecksumAlgorithm algorithm, Dictionary<string, string> headers) =>
+    private static async Task<ObjectSummary> PutAsync(SqlSession db, S3Request request, KeyState state, StoredObject stored)
+    {
+        ObjectAttributes attributes = stored.Summary.Attributes;
+        RequireReplaceable(request, state.Bucket, state.Current, stored.Summary.Size);
+        await BucketSettingEndpoints.RequireUsersAsync(db, attributes.Acl, state.Bucket.Owner, attributes.Owner);
+        return await db.PutObjectAsync(state, stored);
+    }
+
+    private Task<ObjectSummary> CommitAsync(S3Request request, NewPart part, ChecksumAlgorithm algorithm, ObjectMetadata metadata) =>
         catalog.WriteAsync(
             async db =>
             {
-                StoredObject? current = await FindReplacedAsync(db, request);
-                var stored = StoredObject.Of(request.Key, Now, await part.AddAsync(db, request.Bucket), algorithm, headers);
-                return await db.PutObjectAsync(request.Bucket, stored, current);
+                KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
+                Part added = await part.AddAsync(db, request.Bucket);
+                return await PutAsync(db, request, state, StoredObject.Of(request.Key, Now, added, algorithm, metadata));
             },
             request.Aborted);
 
     /// <summary>Gives the parts of an object a second name.</summary>
-    private Task<ObjectSummary> ShareAsync(S3Request request, StoredObject source, Dictionary<string, string> headers) => catalog.WriteAsync(
+    private Task<ObjectSummary> ShareAsync(S3Request request, StoredObject source, ObjectMetadata metadata) => catalog.WriteAsync(
         async db =>
         {
-            StoredObject? current = await FindReplacedAsync(db, request);
+            KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
             await db.RetainAsync(source.Segments);
-            StoredObject copy = new(source.Summary with { Key = request.Key, Modified = Now }, headers, source.Parts);
-            return await db.PutObjectAsync(request.Bucket, copy, current);
+            ObjectSummary summary =
+                source.Summary with { Key = request.Key, Modified = Now, Attributes = metadata.Attributes, Superseded = null };
+            return await PutAsync(db, request, state, new StoredObject(summary, metadata.Headers, source.Parts));
         },
         request.Aborted);
-
-    private static async Task<XElement> DeleteEntryAsync(SqlSession db, Bucket bucket, XElement entry)
-    {
-        (string key, string? version) = (entry.Text("Key")!, entry.Text("VersionId"));
-        try
-        {
-            S3Request.RequireKeyLength(key);
-            S3Request.RequireCurrentVersion(version);
-            if ((entry.Text("Size") ?? entry.Text("LastModifiedTime")) is not null)
-                throw S3Exception.NotImplemented("conditions on size or time");
-            await DeleteAsync(db, bucket, key, entry.Text("ETag"));
-            return Element("Deleted", Field("Key", key), Field("VersionId", version));
-        }
-        catch (S3Exception refusal)
-        {
-            return Element("Error", Field("Key", key), Field("Code", refusal.Code), Field("Message", refusal.Message));
-        }
-    }
-
-    private static async Task DeleteAsync(SqlSession db, Bucket bucket, string key, string? etag)
-    {
-        if (await db.FindObjectAsync(bucket, key) is not { } current)
-            return;
-        if (etag is not null && !Conditions.Matches(etag, current.Summary.ETag))
-            throw S3Exception.PreconditionFailed("If-Match");
-        db.DeleteObject(bucket, current);
-    }
 }

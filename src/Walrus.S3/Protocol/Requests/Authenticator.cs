@@ -9,59 +9,134 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Protocol.Requests;
 
-/// <summary>Verifies a request's signature, from its <c>Authorization</c> header or from the query of a presigned link.</summary>
+/// <summary>Verifies a request's signature: in its <c>Authorization</c> header, in the query of a presigned link, or in a form.</summary>
 internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
 {
-    public const string SignatureParameter = "X-Amz-Signature";
+    public const string SignatureParameter = "X-Amz-Signature", KeyParameterV2 = "AWSAccessKeyId";
 
     private const int MaxLinkSeconds = 7 * 24 * 3600;
     private const string HeaderError = "AuthorizationHeaderMalformed", QueryError = "AuthorizationQueryParametersError";
+    private const string Mismatch = "The signature is wrong. Check the secret key, and that no proxy changes the path or the Host header.";
+
     private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
     /// <summary>A signature that is not verified yet.</summary>
-    internal sealed record Claim(
+    internal abstract record Claim(string AccessKey);
+
+    private sealed record ClaimV2(string AccessKey, string Signature, string Expires) : Claim(AccessKey);
+
+    private sealed record ClaimV4(
         string Credential, string SignedHeaders, string Signature, DateTimeOffset Time, string Payload, string ErrorCode)
-    {
-        public (string AccessKey, string Region) Scope => Credential.Split('/') is [string id, _, string region, "s3", "aws4_request"]
-            ? (id, region)
-            : throw new S3Exception(400, ErrorCode, "The credential must have the form <access key>/<date>/<region>/s3/aws4_request.");
-    }
+        : Claim(ParseCredential(Credential, ErrorCode).AccessKey);
 
     // The machine's clock: tests move the network's.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
     /// <summary>Returns null if the request is not signed.</summary>
-    public Claim? ReadClaim(S3Request request)
-    {
-        string? inQuery = request.Parameter("X-Amz-Algorithm") ?? request.Parameter(SignatureParameter) ?? request.Parameter("AWSAccessKeyId");
-        return (request.Header("Authorization"), inQuery) switch
+    public Claim? ReadClaim(S3Request request) =>
+        (request.Header("Authorization"), request.IsPresigned || request.Query.ContainsKey("X-Amz-Algorithm")) switch
         {
-            (null, null) => null,
-            ({ } header, null) => ReadHeader(request, header),
-            (null, SignatureV4.Algorithm) => ReadQuery(request),
-            (null, _) => throw UnsupportedAlgorithm(),
-            _ => throw S3Exception.InvalidArgument("The request has both an Authorization header and a signed query. Send only one."),
+            (null, false) => null,
+            ({ } header, false) => ReadHeader(request, header),
+            (not null, _) =>
+                throw S3Exception.InvalidArgument("The request has both an Authorization header and a signed query. Send one."),
+            _ when request.Parameter("X-Amz-Algorithm") == SignatureV4.Algorithm => ReadQuery(request),
+            _ => request.Parameter(KeyParameterV2) is { } accessKey ? ReadQueryV2(request, accessKey) : throw UnsupportedAlgorithm(),
         };
-    }
 
     /// <summary>Returns the caller, and the chain that verifies the chunks of the body.</summary>
-    public (Caller, SignatureChain) Verify(S3Request request, Claim claim, StoredKey? stored)
+    public (Caller, SignatureChain?) Verify(S3Request request, Claim claim, StoredKey? stored)
     {
-        (string id, string region) = claim.Scope;
-        (S3KeyBody key, string secret) = keys.Open(id, stored);
-        SignatureV4 signer = new(secret, claim.Time, region);
-        if (claim.Credential != $"{id}/{signer.Scope}")
-            throw new S3Exception(400, claim.ErrorCode, $"The credential's date is not that of the request, {signer.Time[..8]}.");
-
-        IEnumerable<KeyValuePair<string, string>> query = request.Query.Where(static pair => pair.Key != SignatureParameter);
-        string expected = signer.SignRequest(request.Http.Request.Method, request.Path, query, ReadSignedHeaders(request, claim), claim.Payload);
-        SignatureChain.Require(
-            expected, claim.Signature, "The signature is wrong. Check the secret key, and that no proxy changes the path or the Host header.");
-        CopyQueryToHeaders(request);
-        return (new Caller(key), new SignatureChain(signer, expected));
+        (S3KeyBody key, string secret) = keys.Open(claim.AccessKey, stored);
+        if (claim is ClaimV4 current)
+            return (new Caller(key), VerifyV4(request, current, secret));
+        VerifyV2(request, (ClaimV2)claim, secret);
+        return (new Caller(key), null);
     }
 
-    private Claim ReadHeader(S3Request request, string header)
+    /// <summary>The key that signed a form; null if none did. The names of the fields are in lower case.</summary>
+    public static string? FindAccessKey(Dictionary<string, string> form)
+    {
+        string? key = form.TryGetValue("x-amz-credential", out string? credential)
+            ? ParseCredential(credential, "InvalidArgument").AccessKey
+            : form.GetValueOrDefault("awsaccesskeyid");
+        string signatureField = credential is null ? "signature" : "x-amz-signature";
+        bool[] present = [key is not null, form.ContainsKey("policy"), form.ContainsKey(signatureField)];
+        return present.Distinct().Count() == 1
+            ? key
+            : throw S3Exception.InvalidArgument("A signed form needs an access key, a policy and a signature.");
+    }
+
+    public Caller VerifyForm(string accessKey, Dictionary<string, string> form, StoredKey? stored)
+    {
+        const string Wrong = "The signature of the form's policy is wrong. Check the secret key.";
+        (S3KeyBody key, string secret) = keys.Open(accessKey, stored);
+        if (!form.TryGetValue("x-amz-credential", out string? credential))
+        {
+            SignatureChain.Require(SignatureV2.Sign(secret, form["policy"]), form["signature"], Wrong);
+            return new Caller(key);
+        }
+
+        DateTimeOffset time = ParseTime(form.GetValueOrDefault("x-amz-date"))
+            ?? throw S3Exception.InvalidArgument("The form has no valid x-amz-date.");
+        SignatureV4 signer = CreateSigner(credential, secret, time, "InvalidArgument");
+        SignatureChain.Require(signer.SignPolicy(form["policy"]), form["x-amz-signature"], Wrong);
+        return new Caller(key);
+    }
+
+    private static (string AccessKey, string Region) ParseCredential(string credential, string errorCode) =>
+        credential.Split('/') is [string id, _, string region, "s3", "aws4_request"]
+            ? (id, region)
+            : throw new S3Exception(400, errorCode, "The credential must have the form <access key>/<date>/<region>/s3/aws4_request.");
+
+    private static SignatureV4 CreateSigner(string credential, string secret, DateTimeOffset time, string errorCode)
+    {
+        (string id, string region) = ParseCredential(credential, errorCode);
+        SignatureV4 signer = new(secret, time, region);
+        return credential == $"{id}/{signer.Scope}"
+            ? signer
+            : throw new S3Exception(400, errorCode, $"The credential's date is not that of the request, {signer.Time[..8]}.");
+    }
+
+    private static SignatureChain VerifyV4(S3Request request, ClaimV4 claim, string secret)
+    {
+        SignatureV4 signer = CreateSigner(claim.Credential, secret, claim.Time, claim.ErrorCode);
+        IEnumerable<KeyValuePair<string, string>> query = request.Query.Where(static pair => pair.Key != SignatureParameter);
+        string expected = signer.SignRequest(
+            request.Http.Request.Method, request.Path, query, ReadSignedHeaders(request, claim), claim.Payload);
+        SignatureChain.Require(expected, claim.Signature, Mismatch);
+        CopyQueryToHeaders(request);
+        return new SignatureChain(signer, expected);
+    }
+
+    /// <summary>boto3 repeats the headers that it has signed in the query, so that the holder of the link need not send them.</summary>
+    private static void VerifyV2(S3Request request, ClaimV2 claim, string secret)
+    {
+        CopyQueryToHeaders(request);
+        foreach (string name in (string[])["content-type", "content-md5"])
+        {
+            if (request.Parameter(name) is { } value)
+                request.Http.Request.Headers.TryAdd(name, value);
+        }
+
+        if (!SignatureV2.TextsOf(request, claim.Expires).Any(
+            text => SignatureChain.Matches(SignatureV2.Sign(secret, text), claim.Signature)))
+            throw new S3Exception(403, "SignatureDoesNotMatch", $"{Mismatch} A Content-Type must be signed too.");
+    }
+
+    private ClaimV2 ReadQueryV2(S3Request request, string accessKey)
+    {
+        // This version leaves most of the query unsigned, and management calls have their arguments there.
+        if (request.BucketName.StartsWith('_'))
+            throw UnsupportedAlgorithm();
+        if ((request.Parameter("Signature"), request.Number("Expires", long.MinValue, long.MaxValue)) is not ({ } signature, { } expires))
+            throw S3Exception.AccessDenied($"A link with an {KeyParameterV2} also needs Signature and Expires.");
+        return expires >= Now.ToUnixTimeSeconds()
+            ? new ClaimV2(accessKey, signature, request.Query["Expires"])
+            : throw S3Exception.AccessDenied("Request has expired");
+    }
+
+    private ClaimV4 ReadHeader(S3Request request, string header)
     {
         if (header.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) is not [SignatureV4.Algorithm, .. string[] fields])
             throw UnsupportedAlgorithm();
@@ -76,14 +151,14 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
 
         string payload = request.Header(RequestBody.PayloadHeader) ?? throw S3Exception.InvalidRequest(
             $"The header {RequestBody.PayloadHeader} is missing. Send the body's SHA-256 or {SignatureV4.UnsignedPayload}.");
-        return new Claim(Field("Credential"), Field("SignedHeaders"), Field("Signature"), time, payload, HeaderError);
+        return new ClaimV4(Field("Credential"), Field("SignedHeaders"), Field("Signature"), time, payload, HeaderError);
 
         string Field(string name) =>
             fields.FirstOrDefault(text => text.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..]
             ?? throw new S3Exception(400, HeaderError, $"The Authorization header has no {name}.");
     }
 
-    private Claim ReadQuery(S3Request request)
+    private ClaimV4 ReadQuery(S3Request request)
     {
         DateTimeOffset time = ParseTime(Field("X-Amz-Date"))
             ?? throw new S3Exception(400, QueryError, "X-Amz-Date must have the form 20260131T235959Z.");
@@ -95,14 +170,15 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         if (time - Now > MaxSkew)
             throw S3Exception.AccessDenied("Request is not valid yet");
 
-        string payload = request.Header(RequestBody.PayloadHeader) ?? request.Parameter("X-Amz-Content-Sha256") ?? SignatureV4.UnsignedPayload;
-        return new Claim(Field("X-Amz-Credential"), Field("X-Amz-SignedHeaders"), Field(SignatureParameter), time, payload, QueryError);
+        string payload = request.Header(RequestBody.PayloadHeader) ?? request.Parameter("X-Amz-Content-Sha256")
+            ?? SignatureV4.UnsignedPayload;
+        return new ClaimV4(Field("X-Amz-Credential"), Field("X-Amz-SignedHeaders"), Field(SignatureParameter), time, payload, QueryError);
 
         string Field(string name) =>
             request.Parameter(name) ?? throw new S3Exception(400, QueryError, $"The presigned link has no {name}.");
     }
 
-    private static KeyValuePair<string, string>[] ReadSignedHeaders(S3Request request, Claim claim)
+    private static KeyValuePair<string, string>[] ReadSignedHeaders(S3Request request, ClaimV4 claim)
     {
         string[] signed = claim.SignedHeaders.Split(';');
 
@@ -114,7 +190,8 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
 
         // A proxy answers Expect itself and does not pass it on.
         return [.. signed.Distinct(StringComparer.OrdinalIgnoreCase)
-            .Select(name => KeyValuePair.Create(name, request.Header(name) ?? (name == "expect" ? "100-continue" : "")))];
+            .Select(
+                name => KeyValuePair.Create(name, HeaderBytes.AsText(request.Header(name) ?? (name == "expect" ? "100-continue" : ""))))];
     }
 
     /// <summary>Some SDKs move the x-amz headers of a presigned request into its query.</summary>
@@ -139,7 +216,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
     }
 
     private static S3Exception UnsupportedAlgorithm() => S3Exception.InvalidRequest(
-        $"This kind of signature is not supported. Please use {SignatureV4.Algorithm}; in boto3 and aws-cli 1, set signature_version to s3v4.");
+        $"This kind of signature is not supported. Please use {SignatureV4.Algorithm} (signature_version s3v4).");
 }
 
 /// <summary>Verifies the chunks of a body. Each signature covers the one before it, so no chunk can be dropped or moved.</summary>
@@ -156,9 +233,12 @@ internal sealed class SignatureChain(SignatureV4 signer, string requestSignature
     public void VerifyTrailer(string trailer, string? signature) =>
         Require(signer.SignTrailer(_previous, trailer), signature, "The signature of the body's trailer is wrong.");
 
+    public static bool Matches(string expected, string? actual) =>
+        CryptographicOperations.FixedTimeEquals(MemoryMarshal.AsBytes(expected.AsSpan()), MemoryMarshal.AsBytes(actual.AsSpan()));
+
     public static void Require(string expected, string? actual, string message)
     {
-        if (!CryptographicOperations.FixedTimeEquals(MemoryMarshal.AsBytes(expected.AsSpan()), MemoryMarshal.AsBytes(actual.AsSpan())))
+        if (!Matches(expected, actual))
             throw new S3Exception(403, "SignatureDoesNotMatch", message);
     }
 }

@@ -18,9 +18,7 @@ internal static class ObjectHeaders
     // Ignoring one of these would promise a protection or a result that the object does not get.
     private static readonly (string Prefix, string Feature)[] MissingFeatures =
     [
-        ("x-amz-server-side-encryption", "encryption headers; private buckets are always encrypted"),
-        ("x-amz-copy-source-server-side-encryption", "customers' encryption keys"),
-        ("x-amz-object-lock-", "object locks"), ("x-amz-bucket-object-lock-", "object locks"), ("x-amz-grant-", "grants"),
+        ("x-amz-server-side-encryption-aws-kms", "KMS"), ("x-amz-server-side-encryption-context", "KMS"), ("x-amz-mfa", "MFA delete"),
         ("x-amz-website-", "websites"), ("x-amz-write-offset-bytes", "appending to objects"),
         ("x-amz-if-match-", "conditions on size or time"),
     ];
@@ -29,11 +27,6 @@ internal static class ObjectHeaders
     public static Dictionary<string, string> Read(S3Request request)
     {
         RefuseMissingFeatures(request);
-        if (ReadAcl(request) is { } isPublic && isPublic != request.Bucket.IsPublic)
-            throw S3Exception.NotImplemented($"ACLs for single objects: everything in this bucket is {(isPublic ? "private" : "public")}");
-        if (request.Header("x-amz-storage-class") is not (null or "" or "STANDARD") and var storageClass)
-            throw new S3Exception(400, "InvalidStorageClass", $"Unknown storage class '{storageClass}'. This server has only STANDARD.");
-
         Dictionary<string, string> headers = request.Http.Request.Headers.Keys.Select(static name => name.ToLowerInvariant())
             .Where(static name => name.StartsWith(MetadataPrefix, StringComparison.Ordinal) || Standard.Contains(name))
             .ToDictionary(static name => name, name => RequireSendable(name, request.Header(name)!));
@@ -62,20 +55,13 @@ internal static class ObjectHeaders
         }
     }
 
-    /// <summary>Whether the request asks for public access; null if it does not say.</summary>
-    public static bool? ReadAcl(S3Request request) => request.Header("x-amz-acl") switch
-    {
-        null or "" or "bucket-owner-full-control" or "bucket-owner-read" => null,
-        "private" => false,
-        "public-read" => true,
-        string other => throw S3Exception.NotImplemented($"the ACL '{other}'; a bucket is private or public-read"),
-    };
+    public static bool IsStandard(string name) => Standard.Contains(name, StringComparer.OrdinalIgnoreCase);
+
+    public static bool IsName(string name) => name.Length > 0
+        && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || "!#$%&'*+-.^_`|~".Contains(letter, StringComparison.Ordinal));
 
     public static void RefuseMissingFeatures(S3Request request)
     {
-        if (request.Header("x-amz-tagging") is { Length: > 0 })
-            throw S3Exception.NotImplemented("tags");
-
         foreach ((string name, StringValues value) in request.Http.Request.Headers)
         {
             (_, string? feature) = Array.Find(MissingFeatures, known => name.StartsWith(known.Prefix, StringComparison.OrdinalIgnoreCase));
@@ -89,8 +75,7 @@ internal static class ObjectHeaders
 
     /// <summary>A header that cannot be sent back would make its object unreadable.</summary>
     private static string RequireSendable(string name, string value) =>
-        name.All(static letter => char.IsAsciiLetterOrDigit(letter) || "!#$%&'*+-.^_`|~".Contains(letter, StringComparison.Ordinal))
-        && !value.Any(static letter => letter is (< ' ' and not '\t') or '\x7f')
+        IsName(name) && !value.Any(static letter => letter is (< ' ' and not '\t') or '\x7f')
             ? value
             : throw S3Exception.InvalidArgument($"The header '{name}' has a character that HTTP does not allow.");
 }

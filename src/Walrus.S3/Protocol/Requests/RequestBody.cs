@@ -12,7 +12,8 @@ namespace Walrus.S3.Protocol.Requests;
 /// Reads a body in any of S3's five payload forms, and verifies its length, signatures and checksums. The bytes flow before they are
 /// verified, so a caller makes nothing visible until the read has returned.
 /// </summary>
-internal sealed class RequestBody(S3Request request, SignatureChain? signatures, TimeSpan silence, TimeProvider time)
+internal sealed class RequestBody(
+    S3Request request, SignatureChain? signatures, TimeSpan silence, TimeProvider time, PipeReader? formFile = null)
 {
     public const string PayloadHeader = "x-amz-content-sha256";
 
@@ -25,11 +26,12 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
     private const int MaxDocumentBytes = 8 << 20;
 
     private readonly string _form = request.Header(PayloadHeader) ?? SignatureV4.UnsignedPayload;
-    private readonly PipeReader _reader = request.Http.Request.BodyReader;
+    private readonly PipeReader _reader = formFile ?? request.Http.Request.BodyReader;
     private string? _trailingChecksum;
 
-    /// <summary>The announced length, without the framing of chunks.</summary>
-    public long? Length => IsChunked ? request.HeaderNumber("x-amz-decoded-content-length") : request.Http.Request.ContentLength;
+    /// <summary>The announced length, without the framing of chunks. The file of a form has none.</summary>
+    public long? Length => formFile is not null ? null
+        : IsChunked ? request.HeaderNumber("x-amz-decoded-content-length") : request.Http.Request.ContentLength;
 
     /// <summary>The algorithm of the checksum that the client sends in a header or in the trailer.</summary>
     public ChecksumAlgorithm? Algorithm => request.Header("x-amz-trailer") is { Length: > 0 } trailer
@@ -42,8 +44,8 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
     /// <summary>Reads a small body whole. In CompleteMultipartUpload, a checksum header describes the object and not the body.</summary>
     public async Task<byte[]> ReadDocumentAsync(bool checksumCoversBody = true)
     {
-        // No operation that is open to all has a body.
-        int limit = signatures is null ? 0 : MaxDocumentBytes;
+        // No read has a body.
+        int limit = signatures is null && request.Http.Request.Method is "GET" or "HEAD" ? 0 : MaxDocumentBytes;
         RequireRoom(Length ?? 0);
         using MemoryStream document = new();
         using Digests digests = new(checksumCoversBody ? Algorithm : null);
@@ -198,7 +200,7 @@ internal sealed class RequestBody(S3Request request, SignatureChain? signatures,
 
         _reader.AdvanceTo(read.Buffer.End);
         string message = $"No byte of the body arrived for {silence.TotalSeconds:0} seconds.";
-        throw new S3Exception(400, "RequestTimeout", message) { Header = ("Connection", "close") };
+        throw new S3Exception(400, "RequestTimeout", message) { Headers = [("Connection", "close")] };
     }
 
     private static S3Exception Incomplete(string message) => new(400, "IncompleteBody", message);

@@ -20,24 +20,36 @@ internal sealed class S3Request
     /// <summary>The most entries of one page, in any listing.</summary>
     public const int MaxPageSize = 1000;
 
-    public const string CopySourceHeader = "x-amz-copy-source";
+    public const string CopySourceHeader = "x-amz-copy-source", VersionHeader = "x-amz-version-id", MarkerHeader = "x-amz-delete-marker";
 
     private const int MaxKeyBytes = 1024;
 
-    public S3Request(HttpContext http, IReadOnlyList<string> domains)
+    /// <summary>Parameters that choose another operation on a bucket or object.</summary>
+    public static readonly HashSet<string> Subresources =
+    [
+        "abac", "accelerate", "acl", "analytics", "attributes", "cors", "delete", "encryption", "events", "intelligent-tiering",
+        "inventory", "legal-hold", "lifecycle", "location", "logging", "metadataConfiguration", "metadataTable", "metrics", "notification",
+        "object-lock", "ownershipControls", "policy", "policyStatus", "publicAccessBlock", "replication", "requestPayment", "restore",
+        "retention", "select", "session", "tagging", "torrent", "uploadId", "uploads", "versioning", "versions", "walrus", "website",
+    ];
+
+    public S3Request(HttpContext http, IReadOnlyList<string> domains, DateTimeOffset now)
     {
-        Http = http;
+        (Http, Now) = (http, now);
         string[] target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?', 2);
 
         // A client that takes the server for a proxy sends the whole URL.
-        Path = Decode(target[0].StartsWith('/') ? target[0] : "/" + target[0].Split('/', 4).ElementAtOrDefault(3));
+        string rawPath = target[0].StartsWith('/') ? target[0] : "/" + target[0].Split('/', 4).ElementAtOrDefault(3);
+        Path = Decode(rawPath);
         Query = ParseQuery(target.ElementAtOrDefault(1));
-        string host = http.Request.Headers.Host.ToString().Split(':')[0];
-        (BucketName, Key) = FindBucket(host, domains) is { } bucket ? (bucket, Path[1..]) : Split(Path[1..]);
+        string? inHost = FindBucket(http.Request.Headers.Host.ToString().Split(':')[0], domains);
+        (BucketName, Key) = inHost is null ? Split(Path[1..]) : (inHost, Path[1..]);
+        RawResource = inHost is null ? rawPath : $"/{inHost}{rawPath}";
+        IsForm = Key.Length == 0 && Query.Count == 0;
         if (Key.Length > 0 && BucketName.Length == 0)
             throw new S3Exception(400, "InvalidBucketName", "The path starts with two slashes, so the bucket's name is empty.");
         RequireKeyLength(Key);
-        RequireCurrentVersion(Parameter("versionId"));
+        Version = ParseVersion(Parameter("versionId"));
     }
 
     public HttpContext Http { get; }
@@ -52,7 +64,25 @@ internal sealed class S3Request
 
     public string BucketName { get; }
 
-    public string Key { get; }
+    /// <summary>A form sets it when its fields have arrived.</summary>
+    public string Key { get; set; }
+
+    public string? Version { get; }
+
+    /// <summary>Bucket and key as the client has encoded them.</summary>
+    public string RawResource { get; }
+
+    /// <summary>The machine's time at its arrival.</summary>
+    public DateTimeOffset Now { get; }
+
+    /// <summary>Whether a POST to this address would be a form.</summary>
+    public bool IsForm { get; }
+
+    public bool IsPresigned => Query.ContainsKey(Authenticator.SignatureParameter) || Query.ContainsKey(Authenticator.KeyParameterV2);
+
+    public bool IsSecure => Http.Request.IsHttps || Header("X-Forwarded-Proto") == "https";
+
+    public string Origin => $"{(IsSecure ? "https" : "http")}://{Header("Host")}";
 
     // S3Api fills in the following as the request passes its checks.
     public Caller Caller { get; set; } = Caller.Anonymous;
@@ -60,6 +90,9 @@ internal sealed class S3Request
     public Lookup Found { get; set; } = Lookup.Nothing;
 
     public Bucket Bucket => Found.Bucket ?? throw S3Exception.NoSuchBucket(BucketName);
+
+    /// <summary>The tags that the request gives an object.</summary>
+    public Tag[]? Tags { get; set; }
 
     public RequestBody Body { get; set; } = null!;
 
@@ -75,13 +108,41 @@ internal sealed class S3Request
 
     public int PageSize(string parameter) => (int)Math.Min(Number(parameter) ?? MaxPageSize, MaxPageSize);
 
-    /// <summary>The algorithm whose <c>x-amz-checksum-…</c> header the request has.</summary>
-    public ChecksumAlgorithm? FindChecksumHeader() => ChecksumAlgorithm.All.Where(known => Header(known.Header) is not null).ToArray() switch
+    /// <summary>Refuses a version that does not exist, or that is a delete marker.</summary>
+    public StoredObject RequireObject(StoredObject? found)
     {
-        [] => null,
-        [ChecksumAlgorithm one] => one,
-        _ => throw S3Exception.InvalidRequest("The request has several x-amz-checksum headers. Send only one."),
-    };
+        if (found is { Summary.IsMarker: false })
+            return found;
+
+        S3Exception error = (Version, found) switch
+        {
+            (null, _) => S3Exception.NoSuchKey(Key),
+            (_, null) => Bucket.Settings.Versioning == Versioning.Off ? S3Exception.NoSuchKey(Key) : S3Exception.NoSuchVersion(Key),
+            _ => new S3Exception(405, "MethodNotAllowed", "This version is a delete marker, which can only be deleted."),
+        };
+        throw new S3Exception(error.Status, error.Code, error.Message)
+        {
+            Headers = found is null
+                ? [(MarkerHeader, "false")]
+                : [(MarkerHeader, "true"), (VersionHeader, found.Summary.Version ?? ObjectTable.NullVersion)],
+        };
+    }
+
+    /// <summary>Names the version in the answer, unless versions mean nothing here.</summary>
+    public void WriteVersion(ObjectSummary version)
+    {
+        if (version.Version is not null || Version is not null || Bucket.Settings.Versioning == Versioning.Enabled)
+            Response.Headers[VersionHeader] = version.Version ?? ObjectTable.NullVersion;
+    }
+
+    /// <summary>The algorithm whose <c>x-amz-checksum-…</c> header the request has.</summary>
+    public ChecksumAlgorithm? FindChecksumHeader() =>
+        ChecksumAlgorithm.All.Where(known => Header(known.Header) is not null).ToArray() switch
+        {
+            [] => null,
+            [ChecksumAlgorithm one] => one,
+            _ => throw S3Exception.InvalidRequest("The request has several x-amz-checksum headers. Send only one."),
+        };
 
     public static bool IsAmazonHeader(string name) => name.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase);
 
@@ -115,18 +176,16 @@ internal sealed class S3Request
         return query;
     }
 
-    public static void RequireKeyLength(string key)
-    {
-        if (Encoding.UTF8.GetByteCount(key) is > MaxKeyBytes and var bytes)
-            throw new S3Exception(400, "KeyTooLongError", $"The key has {bytes} bytes in UTF-8; the limit is {MaxKeyBytes}.");
-    }
+    public static string RequireKeyLength(string key) => Encoding.UTF8.GetByteCount(key) is > MaxKeyBytes and var bytes
+        ? throw new S3Exception(400, "KeyTooLongError", $"The key has {bytes} bytes in UTF-8; the limit is {MaxKeyBytes}.")
+        : key;
 
-    /// <summary>Without versioning, S3 calls an object's only version "null".</summary>
-    public static void RequireCurrentVersion(string? version)
+    public static string? ParseVersion(string? text) => text switch
     {
-        if (version is not (null or "" or "null"))
-            throw S3Exception.NotImplemented("versions of objects");
-    }
+        null or "" => null,
+        _ when text == ObjectTable.NullVersion || ObjectTable.RowOf(text) is not null => text,
+        _ => throw S3Exception.InvalidValue("versionId", text, "an id from a listing of versions, or null"),
+    };
 
     private static string? FindBucket(string host, IReadOnlyList<string> domains)
     {

@@ -12,6 +12,10 @@ internal static class S3Xml
 {
     private const int MaxDepth = 8, MaxAttributes = 16;
 
+    // botocore gives up after a minute of silence.
+    private static readonly TimeSpan KeepAlivePeriod = TimeSpan.FromSeconds(10);
+    private static readonly byte[] Declaration = [.. "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"u8];
+
     private static readonly XNamespace Namespace = "http://s3.amazonaws.com/doc/2006-03-01/";
     private static readonly XmlReaderSettings Reading = new() { CheckCharacters = false, DtdProcessing = DtdProcessing.Prohibit };
     private static readonly XmlWriterSettings Writing = new()
@@ -28,15 +32,40 @@ internal static class S3Xml
     public static XElement? Field(string name, object? value) => value switch
     {
         null => null,
-        DateTimeOffset time => Field(name, time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)[..23] + "Z"),
+        DateTimeOffset time => Field(name, Format(time)),
         byte[] bytes => Field(name, Convert.ToBase64String(bytes)),
         _ => new XElement(Namespace + name, value),
     };
+
+    public static string Format(DateTimeOffset time) => time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)[..23] + "Z";
 
     public static XElement User(string name, string user) => Element(name, Field("ID", user), Field("DisplayName", user));
 
     public static Task AnswerAsync(this S3Request request, string root, params object?[] content) =>
         WriteAsync(request.Http, Element(root, content));
+
+    public static Task AnswerAsync(this S3Request request, XElement root) => WriteAsync(request.Http, root);
+
+    /// <summary>
+    /// Waits for long work. As on Amazon, the answer then starts early with 200 and continues with white space; its document may still
+    /// be an error.
+    /// </summary>
+    public static async Task<T> KeepAliveAsync<T>(this S3Request request, Task<T> work, TimeProvider time)
+    {
+        while (true)
+        {
+            await ((Task)work.WaitAsync(KeepAlivePeriod, time)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (work.IsCompleted)
+                return await work;
+
+            bool isFirst = !request.Response.HasStarted;
+            if (isFirst)
+                (request.Response.ContentType, request.Http.Items[Declaration]) = ("application/xml", true);
+            await request.Response.BodyWriter.WriteAsync(isFirst ? Declaration : " "u8.ToArray(), CancellationToken.None);
+        }
+    }
+
+    public static bool IsKeptAlive(HttpContext http) => http.Response.HasStarted && http.Items.ContainsKey(Declaration);
 
     public static Task WriteErrorAsync(HttpContext http, S3Exception error) => WriteAsync(http, new XElement(
         "Error",
@@ -69,19 +98,34 @@ internal static class S3Xml
     }
 
     // Clients send their documents with and without the namespace.
-    public static IEnumerable<XElement> Children(this XElement parent, string name) =>
-        parent.Elements().Where(child => child.Name.LocalName == name);
+    public static IEnumerable<XElement> Children(this XElement? parent, string name) =>
+        parent?.Elements().Where(child => child.Name.LocalName == name) ?? [];
 
-    public static string? Text(this XElement parent, string name) => parent.Children(name).FirstOrDefault()?.Value;
+    public static XElement? Child(this XElement? parent, string name) => parent.Children(name).FirstOrDefault();
+
+    public static string? Text(this XElement? parent, string name) => parent.Child(name)?.Value;
+
+    public static int? Number(this XElement? parent, string name) =>
+        (int?)S3Request.ParseNumber(name, parent.Text(name), int.MinValue, int.MaxValue);
+
+    public static bool? Flag(this XElement? parent, string name) => parent.Text(name) is not { } text ? null
+        : bool.TryParse(text, out bool flag) ? flag : throw S3Exception.MalformedXml($"{name} must be true or false.");
+
+    /// <summary>Refuses children with other names than these.</summary>
+    public static XElement? RequireOnly(this XElement? parent, params string[] names) =>
+        parent?.Elements().FirstOrDefault(child => !names.Contains(child.Name.LocalName)) is { } unknown
+            ? throw S3Exception.MalformedXml($"{parent.Name.LocalName} has the unknown element {unknown.Name.LocalName}.")
+            : parent;
 
     private static async Task WriteAsync(HttpContext http, XElement root)
     {
         using MemoryStream document = new();
-        document.Write("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"u8);
+        document.Write(http.Response.HasStarted ? [] : Declaration);
         using (var writer = XmlWriter.Create(document, Writing))
             root.WriteTo(writer);
 
-        (http.Response.ContentType, http.Response.ContentLength) = ("application/xml", document.Length);
+        if (!http.Response.HasStarted)
+            (http.Response.ContentType, http.Response.ContentLength) = ("application/xml", document.Length);
         await http.Response.Body.WriteAsync(document.GetBuffer().AsMemory(0, (int)document.Length));
     }
 }

@@ -1,0 +1,95 @@
+using System.CommandLine;
+using System.Xml.Linq;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Client.S3;
+using Walrus.Client.Text;
+
+namespace Walrus.Cli.S3;
+
+/// <summary>The options of <c>walrus s3 bucket set</c>: the quota, and short forms of the S3 calls that most buckets need.</summary>
+internal sealed class BucketSetOptions
+{
+    private const string None = "none";
+
+    private static readonly string[] BrowserMethods = ["GET", "HEAD", "PUT", "POST", "DELETE"];
+
+    private readonly Argument<string> _name = new("NAME") { Description = "The bucket." };
+
+    private readonly Option<string> _quota = new("--quota")
+    {
+        Description = "Most bytes of all versions and open uploads, such as 10GiB, or none. Needs the root key.",
+        HelpName = "SIZE",
+    };
+
+    private readonly Option<string> _versioning = new("--versioning")
+    {
+        Description = "Keep overwritten and deleted objects as versions.",
+        HelpName = "on|suspended",
+    };
+
+    private readonly Option<string> _origins = new("--cors-origin")
+    {
+        Description = "Web pages that may call the bucket, separated by commas, or none. Replaces its CORS rules.",
+        HelpName = "URL",
+    };
+
+    public BucketSetOptions()
+    {
+        _quota.Accept(static text => ParseQuota(text) is not null, "a size such as 10GiB, or none");
+        _versioning.Accept(static text => text is "on" or "suspended", "on or suspended");
+        _origins.Accept(static text => text == None || Split(text).All(IsOrigin), "an origin such as https://app.example, or none");
+        Command = new Command("set", "Changes a bucket's quota, versioning or CORS rules.") { _name, _quota, _versioning, _origins };
+        Command.Validators.Add(result =>
+        {
+            if ((result.GetResult(_quota) ?? result.GetResult(_versioning) ?? result.GetResult(_origins)) is null)
+                result.AddError("Name a setting to change: --quota, --versioning or --cors-origin.");
+        });
+    }
+
+    public Command Command { get; }
+
+    public async Task<IReport> ApplyAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        string bucket = parsed.GetRequiredValue(_name);
+        FieldReport report = new FieldReport().Add("name", bucket);
+        if (parsed.GetValue(_quota) is { } quota)
+        {
+            await s3.SetQuotaAsync(bucket, ParseQuota(quota)!.Value, cancellationToken);
+            report.Add("quota", quota);
+        }
+
+        if (parsed.GetValue(_versioning) is { } versioning)
+        {
+            XElement document = new("VersioningConfiguration", new XElement("Status", versioning == "on" ? "Enabled" : "Suspended"));
+            await s3.SetBucketAsync(bucket, "versioning", $"{document}", cancellationToken);
+            report.Add("versioning", versioning);
+        }
+
+        if (parsed.GetValue(_origins) is { } origins)
+        {
+            await s3.SetBucketAsync(bucket, "cors", origins == None ? null : DescribeCors(origins), cancellationToken);
+            report.Add("origins", origins);
+        }
+
+        return report;
+    }
+
+    private static long? ParseQuota(string text) =>
+        text == None ? 0 : Quantity.TryParseSize(text, out long bytes) && bytes > 0 ? bytes : null;
+
+    /// <summary>Browsers send an origin without a slash at its end.</summary>
+    private static IEnumerable<string> Split(string origins) => origins.Split(',').Select(static origin => origin.Trim().TrimEnd('/'));
+
+    private static bool IsOrigin(string text) => text == "*" || text.Split('/') is [[_, .., ':'], "", [_, ..]];
+
+    /// <summary>A page needs the ETag of each part to complete a multipart upload.</summary>
+    private static string DescribeCors(string origins)
+    {
+        XElement rule = new(
+            "CORSRule", Split(origins).Select(static origin => new XElement("AllowedOrigin", origin)),
+            BrowserMethods.Select(static method => new XElement("AllowedMethod", method)),
+            new XElement("AllowedHeader", "*"), new XElement("ExposeHeader", "ETag"));
+        return $"{new XElement("CORSConfiguration", rule)}";
+    }
+}

@@ -1,0 +1,118 @@
+using Walrus.S3.Model;
+using static Walrus.S3.Access.S3Action;
+
+namespace Walrus.S3.Access;
+
+/// <summary>Something that a caller may or may not do. Every route names one, and policies know it as <c>s3:</c> and its name.</summary>
+internal enum S3Action
+{
+    /// <summary>Manage keys, quotas, snapshots and backups. No policy can allow it.</summary>
+    Administer,
+    ListAllMyBuckets,
+    CreateBucket,
+
+    DeleteBucket,
+    ListBucket,
+    ListBucketVersions,
+    ListBucketMultipartUploads,
+    GetBucketLocation,
+    GetBucketRequestPayment,
+    GetBucketWebsite,
+    GetBucketAcl,
+    PutBucketAcl,
+    GetBucketPolicy,
+    GetBucketPolicyStatus,
+    PutBucketPolicy,
+    DeleteBucketPolicy,
+    GetBucketOwnershipControls,
+    PutBucketOwnershipControls,
+    GetBucketPublicAccessBlock,
+    PutBucketPublicAccessBlock,
+    GetBucketVersioning,
+    PutBucketVersioning,
+    GetBucketObjectLockConfiguration,
+    PutBucketObjectLockConfiguration,
+    GetBucketCORS,
+    PutBucketCORS,
+    GetLifecycleConfiguration,
+    PutLifecycleConfiguration,
+    GetBucketTagging,
+    PutBucketTagging,
+    GetEncryptionConfiguration,
+    PutEncryptionConfiguration,
+
+    // All further actions concern an object.
+    GetObject,
+    GetObjectVersion,
+    PutObject,
+    DeleteObject,
+    DeleteObjectVersion,
+    ListMultipartUploadParts,
+    AbortMultipartUpload,
+    GetObjectAcl,
+    GetObjectVersionAcl,
+    PutObjectAcl,
+    PutObjectVersionAcl,
+    GetObjectTagging,
+    GetObjectVersionTagging,
+    PutObjectTagging,
+    PutObjectVersionTagging,
+    DeleteObjectTagging,
+    DeleteObjectVersionTagging,
+    GetObjectRetention,
+    PutObjectRetention,
+    GetObjectLegalHold,
+    PutObjectLegalHold,
+    BypassGovernanceRetention,
+}
+
+internal static class S3Actions
+{
+    private static readonly HashSet<S3Action> Reads =
+    [
+        ListAllMyBuckets, ListBucket, ListBucketVersions,
+        .. Enum.GetValues<S3Action>().Where(static action => $"{action}".StartsWith("Get", StringComparison.Ordinal)),
+    ];
+
+    public static bool NeedsBucket(this S3Action action) => action > CreateBucket;
+
+    public static bool ConcernsObject(this S3Action action) => action >= GetObject;
+
+    /// <summary>Whether a read-only key may do it. Open uploads are the business of writers.</summary>
+    public static bool OnlyReads(this S3Action action) => Reads.Contains(action);
+
+    public static bool ConcernsVersions(this S3Action action) =>
+        action is ListBucketVersions or GetObjectVersion or GetObjectVersionAcl or GetObjectVersionTagging;
+
+    /// <summary>The action of the same request with a <c>versionId</c>.</summary>
+    public static S3Action ForVersion(this S3Action action) => action switch
+    {
+        GetObject => GetObjectVersion,
+        DeleteObject => DeleteObjectVersion,
+        GetObjectAcl => GetObjectVersionAcl,
+        PutObjectAcl => PutObjectVersionAcl,
+        GetObjectTagging => GetObjectVersionTagging,
+        PutObjectTagging => PutObjectVersionTagging,
+        DeleteObjectTagging => DeleteObjectVersionTagging,
+        _ => action,
+    };
+
+    /// <summary>The permission in the bucket's ACL that allows it. No ACL lets a stranger delete a version.</summary>
+    public static Permission? BucketPermission(this S3Action action) => action switch
+    {
+        ListBucket or ListBucketVersions or ListBucketMultipartUploads => Permission.Read,
+        PutObject or DeleteObject or ListMultipartUploadParts or AbortMultipartUpload => Permission.Write,
+        GetBucketAcl => Permission.ReadAcp,
+        PutBucketAcl => Permission.WriteAcp,
+        _ => null,
+    };
+
+    /// <summary>The permission in the object's ACL that allows it.</summary>
+    public static Permission? ObjectPermission(this S3Action action) => action switch
+    {
+        GetObject or GetObjectVersion => Permission.Read,
+        GetObjectAcl or GetObjectVersionAcl => Permission.ReadAcp,
+        PutObjectAcl or PutObjectVersionAcl => Permission.WriteAcp,
+        _ => null,
+    };
+}

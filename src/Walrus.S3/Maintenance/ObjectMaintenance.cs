@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// Walks through the versions of a bucket, one page at a time. It applies the lifecycle rules, and stores objects again, encrypted,
+/// that are no longer public. Ages go by the machine's clock, as the times of objects do.
+/// </summary>
+internal sealed class ObjectMaintenance(
+    S3Options options, CatalogDatabase catalog, ContentStore store, ContentReader reader, NetworkClock clock)
+{
+    private const int VersionsPerPage = 500;
+
+    private readonly ConcurrentDictionary<long, Walk> _walks = [];
+
+    /// <summary>A walk that started under this revision of the settings. Without a position it has ended.</summary>
+    private sealed record Walk(long Revision, DateTimeOffset Started, VersionPosition? Position)
+    {
+        /// <summary>The last key that it saw, and how many of that key's old versions.</summary>
+        public (string Key, long Noncurrent) Last { get; init; } = ("", 0);
+
+        /// <summary>The reason why an object could not be stored again.</summary>
+        public string? Failure { get; init; }
+    }
+
+    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+
+    public async Task<IEnumerable<long>> FindBusyBucketsAsync() =>
+        (await catalog.QueryAsync(BucketTable.ListWalkedBucketsAsync)).Where(IsDue).Select(static bucket => bucket.Id);
+
+    /// <summary>Handles the next page, and returns the number of versions on it.</summary>
+    public async Task<int> WalkAsync(long id, CancellationToken cancellationToken)
+    {
+        if (await catalog.QueryAsync(db => db.FindWalkedBucketAsync(id)) is not { } bucket || !IsDue(bucket))
+            return 0;
+
+        Walk walk = _walks.GetValueOrDefault(id) is { Position: not null } running ? running
+            : new Walk(bucket.Settings.Revision, Now, VersionPosition.Start);
+        KeyRange all = new(bucket, prefix: "", delimiter: "");
+        List<ObjectSummary> page = await catalog.QueryAsync(db => all.ScanVersionsAsync(db, walk.Position!, VersionsPerPage));
+        walk = await ExpireAsync(bucket, page, walk, cancellationToken);
+        foreach (ObjectSummary exposed in page.Where(bucket.Exposes))
+            walk = await TryEncryptAsync(bucket, exposed, cancellationToken) is { } failure ? walk with { Failure = failure } : walk;
+
+        if (page.Count == VersionsPerPage)
+            _walks[id] = walk with { Position = VersionPosition.After(page[^1]) };
+        else
+            await FinishAsync(bucket, walk, cancellationToken);
+        return page.Count;
+    }
+
+    /// <summary>A bucket is walked four times a day, and at once when its settings change.</summary>
+    private bool IsDue(Bucket bucket) => _walks.GetValueOrDefault(bucket.Id) is not { Position: null } last
+        || last.Revision != bucket.Settings.Revision || (Now - last.Started).Duration() >= options.Settings.Day / 4;
+
+    private async Task<Walk> ExpireAsync(Bucket bucket, List<ObjectSummary> page, Walk walk, CancellationToken cancellationToken)
+    {
+        Lifecycle rules = new(bucket.Settings, options.Settings.Day);
+        List<Task> deletions = [];
+        (string key, long noncurrent) = walk.Last;
+        foreach (ObjectSummary version in page)
+        {
+            long newer = version.Key == key ? noncurrent : 0;
+            if (rules.IsDue(version, newer, Now))
+                deletions.Add(catalog.WriteAsync(db => DeleteIfDueAsync(db, bucket, version, newer), cancellationToken));
+            (key, noncurrent) = (version.Key, version.Superseded is null ? 0 : newer + 1);
+        }
+
+        await Task.WhenAll(deletions);
+        return walk with { Last = (key, noncurrent) };
+    }
+
+    /// <summary>The rules, the version's tags and its age may all have changed since the page was read.</summary>
+    private async Task DeleteIfDueAsync(SqlSession db, Bucket bucket, ObjectSummary seen, long newerNoncurrent)
+    {
+        KeyState state = await db.FindKeyAsync(bucket, seen.Key);
+        Lifecycle rules = new(state.Bucket.Settings, options.Settings.Day);
+        if (await db.FindVersionsAsync([seen.Id]) is not [var version] || !rules.IsDue(version.Summary, newerNoncurrent, Now))
+            return;
+
+        if (version.Summary is { Superseded: null, IsMarker: false })
+        {
+            await db.DeleteKeyAsync(state, Now);
+            return;
+        }
+
+        bool hidesVersions = version.Summary.Superseded is null && await db.HasOlderVersionAsync(bucket, version.Summary);
+        if (!hidesVersions && version.Summary.Attributes.FindLock(Now, bypassesGovernance: false) is null)
+            await db.DeleteVersionAsync(state.Bucket, version, Now, bypassesGovernance: false);
+    }
+
+    /// <summary>Returns the reason if it fails, so that one object that cannot be read holds up no other.</summary>
+    private async Task<string?> TryEncryptAsync(Bucket bucket, ObjectSummary exposed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await catalog.QueryAsync(db => db.FindVersionsAsync([exposed.Id])) is not [var version])
+                return null;
+
+            List<NewContent> copies = [];
+            foreach (Part part in version.Parts)
+            {
+                await using ContentStore.Upload upload = await store.StartAsync(bucket, part.Size, encrypts: true, cancellationToken);
+                await reader.CopyToAsync(
+                    await catalog.QueryAsync(db => db.LocateAsync(part.Segments)), upload.WriteAsync, cancellationToken);
+                copies.Add(await upload.FinishAsync());
+                await store.ProtectAsync(bucket, copies.SelectMany(static copy => copy.Stored), cancellationToken);
+            }
+
+            await catalog.WriteAsync(db => ReplaceContentAsync(db, bucket, exposed.Id, copies), cancellationToken);
+            return null;
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            return failure.Message;
+        }
+    }
+
+    private static async Task ReplaceContentAsync(SqlSession db, Bucket bucket, long id, List<NewContent> copies)
+    {
+        if (await db.FindVersionsAsync([id]) is not [{ Summary.Attributes.IsSealed: false } version])
+            return;
+
+        List<Part> parts = [];
+        foreach ((Part part, NewContent copy) in version.Parts.Zip(copies))
+            parts.Add(part with { Segments = await db.AddContentAsync(bucket.Id, copy) });
+        db.Release(version.Segments);
+        ObjectSummary summary = version.Summary with { Attributes = version.Summary.Attributes with { IsSealed = true } };
+        await db.UpdateVersionAsync(bucket, version with { Summary = summary, Parts = parts });
+    }
+
+    private async Task FinishAsync(Bucket bucket, Walk walk, CancellationToken cancellationToken)
+    {
+        await AbortUploadsAsync(bucket, cancellationToken);
+        if (walk.Failure is { } failure)
+        {
+            _walks.TryRemove(bucket.Id, out _);
+            throw S3Exception.ServiceUnavailable(
+                $"An object of '{bucket.Name}' that is no longer public could not be encrypted: {failure}");
+        }
+
+        _walks[bucket.Id] = walk with { Position = null };
+        if (bucket.Settings.HasExposedObjects)
+            await catalog.WriteAsync(ClearAsync, cancellationToken);
+
+        // Every object that becomes exposed counts as a change of the settings.
+        async Task ClearAsync(SqlSession db)
+        {
+            Bucket now = await db.RequireBucketAsync(bucket);
+            if (now.Settings.Revision == walk.Revision)
+                await db.SaveSettingsAsync(now, now.Settings with { HasExposedObjects = false });
+        }
+    }
+
+    private async Task AbortUploadsAsync(Bucket bucket, CancellationToken cancellationToken)
+    {
+        Lifecycle rules = new(bucket.Settings, options.Settings.Day);
+        KeyRange all = new(bucket, prefix: "", delimiter: "");
+        (string key, string token) = ("", "");
+        while (rules.HasRules && await catalog.ReadAsync(db => all.ListUploadsAsync(db, key, token, limit: 100)) is [.., var last] uploads)
+        {
+            foreach (MultipartUpload upload in uploads.Where(upload => rules.IsDue(upload, Now)))
+                await catalog.WriteAsync(db => db.DeleteUploadAsync(upload.Id), cancellationToken);
+            (key, token) = (last.Key, last.Token);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Walrus.S3.Model;
+
+internal enum Versioning { Off, Enabled, Suspended }
+
+/// <summary>The names are Amazon's. With <c>BucketOwnerEnforced</c>, ACLs are off.</summary>
+internal enum Ownership { ObjectWriter, BucketOwnerPreferred, BucketOwnerEnforced }
+
+internal sealed record PublicAccessBlock(bool BlockPublicAcls, bool IgnorePublicAcls, bool BlockPublicPolicy, bool RestrictPublicBuckets);
+
+/// <summary>The retention of new objects that name none. It has either days or years.</summary>
+internal sealed record DefaultRetention(LockMode Mode, int? Days, int? Years)
+{
+    public Retention From(DateTimeOffset start) => new(Mode, start.AddYears(Years ?? 0).AddDays(Days ?? 0));
+}
+
+internal sealed record CorsRule(string? Id, string[] Origins, string[] Methods, string[] Headers, string[] Exposed, int? MaxAgeSeconds)
+{
+    public bool Allows(string origin, string method, IEnumerable<string> headers) =>
+        Methods.Contains(method) && Origins.Any(pattern => Matches(pattern, origin))
+        && headers.All(header => Headers.Any(pattern => Matches(pattern, header)));
+
+    /// <summary>A pattern has one star at most.</summary>
+    private static bool Matches(string pattern, string text) => pattern.Split('*') is [string start, string end]
+        ? text.Length >= start.Length + end.Length
+            && text.StartsWith(start, StringComparison.OrdinalIgnoreCase) && text.EndsWith(end, StringComparison.OrdinalIgnoreCase)
+        : pattern.Equals(text, StringComparison.OrdinalIgnoreCase);
+}
+
+/// <summary>Everything about a bucket that can be changed. It is stored as JSON, so a property keeps its name for good.</summary>
+internal sealed record BucketSettings
+{
+    private const int MaxCached = 1000;
+
+    private static readonly BucketSettings OfPrivateBucket = new(), OfPublicBucket = new() { IsOpen = true };
+
+    // Every request reads the settings of its bucket.
+    private static readonly ConcurrentDictionary<string, BucketSettings> Parsed = [];
+
+    /// <summary>Counts the changes.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>
+    /// The bucket was created public, and no ACL or policy has replaced that. Objects without an ACL are then public too.
+    /// </summary>
+    public bool IsOpen { get; init; }
+
+    /// <summary>Null gives the owner full control.</summary>
+    public Grant[]? Acl { get; init; }
+
+    /// <summary>The policy as it was sent.</summary>
+    public string? Policy { get; init; }
+
+    public Ownership? Ownership { get; init; }
+
+    public PublicAccessBlock? PublicAccess { get; init; }
+
+    public Versioning Versioning { get; init; }
+
+    public bool HasLock { get; init; }
+
+    public DefaultRetention? DefaultRetention { get; init; }
+
+    public CorsRule[]? Cors { get; init; }
+
+    public LifecycleRule[]? Lifecycle { get; init; }
+
+    public Tag[]? Tags { get; init; }
+
+    /// <summary>New objects are encrypted even while the bucket is open.</summary>
+    public bool EncryptsAll { get; init; }
+
+    /// <summary>Some objects are no longer public, but their bytes on the network still are.</summary>
+    public bool HasExposedObjects { get; init; }
+
+    /// <summary>The most bytes in all versions and open uploads.</summary>
+    public long? Quota { get; init; }
+
+    public static BucketSettings Initial(bool isPublic) => isPublic ? OfPublicBucket : OfPrivateBucket;
+
+    public static BucketSettings Decode(string document)
+    {
+        if (Parsed.TryGetValue(document, out BucketSettings? known))
+            return known;
+        if (Parsed.Count >= MaxCached)
+            Parsed.Clear();
+        return Parsed[document] = JsonSerializer.Deserialize(document, StoredJson.Default.BucketSettings)!;
+    }
+
+    public string Encode() => JsonSerializer.Serialize(this, StoredJson.Default.BucketSettings);
+}
+
+[JsonSourceGenerationOptions(
+    UseStringEnumConverter = true, IgnoreReadOnlyProperties = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+[JsonSerializable(typeof(BucketSettings))]
+[JsonSerializable(typeof(ObjectAttributes))]
+internal sealed partial class StoredJson : JsonSerializerContext;

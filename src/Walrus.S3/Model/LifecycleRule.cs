@@ -1,0 +1,73 @@
+namespace Walrus.S3.Model;
+
+/// <summary>The objects that a rule applies to. <c>IsBarePrefix</c> remembers the older syntax, which clients expect back.</summary>
+internal sealed record LifecycleFilter(string? Prefix, Tag[] Tags, long? LargerThan, long? SmallerThan, bool IsBarePrefix)
+{
+    public bool MatchesKey(string key) => key.StartsWith(Prefix ?? "", StringComparison.Ordinal);
+
+    public bool Matches(ObjectSummary version) =>
+        MatchesKey(version.Key) && version.Size > (LargerThan ?? -1) && version.Size < (SmallerThan ?? long.MaxValue)
+        && Tags.All((version.Attributes.Tags ?? []).Contains);
+}
+
+/// <summary>A rule that deletes objects, old versions, delete markers or abandoned uploads when they reach an age.</summary>
+internal sealed record LifecycleRule(string Id, bool IsEnabled, LifecycleFilter Filter)
+{
+    public int? Days { get; init; }
+
+    public DateTimeOffset? Date { get; init; }
+
+    public bool? RemovesDeleteMarkers { get; init; }
+
+    public int? NoncurrentDays { get; init; }
+
+    /// <summary>So many old versions stay, whatever their age.</summary>
+    public int? NewerNoncurrentVersions { get; init; }
+
+    public int? UploadDays { get; init; }
+}
+
+/// <summary>Applies a bucket's rules. As on Amazon, an age is reached at the first midnight UTC after it.</summary>
+internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
+{
+    private readonly LifecycleRule[] _rules = [.. (settings.Lifecycle ?? []).Where(static rule => rule.IsEnabled)];
+
+    public bool HasRules => _rules.Length > 0;
+
+    /// <summary>The first time at which a rule deletes this object while it is the current version.</summary>
+    public (DateTimeOffset Time, string Rule)? FindExpiry(ObjectSummary current)
+    {
+        IEnumerable<(DateTimeOffset Time, string Rule)?> expiries =
+            from rule in _rules
+            let time = rule.Date ?? After(current.Modified, rule.Days)
+            where time is not null && rule.Filter.Matches(current)
+            orderby time
+            select ((DateTimeOffset, string)?)(time.Value, rule.Id);
+        return expiries.FirstOrDefault();
+    }
+
+    /// <summary>Whether a rule deletes this version. A latest delete marker goes only if it is also the key's last version.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="newerNoncurrent">The versions between it and the latest one.</param>
+    /// <param name="now">The machine's time.</param>
+    public bool IsDue(ObjectSummary version, long newerNoncurrent, DateTimeOffset now) => version switch
+    {
+        { Superseded: { } since } => _rules.Any(rule =>
+            After(since, rule.NoncurrentDays) <= now && newerNoncurrent >= (rule.NewerNoncurrentVersions ?? 0)
+                && rule.Filter.Matches(version)),
+        { IsMarker: true } => _rules.Any(rule =>
+            (rule.RemovesDeleteMarkers == true || After(version.Modified, rule.Days) <= now) && rule.Filter.Matches(version)),
+        _ => FindExpiry(version)?.Time <= now,
+    };
+
+    public bool IsDue(MultipartUpload upload, DateTimeOffset now) =>
+        _rules.Any(rule => After(upload.Created, rule.UploadDays) <= now && rule.Filter.MatchesKey(upload.Key));
+
+    private DateTimeOffset? After(DateTimeOffset start, int? days)
+    {
+        if (days is null)
+            return null;
+        Int128 ticks = (start.UtcTicks / day.Ticks + (Int128)days.Value + 1) * day.Ticks;
+        return new DateTimeOffset((long)Int128.Min(ticks, DateTimeOffset.MaxValue.UtcTicks), TimeSpan.Zero);
+    }
+}

@@ -1,0 +1,70 @@
+using Microsoft.AspNetCore.Http;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol;
+
+/// <summary>
+/// CORS. A bucket's rules decide if it has any. Otherwise every page may use presigned links and forms, which carry their own
+/// credentials, and may read what is public anyway.
+/// </summary>
+internal sealed class CrossOrigin(CatalogDatabase catalog)
+{
+    /// <summary>Sets the headers of any answer but a preflight's, also those of an error.</summary>
+    public static Task AllowAsync(S3Request request)
+    {
+        IHeaderDictionary headers = request.Response.Headers;
+        string method = request.Http.Request.Method;
+        if (request.Found.Bucket?.Settings.Cors is { } rules)
+        {
+            // A cache must not give a page the answer that it got for a request without an origin.
+            headers.Vary = "Origin";
+            if (request.Header("Origin") is { } origin && Array.Find(rules, rule => rule.Allows(origin, method, [])) is { } match)
+                Apply(match, origin, headers);
+        }
+        else if (IsOpenByDefault(request, method) && request.Header("Authorization") is null)
+        {
+            (headers.AccessControlAllowOrigin, headers.AccessControlExposeHeaders) = ("*", "*");
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public async Task AnswerPreflightAsync(S3Request request)
+    {
+        if ((request.Header("Origin"), request.Header("Access-Control-Request-Method")) is not ({ } origin, { } method))
+            throw new S3Exception(400, "BadRequest", "A preflight request needs the headers Origin and Access-Control-Request-Method.");
+
+        IHeaderDictionary headers = request.Response.Headers;
+        string[] wanted = request.Header("Access-Control-Request-Headers")
+            ?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
+        CorsRule[]? rules = (await catalog.QueryAsync(db => db.FindBucketAsync(request.BucketName)))?.Settings.Cors;
+        if (rules is null && IsOpenByDefault(request, method))
+        {
+            // The wildcard does not cover Authorization.
+            (headers.AccessControlAllowOrigin, headers.AccessControlAllowHeaders) = ("*", "*");
+            headers.AccessControlAllowMethods = "GET, HEAD, PUT, POST, DELETE";
+            return;
+        }
+
+        CorsRule match = rules?.FirstOrDefault(rule => rule.Allows(origin, method, wanted)) ?? throw new S3Exception(
+            403, "AccessForbidden", $"No CORS rule of the bucket allows {method} from {origin} with these headers.");
+        Apply(match, origin, headers);
+        headers.AccessControlAllowHeaders = wanted.Length > 0 ? string.Join(", ", wanted) : null;
+        headers.Vary = "Origin, Access-Control-Request-Headers, Access-Control-Request-Method";
+    }
+
+    private static bool IsOpenByDefault(S3Request request, string method) => request.IsPresigned
+        || (request.BucketName is [not '_', ..] && (method is "GET" or "HEAD" || (method == "POST" && request.IsForm)));
+
+    private static void Apply(CorsRule rule, string origin, IHeaderDictionary headers)
+    {
+        bool isForAll = rule.Origins.Contains("*");
+        headers.AccessControlAllowOrigin = isForAll ? "*" : origin;
+        headers.AccessControlAllowCredentials = isForAll ? null : "true";
+        headers.AccessControlAllowMethods = string.Join(", ", rule.Methods);
+        headers.AccessControlExposeHeaders = rule.Exposed.Length > 0 ? string.Join(", ", rule.Exposed) : null;
+        headers.AccessControlMaxAge = rule.MaxAgeSeconds is { } seconds ? $"{seconds}" : null;
+    }
+}

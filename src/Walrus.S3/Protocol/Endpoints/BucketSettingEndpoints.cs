@@ -1,0 +1,274 @@
+using System.Text;
+using System.Text.Unicode;
+using System.Xml.Linq;
+using Microsoft.AspNetCore.Http;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Documents;
+using Walrus.S3.Protocol.Requests;
+using static Walrus.S3.Protocol.Requests.S3Xml;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>A subresource of a bucket: how it is read, replaced and deleted, and the action of each.</summary>
+internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerAsync)
+{
+    public S3Action? Put { get; init; }
+
+    /// <summary>Reads a request's document, and returns the change that it asks for.</summary>
+    public Func<S3Request, Func<Bucket, BucketSettings>>? Read { get; init; }
+
+    public Func<BucketSettings, BucketSettings>? Remove { get; init; }
+
+    public S3Action? Delete => Put == S3Action.PutBucketPolicy ? S3Action.DeleteBucketPolicy : Put;
+}
+
+/// <summary>
+/// The settings of buckets. Each is one entry of a table; a change is made on the settings as its transaction finds them.
+/// </summary>
+internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Options options)
+{
+    private const int MaxDocumentBytes = 256 << 10;
+
+    private readonly Dictionary<string, BucketSetting> _settings = new()
+    {
+        ["location"] = new(S3Action.GetBucketLocation, request => request.AnswerAsync(
+            "LocationConstraint", options.Settings.Region == "us-east-1" ? null : options.Settings.Region)),
+        ["requestPayment"] = new(S3Action.GetBucketRequestPayment, static request => request.AnswerAsync(
+            "RequestPaymentConfiguration", Field("Payer", "BucketOwner"))),
+        ["website"] = new(S3Action.GetBucketWebsite, Answer("website", "NoSuchWebsiteConfiguration", static _ => null)),
+        ["policyStatus"] = new(S3Action.GetBucketPolicyStatus, static request => request.AnswerAsync(
+            "PolicyStatus", Field("IsPublic", AccessRules.IsPublic(request.Bucket)))),
+        ["acl"] = new(
+            S3Action.GetBucketAcl, static request => AclDocument.AnswerAsync(request, request.Bucket.Settings.Acl, request.Bucket.Owner))
+        {
+            Put = S3Action.PutBucketAcl,
+            Read = ReadAcl,
+        },
+        ["policy"] = new(S3Action.GetBucketPolicy, AnswerPolicyAsync)
+        {
+            Put = S3Action.PutBucketPolicy,
+            Read = ReadPolicy,
+            Remove = static settings => settings with { Policy = null, IsOpen = false },
+        },
+        ["ownershipControls"] = new(
+            S3Action.GetBucketOwnershipControls, Answer("ownership", "OwnershipControlsNotFoundError", DescribeOwnership))
+        {
+            Put = S3Action.PutBucketOwnershipControls,
+            Read = ReadOwnership,
+            Remove = static settings => settings with { Ownership = null },
+        },
+        ["publicAccessBlock"] = new(
+            S3Action.GetBucketPublicAccessBlock,
+            Answer("public access block", "NoSuchPublicAccessBlockConfiguration", DescribePublicAccess))
+        {
+            Put = S3Action.PutBucketPublicAccessBlock,
+            Read = Replace(ReadPublicAccess, static (settings, block) => settings with { PublicAccess = block }),
+            Remove = static settings => settings with { PublicAccess = null },
+        },
+        ["versioning"] = new(S3Action.GetBucketVersioning, static request => request.AnswerAsync(
+            "VersioningConfiguration",
+            Field("Status", request.Bucket.Settings.Versioning is not Versioning.Off and var state ? $"{state}" : null)))
+        {
+            Put = S3Action.PutBucketVersioning,
+            Read = ReadVersioning,
+        },
+        ["object-lock"] = new(
+            S3Action.GetBucketObjectLockConfiguration, Answer("object-lock", "ObjectLockConfigurationNotFoundError", DescribeLock))
+        {
+            Put = S3Action.PutBucketObjectLockConfiguration,
+            Read = Replace(LockDocument.ReadDefault, EnableLock),
+        },
+        ["cors"] = new(S3Action.GetBucketCORS, Answer(
+            "CORS", "NoSuchCORSConfiguration", static bucket => bucket.Settings.Cors is { } rules ? CorsDocument.Describe(rules) : null))
+        {
+            Put = S3Action.PutBucketCORS,
+            Read = Replace(CorsDocument.Read, static (settings, rules) => settings with { Cors = rules }),
+            Remove = static settings => settings with { Cors = null },
+        },
+        ["lifecycle"] = new(S3Action.GetLifecycleConfiguration, Answer("lifecycle", "NoSuchLifecycleConfiguration", DescribeLifecycle))
+        {
+            Put = S3Action.PutLifecycleConfiguration,
+            Read = Replace(LifecycleDocument.Read, static (settings, rules) => settings with { Lifecycle = rules }),
+            Remove = static settings => settings with { Lifecycle = null },
+        },
+        ["tagging"] = new(S3Action.GetBucketTagging, Answer(
+            "tagging", "NoSuchTagSet", static bucket => bucket.Settings.Tags is { } tags ? TagDocument.Describe(tags) : null))
+        {
+            Put = S3Action.PutBucketTagging,
+            Read = Replace(
+                static body => TagDocument.Read(body, TagDocument.MaxOnBucket), static (settings, tags) => settings with { Tags = tags }),
+            Remove = static settings => settings with { Tags = null },
+        },
+        ["encryption"] = new(
+            S3Action.GetEncryptionConfiguration, Answer("encryption", "ServerSideEncryptionConfigurationNotFoundError", DescribeEncryption))
+        {
+            Put = S3Action.PutEncryptionConfiguration,
+            Read = Replace(ReadEncryption, static (settings, encrypts) => settings with { EncryptsAll = encrypts }),
+            Remove = static settings => settings with { EncryptsAll = false },
+        },
+    };
+
+    public BucketSetting? Find(string subresource) => _settings.GetValueOrDefault(subresource);
+
+    public async Task PutAsync(S3Request request, BucketSetting setting)
+    {
+        if (request.Document.Length > MaxDocumentBytes)
+            throw new S3Exception(400, "MaxMessageLengthExceeded", $"A setting of a bucket may have {MaxDocumentBytes} bytes at most.");
+        await ChangeAsync(request, setting.Read!(request));
+
+        // As on Amazon, these two answer without content.
+        if (setting.Put is S3Action.PutBucketPolicy or S3Action.PutBucketTagging)
+            request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    public async Task DeleteAsync(S3Request request, BucketSetting setting)
+    {
+        await ChangeAsync(request, bucket => setting.Remove!(bucket.Settings));
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    private Task ChangeAsync(S3Request request, Func<Bucket, BucketSettings> change) => catalog.WriteAsync(
+        async db =>
+        {
+            Bucket now = await db.RequireBucketAsync(request.Bucket);
+            BucketSettings changed = change(now);
+            if (changed.Acl != now.Settings.Acl)
+                await RequireUsersAsync(db, changed.Acl, now.Owner);
+            await db.SaveSettingsAsync(now, changed);
+        },
+        request.Aborted);
+
+    /// <summary>A grant to a misspelt name would go to the first user who takes it.</summary>
+    public static async Task RequireUsersAsync(SqlSession db, Grant[]? acl, params string?[] known)
+    {
+        foreach (string? user in (acl ?? []).Select(static grant => grant.User).Except([null, S3Options.RootUser, .. known]))
+        {
+            if (!await db.HasUserAsync(user!))
+                throw S3Exception.InvalidArgument($"The ACL names the unknown user '{user}'.");
+        }
+    }
+
+    public static BucketSettings WithOwnership(Bucket bucket, string? name)
+    {
+        if (!Enum.GetNames<Ownership>().Contains(name))
+            throw S3Exception.InvalidValue("ObjectOwnership", name, string.Join(", ", Enum.GetNames<Ownership>()));
+        Ownership ownership = Enum.Parse<Ownership>(name!);
+        bool isShared = bucket.Settings.IsOpen || bucket.Settings.Acl?.IsOnlyFor(bucket.Owner) == false;
+        return ownership == Ownership.BucketOwnerEnforced && isShared
+            ? throw new S3Exception(400, "InvalidBucketAclWithObjectOwnership", "BucketOwnerEnforced needs a bucket whose ACL is private.")
+            : bucket.Settings with { Ownership = ownership };
+    }
+
+    private static Func<S3Request, Task> Answer(string name, string missingCode, Func<Bucket, XElement?> describe) => request =>
+        request.AnswerAsync(
+            describe(request.Bucket) ?? throw new S3Exception(404, missingCode, $"The bucket has no {name} configuration."));
+
+    private static Func<S3Request, Func<Bucket, BucketSettings>> Replace<T>(
+        Func<byte[], T> read, Func<BucketSettings, T, BucketSettings> apply) =>
+        request =>
+        {
+            T value = read(request.Document);
+            return bucket => apply(bucket.Settings, value);
+        };
+
+    private static Func<Bucket, BucketSettings> ReadAcl(S3Request request)
+    {
+        Grant[] acl = AclDocument.Read(request, request.Bucket.Owner, request.Bucket.Owner);
+        return bucket =>
+        {
+            AclDocument.RequireAllowed(acl, bucket);
+            return bucket.Settings with { Acl = acl, IsOpen = bucket.Settings.IsOpen && acl.Any(static grant => grant.LetsAllRead) };
+        };
+    }
+
+    private static Task AnswerPolicyAsync(S3Request request)
+    {
+        Bucket bucket = request.Bucket;
+        string policy = bucket.Settings.Policy ?? (bucket.Settings.IsOpen
+            ? BucketPolicy.OfOpenBucket(bucket.Name)
+            : throw new S3Exception(404, "NoSuchBucketPolicy", "The bucket has no policy."));
+        (request.Response.ContentType, request.Response.ContentLength) = ("application/json", Encoding.UTF8.GetByteCount(policy));
+        return request.Response.WriteAsync(policy);
+    }
+
+    /// <summary>A bucket that was created public shows that as its policy, so a new policy replaces it.</summary>
+    private static Func<Bucket, BucketSettings> ReadPolicy(S3Request request)
+    {
+        string text = Utf8.IsValid(request.Document)
+            ? Encoding.UTF8.GetString(request.Document)
+            : throw BucketPolicy.Malformed("A policy must be UTF-8.");
+        bool isPublic = new BucketPolicy(text, request.BucketName).IsPublic;
+        return bucket => isPublic && bucket.Settings.PublicAccess is { BlockPublicPolicy: true }
+            ? throw S3Exception.AccessDenied("The bucket blocks public policies.")
+            : bucket.Settings with { Policy = text, IsOpen = false };
+    }
+
+    private static Func<Bucket, BucketSettings> ReadOwnership(S3Request request)
+    {
+        string? name = Parse(request.Document, "OwnershipControls").Child("Rule").Text("ObjectOwnership");
+        return bucket => WithOwnership(bucket, name);
+    }
+
+    private static XElement? DescribeOwnership(Bucket bucket) => bucket.Settings.Ownership is { } ownership
+        ? Element("OwnershipControls", Element("Rule", Field("ObjectOwnership", $"{ownership}")))
+        : null;
+
+    private static PublicAccessBlock ReadPublicAccess(byte[] document)
+    {
+        string[] names = ["BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets"];
+        XElement? xml = Parse(document, "PublicAccessBlockConfiguration").RequireOnly(names);
+        bool[] flags = Array.ConvertAll(names, name => xml.Flag(name) ?? false);
+        return new PublicAccessBlock(flags[0], flags[1], flags[2], flags[3]);
+    }
+
+    private static XElement? DescribePublicAccess(Bucket bucket) => bucket.Settings.PublicAccess is not { } block ? null : Element(
+        "PublicAccessBlockConfiguration",
+        Field("BlockPublicAcls", block.BlockPublicAcls), Field("IgnorePublicAcls", block.IgnorePublicAcls),
+        Field("BlockPublicPolicy", block.BlockPublicPolicy), Field("RestrictPublicBuckets", block.RestrictPublicBuckets));
+
+    private static Func<Bucket, BucketSettings> ReadVersioning(S3Request request)
+    {
+        XElement xml = Parse(request.Document, "VersioningConfiguration");
+        if (xml.Text("MfaDelete") == "Enabled")
+            throw S3Exception.NotImplemented("MFA delete; use an object lock");
+        Versioning state = xml.Text("Status") switch
+        {
+            "Enabled" => Versioning.Enabled,
+            "Suspended" => Versioning.Suspended,
+            _ => throw new S3Exception(400, "IllegalVersioningConfigurationException", "The Status must be Enabled or Suspended."),
+        };
+        return bucket => state != Versioning.Enabled && bucket.Settings.HasLock
+            ? throw new S3Exception(409, "InvalidBucketState", "A bucket with an object lock cannot suspend versioning.")
+            : bucket.Settings with { Versioning = state };
+    }
+
+    private static BucketSettings EnableLock(BucketSettings settings, DefaultRetention? retention) =>
+        settings.Versioning == Versioning.Enabled
+            ? settings with { HasLock = true, DefaultRetention = retention }
+            : throw new S3Exception(409, "InvalidBucketState", "An object lock needs a bucket whose versioning is enabled.");
+
+    private static XElement? DescribeLock(Bucket bucket) =>
+        bucket.Settings.HasLock ? LockDocument.DescribeDefault(bucket.Settings.DefaultRetention) : null;
+
+    private static XElement? DescribeLifecycle(Bucket bucket) =>
+        bucket.Settings.Lifecycle is { } rules ? LifecycleDocument.Describe(rules) : null;
+
+    private static bool ReadEncryption(byte[] document)
+    {
+        XElement? rule = Parse(document, "ServerSideEncryptionConfiguration").Child("Rule");
+        if (rule.Child("BlockedEncryptionTypes").Children("EncryptionType").Any(static type => type.Value != "NONE"))
+            throw S3Exception.NotImplemented("BlockedEncryptionTypes; deny them in a policy");
+        return rule.Child("ApplyServerSideEncryptionByDefault").Text("SSEAlgorithm") switch
+        {
+            EncryptionHeaders.Aes256 => true,
+            "aws:kms" or "aws:kms:dsse" => throw S3Exception.NotImplemented($"KMS; use {EncryptionHeaders.Aes256}"),
+            _ => throw S3Exception.MalformedXml($"The SSEAlgorithm must be {EncryptionHeaders.Aes256}."),
+        };
+    }
+
+    private static XElement? DescribeEncryption(Bucket bucket) => bucket.IsOpen && !bucket.Settings.EncryptsAll ? null : Element(
+        "ServerSideEncryptionConfiguration",
+        Element("Rule", Element("ApplyServerSideEncryptionByDefault", Field("SSEAlgorithm", EncryptionHeaders.Aes256))));
+}

@@ -1,0 +1,94 @@
+using Microsoft.Net.Http.Headers;
+using Walrus.S3.Access;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Documents;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol.Endpoints;
+
+/// <summary>The headers with which a request sets up a new object, and those that describe a stored one.</summary>
+internal static class NewObject
+{
+    public const string StorageClassHeader = "x-amz-storage-class", Standard = "STANDARD";
+
+    // All are stored alike. The others would promise that reads need a restore.
+    private static readonly string[] StorageClasses =
+        [Standard, "REDUCED_REDUNDANCY", "STANDARD_IA", "ONEZONE_IA", "INTELLIGENT_TIERING", "GLACIER_IR"];
+
+    public static ObjectMetadata Read(S3Request request)
+    {
+        Bucket bucket = request.Bucket;
+        Dictionary<string, string> headers = ObjectHeaders.Read(request);
+        string owner = OwnerOf(request);
+        (Retention? retention, bool? hold) = LockDocument.FromHeaders(request, request.Now);
+        ObjectAttributes attributes = new()
+        {
+            Owner = owner == bucket.Owner ? null : owner,
+            Acl = ReadAcl(request, owner),
+            Tags = request.Tags,
+            StorageClass = ReadStorageClass(request),
+            CustomerKeyCheck = EncryptionHeaders.ReadCustomerKey(request)?.CreateCheck(),
+            Retention = retention,
+            LegalHold = hold == true ? true : null,
+        };
+        RequireMayLock(request, S3Action.PutObjectRetention, retention is not null);
+        RequireMayLock(request, S3Action.PutObjectLegalHold, hold == true);
+
+        bool asksForKey = EncryptionHeaders.AsksForServerKey(request) || attributes.CustomerKeyCheck is not null
+            || bucket.Settings.EncryptsAll;
+        return new ObjectMetadata(headers, attributes with { IsSealed = bucket.IsPublic && (asksForKey || !bucket.Publishes(attributes)) });
+    }
+
+    /// <summary>Sets the headers that both a store and a read answer with.</summary>
+    public static void Describe(S3Request request, ObjectSummary stored, TimeSpan day)
+    {
+        request.WriteVersion(stored);
+        EncryptionHeaders.Write(request, stored.Attributes);
+        if (request.Bucket.Settings.Lifecycle is null || stored.Superseded is not null)
+            return;
+        if (new Lifecycle(request.Bucket.Settings, day).FindExpiry(stored) is var (time, rule))
+        {
+            string date = HeaderUtilities.FormatDate(time);
+            request.Response.Headers["x-amz-expiration"] = $"expiry-date=\"{date}\", rule-id=\"{Uri.EscapeDataString(rule)}\"";
+        }
+    }
+
+    /// <summary>The root key and anonymous callers store in the name of the bucket's owner.</summary>
+    private static string OwnerOf(S3Request request)
+    {
+        Bucket bucket = request.Bucket;
+        bool offers = request.Header(AclDocument.CannedHeader) == AclDocument.OwnerFullControl;
+        bool handsOver = !bucket.HasAcls || (offers && bucket.Settings.Ownership == Ownership.BucketOwnerPreferred);
+        return handsOver || request.Caller.Reaches(bucket) ? bucket.Owner : request.Caller.UserIn(bucket) ?? bucket.Owner;
+    }
+
+    private static Grant[]? ReadAcl(S3Request request, string owner)
+    {
+        Bucket bucket = request.Bucket;
+        string? canned = request.Header(AclDocument.CannedHeader);
+        Grant[]? acl = AclDocument.FromHeaders(request, owner, bucket.Owner);
+
+        // These two only say who owns the object, so it is as public as its bucket.
+        if (acl is null || (canned is AclDocument.OwnerFullControl or "bucket-owner-read" && owner == bucket.Owner))
+            return null;
+        AclDocument.RequireAllowed(acl, bucket);
+        return canned == "private" && !bucket.Settings.IsOpen ? null : acl;
+    }
+
+    private static string? ReadStorageClass(S3Request request) => request.Header(StorageClassHeader) switch
+    {
+        null or "" or Standard => null,
+        string name when StorageClasses.Contains(name) => name,
+        string name => throw new S3Exception(
+            400, "InvalidStorageClass", $"Invalid storage class '{name}': expected one of {string.Join(", ", StorageClasses)}."),
+    };
+
+    /// <summary>The right to store does not include the right to make the owner pay for good.</summary>
+    private static void RequireMayLock(S3Request request, S3Action action, bool locks)
+    {
+        if (!locks)
+            return;
+        LockDocument.RequireLock(request.Bucket);
+        AccessRules.Authorize(request.Ask(action));
+    }
+}

@@ -1,0 +1,163 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Text;
+using Walrus.Client.S3;
+using Walrus.S3.Catalog;
+using Walrus.S3.Protocol.Requests;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Protocol;
+
+/// <summary>The ways in which web applications use S3: links, forms, and requests from other origins.</summary>
+public sealed class WebTests(Networks networks)
+{
+    private const string AllowOrigin = "Access-Control-Allow-Origin";
+
+    [Fact]
+    public async Task A_link_of_version_2_works_for_its_own_request_only()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(), anonymous = bucket with { Key = null };
+        await bucket.PutAsync("a b", [1]);
+        long expires = DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 600;
+
+        Assert.Equal([1], (await anonymous.SendLinkAsync($"a%20b?{Sign("GET", expires)}")).Is("200").Body);
+        (await anonymous.SendLinkAsync($"a%20b?{Sign("GET", expires)}&acl")).Is("403 SignatureDoesNotMatch");
+        (await anonymous.SendLinkAsync($"a%20b?{Sign("GET", expires)}&response-content-type=text/html")).Is("403 SignatureDoesNotMatch");
+        (await anonymous.SendLinkAsync($"a%20b?{Sign("PUT", expires)}&legal-hold", HttpMethod.Put)).Is("403 SignatureDoesNotMatch");
+        (await anonymous.SendLinkAsync($"a%20b?{Sign("PUT", expires)}&x-amz-acl=public-read", HttpMethod.Put))
+            .Is("403 SignatureDoesNotMatch");
+        (await anonymous.SendLinkAsync($"a%20b?{Sign("GET", expires - 700)}")).Is("403 AccessDenied");
+
+        string Sign(string method, long time)
+        {
+            string signature = SignatureV2.Sign(bucket.Key!.SecretKey, $"{method}\n\n\n{time}\n/{bucket.Name}/a%20b");
+            return $"AWSAccessKeyId={bucket.Key.AccessKey}&Expires={time}&Signature={Uri.EscapeDataString(signature)}";
+        }
+    }
+
+    [Theory]
+    [InlineData("key", "users/1/${filename}", 100, "204")]
+    [InlineData("key", "users/2/a", 100, "403 AccessDenied")]
+    [InlineData("acl", "public-read", 100, "403 AccessDenied")]
+    [InlineData("Content-Type", "image/png,text/html", 100, "403 AccessDenied")]
+    [InlineData("Content-Type", "image/png", 9, "400 EntityTooSmall")]
+    [InlineData("Content-Type", "image/png", 100_001, "400 EntityTooLarge")]
+    [InlineData("Content-Type", "image/png", 100_000, "204")]
+    public async Task A_form_stores_only_what_its_policy_allows(string field, string value, int length, string outcome)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        Dictionary<string, string> fields = new() { ["key"] = "users/1/file.bin", ["Content-Type"] = "image/png", [field] = value };
+        string conditions =
+            """["starts-with", "$key", "users/1/"], ["starts-with", "$Content-Type", "image/"], ["content-length-range", 10, 100000]""";
+
+        Reply reply = (await bucket.PostFormAsync(fields, TestBucket.Bytes(length), conditions)).Is(outcome);
+
+        Assert.Equal("*", reply.Headers[AllowOrigin]);
+        Assert.Equal(outcome == "204" ? ["users/1/file.bin"] : [], await bucket.ListAsync());
+        if (outcome != "204")
+            return;
+        Assert.Equal("image/png", (await bucket.GetAsync("users/1/file.bin")).Headers["Content-Type"]);
+        await bucket.AssertHoldsAsync("users/1/file.bin", TestBucket.Bytes(length));
+        (await (bucket with { Key = null }).SendAsync("GET users/1/file.bin")).Is("403 AccessDenied");
+    }
+
+    [Fact]
+    public async Task Every_page_may_read_public_files_until_rules_say_otherwise()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(isPublic: true), page = bucket with { Key = null };
+        await bucket.PutAsync("key", [1]);
+        Assert.Equal("*", (await page.GetAsync("key")).Headers[AllowOrigin]);
+        (await PreflightAsync("https://any.example", "PUT")).Is("403 AccessForbidden");
+
+        await bucket.SetAsync("?cors", "CORSConfiguration", """
+            <CORSRule><AllowedOrigin>https://*.app.example</AllowedOrigin>
+            <AllowedMethod>GET</AllowedMethod><AllowedMethod>PUT</AllowedMethod>
+            <AllowedHeader>x-amz-*</AllowedHeader><ExposeHeader>ETag</ExposeHeader></CORSRule>
+            """);
+
+        Assert.Equal(
+            "https://a.app.example", (await page.SendAsync("GET missing", headers: "Origin: https://a.app.example")).Headers[AllowOrigin]);
+        Reply foreign = await page.GetAsync("key", "Origin: https://app.example.net");
+        Assert.Equal((false, "Origin"), (foreign.Headers.ContainsKey(AllowOrigin), foreign.Headers["Vary"]));
+        (await PreflightAsync("https://a.app.example", "PUT")).Is("200");
+        (await PreflightAsync("https://a.app.example", "DELETE")).Is("403 AccessForbidden");
+
+        Task<Reply> PreflightAsync(string origin, string method) => page.SendAsync(
+            "OPTIONS key", headers: $"Origin: {origin}|Access-Control-Request-Method: {method}|Access-Control-Request-Headers: x-amz-acl");
+    }
+
+    [Fact]
+    public async Task A_listing_and_a_read_give_the_same_time_and_storage_class()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.PutAsync("key", [1], "x-amz-storage-class: STANDARD_IA");
+
+        (Reply listing, Reply read) = (await bucket.GetAsync(""), await bucket.GetAsync("key"));
+
+        Assert.Equal(Parse(read.Headers["Last-Modified"]), Parse(listing.All("LastModified")[0]));
+        Assert.Equal(("STANDARD_IA", "STANDARD_IA"), (read.Headers["x-amz-storage-class"], listing.All("StorageClass")[0]));
+
+        static DateTimeOffset Parse(string time) => DateTimeOffset.Parse(time, CultureInfo.InvariantCulture);
+    }
+
+    [Fact]
+    public async Task A_store_whose_condition_fails_pays_for_no_blob()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("key", [1]);
+
+        (await bucket.SendAsync("PUT key", TestBucket.Bytes(100_000), "If-None-Match: *")).Is("412 PreconditionFailed");
+
+        Assert.Empty(bucket.OwnedBlobs());
+    }
+
+    [Theory]
+    [InlineData("iso-8859-1")]
+    [InlineData("utf-8")]
+    public async Task A_header_comes_back_in_the_bytes_in_which_it_was_sent(string encoding)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        Uri server = (await bucket.Network.ListenAsync()).S3!;
+        S3Signer signer = new(server, bucket.Key!.AccessKey, bucket.Key.SecretKey, TimeProvider.System);
+        string header = Encoding.Latin1.GetString(
+            Encoding.GetEncoding(encoding).GetBytes("Content-Disposition: attachment; filename=\"résumé.pdf\""));
+
+        Assert.StartsWith("HTTP/1.1 200", await SendAsync(HttpMethod.Put, $"{header}\r\nContent-Length: 0\r\n"), StringComparison.Ordinal);
+
+        Assert.Contains(header, await SendAsync(HttpMethod.Get, ""), StringComparison.Ordinal);
+
+        async Task<string> SendAsync(HttpMethod method, string headers)
+        {
+            using TcpClient client = new(server.Host, server.Port);
+            string target = signer.Presign(method, $"/{bucket.Name}/key", TimeSpan.FromMinutes(5)).PathAndQuery;
+            await client.GetStream().WriteAsync(
+                Encoding.Latin1.GetBytes($"{method} {target} HTTP/1.1\r\nHost: {server.Authority}\r\n{headers}Connection: close\r\n\r\n"));
+            return await new StreamReader(client.GetStream(), Encoding.Latin1).ReadToEndAsync();
+        }
+    }
+
+    [Fact]
+    public async Task A_long_copy_starts_its_answer_early_and_can_still_fail()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("key", [1]);
+        TaskCompletionSource stall = new();
+        Task blocking = bucket.Service<CatalogDatabase>().WriteAsync(_ => stall.Task, CancellationToken.None);
+        S3Signer signer = new(new Uri(network.S3.Url), network.S3.AccessKey, network.S3.SecretKey, TimeProvider.System);
+        using HttpClient http = new(network.S3.CreateHandler());
+
+        HttpResponseMessage[] answers = await Task.WhenAll(Enumerable.Range(0, 2).Select(_ => http.SendAsync(
+            signer.CreateRequest(
+                HttpMethod.Put, "/bucket/copy", headers: new() { ["x-amz-copy-source"] = "bucket/key", ["If-None-Match"] = "*" }),
+            HttpCompletionOption.ResponseHeadersRead)));
+        stall.SetResult();
+        await blocking;
+
+        string[] documents = await Task.WhenAll(
+            answers.Select(static answer => answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync()));
+        Assert.Equal(
+            ["CopyObjectResult", "Error"], documents.Select(static text => System.Xml.Linq.XElement.Parse(text).Name.LocalName).Order());
+    }
+}
