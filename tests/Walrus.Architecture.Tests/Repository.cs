@@ -27,7 +27,7 @@ internal static class Repository
     /// <summary>The product's text files and pages, without the generated lists of public names.</summary>
     public static IEnumerable<string> ProductTexts =>
         from path in Texts
-        where ProductFolders.Contains(FirstFolder(path)) || FirstFolder(path) is "README.md" or "docs" or "deploy"
+        where ProductFolders.Contains(FirstFolder(path)) || FirstFolder(path) is "README.md" or "CHANGELOG.md" or "docs" or "deploy"
         where !Path.GetFileName(path).StartsWith("PublicAPI.", StringComparison.Ordinal)
         select path;
 
