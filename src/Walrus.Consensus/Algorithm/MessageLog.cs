@@ -1,0 +1,116 @@
+using System.Runtime.InteropServices;
+
+namespace Walrus.Consensus;
+
+/// <summary>The paper's message log for one height. It keeps a few rounds, and to the algorithm the others are lost messages.</summary>
+internal sealed class MessageLog(ValidatorSet validators)
+{
+    public const int PastRounds = 3;
+
+    private readonly List<RoundLog> _rounds = [];
+    private int _current;
+
+    public ReadOnlySpan<RoundLog> Rounds => CollectionsMarshal.AsSpan(_rounds);
+
+    /// <summary>The log of a round, which is created if needed.</summary>
+    public RoundLog this[int round]
+    {
+        get
+        {
+            if (Find(round) is { } found)
+                return found;
+            _rounds.Add(new RoundLog(round, validators));
+            return _rounds[^1];
+        }
+    }
+
+    public RoundLog? Find(int round)
+    {
+        foreach (RoundLog log in Rounds)
+        {
+            if (log.Number == round)
+                return log;
+        }
+
+        return null;
+    }
+
+    public bool IsTooOld(int round) => round < Math.Max(0, _current - PastRounds);
+
+    /// <summary>Whether one member's message for this round is kept. A later round needs a certificate or a vote set.</summary>
+    public bool Keeps(int round) => !IsTooOld(round) && round <= _current + 1;
+
+    public void MoveTo(int round)
+    {
+        _current = round;
+        _rounds.RemoveAll(log => IsTooOld(log.Number));
+    }
+}
+
+/// <summary>A signed proposal, with the paper's valid(v), and whether it arrived on time.</summary>
+internal sealed record LoggedProposal(Proposal Proposal, bool IsValid, bool IsTimely);
+
+/// <summary>The messages of one round.</summary>
+internal sealed class RoundLog(int number, ValidatorSet validators)
+{
+    public int Number => number;
+
+    /// <summary>The first proposal. If the proposer signed several, also the one that has a certificate.</summary>
+    public List<LoggedProposal> Proposals { get; } = [];
+
+    public LoggedProposal? FirstProposal => Proposals.Count > 0 ? Proposals[0] : null;
+
+    public Tally Prevotes { get; } = new(validators);
+
+    public Tally Precommits { get; } = new(validators);
+
+    /// <summary>Whether the paper's f + 1 have voted in this round.</summary>
+    public bool HasHonestVoter =>
+        Prevotes.HasQuorum || Precommits.HasQuorum || Votes.Sum(vote => validators.Members[vote.Voter].Weight) > validators.MaxFaulty;
+
+    /// <summary>One verified vote of each member that has voted.</summary>
+    public IEnumerable<Vote> Votes => Precommits.Votes.Zip(Prevotes.Votes, static (second, first) => second ?? first).OfType<Vote>();
+
+    public Tally this[Step step] => step == Step.Prevote ? Prevotes : Precommits;
+
+    public Proposal? FindValid(Digest? id)
+    {
+        foreach (LoggedProposal entry in Proposals)
+        {
+            if (entry.IsValid && entry.Proposal.Block.Id == id)
+                return entry.Proposal;
+        }
+
+        return null;
+    }
+
+    public CertifiedProposal? FindCertified(Step step) =>
+        this[step].Certificate is { } certificate && FindValid(certificate.Value) is { } proposal ? new(proposal, certificate) : null;
+}
+
+/// <summary>The votes of one step, at most one for each member.</summary>
+internal sealed class Tally(ValidatorSet validators)
+{
+    private int _weight;
+
+    /// <summary>Verified votes, by voter.</summary>
+    public Vote?[] Votes { get; } = new Vote?[validators.Count];
+
+    /// <summary>Votes that wait in case <see cref="VoteCollector"/> needs them. The algorithm does not see them.</summary>
+    public Vote?[] Unverified { get; } = new Vote?[validators.Count];
+
+    /// <summary>The paper's 2f + 1 votes for one value.</summary>
+    public QuorumCertificate? Certificate { get; set; }
+
+    /// <summary>The paper's 2f + 1 votes for any values.</summary>
+    public bool HasQuorum => Certificate is not null || _weight >= validators.Quorum;
+
+    /// <summary>Counts a verified vote, unless its voter already has one.</summary>
+    public void Add(Vote vote)
+    {
+        if (Votes[vote.Voter] is not null)
+            return;
+        Votes[vote.Voter] = vote;
+        _weight += validators.Members[vote.Voter].Weight;
+    }
+}

@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using System.Numerics;
+
+namespace Walrus.Consensus;
+
+/// <summary>A member that failed to propose, and the ledger time until which it is passed over.</summary>
+internal readonly record struct Absence(int Member, long UntilMs);
+
+/// <summary>
+/// The paper's proposer(h, round) for one height (consensus 5). It depends only on the blocks that were decided in this epoch, so all
+/// nodes agree on it. A host can store its four parts with a snapshot, or replay the epoch's envelopes.
+/// </summary>
+internal sealed class ProposerRotation
+{
+    public const long TurnMs = 4_000, AbsenceMs = 120_000;
+
+    private readonly int[] _turns;
+    private readonly int[] _order;
+
+    public ProposerRotation(ValidatorSet validators, int turn, long turnStartedMs, ImmutableArray<Absence> absences)
+        : this(validators, DealTurns(validators), turn, turnStartedMs, absences)
+    {
+    }
+
+    private ProposerRotation(ValidatorSet validators, int[] turns, int turn, long turnStartedMs, ImmutableArray<Absence> absences)
+    {
+        (Validators, _turns, TurnStartedMs, Absences) = (validators, turns, turnStartedMs, absences);
+        bool[] listed = new bool[validators.Count];
+        foreach (Absence absence in absences)
+            listed[absence.Member] = true;
+        Turn = turn % turns.Length;
+        while (listed[turns[Turn]])
+            Turn = (Turn + 1) % turns.Length;
+
+        // Absent members come last, but they do come: liveness must not depend on who was passed over.
+        List<int> order = new(validators.Count);
+        for (int i = 0; i < turns.Length; i++)
+        {
+            int member = turns[(Turn + i) % turns.Length];
+            if (!listed[member])
+                order.Add(member);
+            listed[member] = true;
+        }
+
+        _order = [.. order, .. absences.Select(static absence => absence.Member)];
+    }
+
+    public ValidatorSet Validators { get; }
+
+    public int Turn { get; }
+
+    public long TurnStartedMs { get; }
+
+    /// <summary>The members that are passed over, oldest failure first.</summary>
+    public ImmutableArray<Absence> Absences { get; }
+
+    /// <summary>The rotation for an epoch's first height. <paramref name="timestampMs"/> is the date of the block before it.</summary>
+    public static ProposerRotation Start(ValidatorSet validators, long timestampMs) =>
+        new(validators, (int)(validators.Epoch % validators.TotalWeight), timestampMs, []);
+
+    public int ProposerOf(int round) => _order[round % _order.Length];
+
+    /// <summary>The rotation for the next height of the same epoch.</summary>
+    public ProposerRotation After(Envelope decided, long timestampMs, bool duringChallenge)
+    {
+        // Turns are counted, not derived from the date, so a proposer cannot skip another member's turn by dating its block.
+        bool turnEnds = duringChallenge || decided.Round > 0 || timestampMs - TurnStartedMs >= TurnMs;
+        return turnEnds ? new ProposerRotation(Validators, _turns, Turn + 1, timestampMs, AbsencesAfter(decided, timestampMs)) : this;
+    }
+
+    private ImmutableArray<Absence> AbsencesAfter(Envelope decided, long timestampMs)
+    {
+        int proposer = Validators.PositionOf(decided.Proposer);
+        int[] failed = _order[..Math.Min(decided.Round, _order.Length)];
+        List<Absence> absences = [.. Absences.Where(absence => absence.UntilMs > timestampMs && !failed.Contains(absence.Member))];
+        absences.AddRange(failed.Select(member => new Absence(member, timestampMs + AbsenceMs)));
+        absences.RemoveAll(absence => absence.Member == proposer || WeightOf(absence) > Validators.MaxFaulty);
+
+        // A bad network also fails honest proposers. With less than a third passed over, some honest members always keep their turns.
+        while (absences.Sum(WeightOf) > Validators.MaxFaulty)
+            absences.RemoveAt(0);
+        return [.. absences];
+    }
+
+    private int WeightOf(Absence absence) => Validators.Members[absence.Member].Weight;
+
+    /// <summary>One turn for each shard. A stride near the golden ratio spreads each member's turns evenly.</summary>
+    private static int[] DealTurns(ValidatorSet validators)
+    {
+        int[] owners = [.. validators.Members.SelectMany(static (member, position) => Enumerable.Repeat(position, member.Weight))];
+        long stride = Math.Max(1, owners.Length * 618L / 1000);
+        while (!BigInteger.GreatestCommonDivisor(stride, owners.Length).IsOne)
+            stride++;
+        return [.. Enumerable.Range(0, owners.Length).Select(turn => owners[turn * stride % owners.Length])];
+    }
+}

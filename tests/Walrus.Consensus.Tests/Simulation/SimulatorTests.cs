@@ -1,0 +1,97 @@
+using System.Globalization;
+
+namespace Walrus.Consensus.Tests;
+
+public sealed class SimulatorTests(ITestOutputHelper output)
+{
+    private const int GateSeeds = 1000;
+
+    [Fact]
+    public void A_thousand_seeds_neither_fork_nor_stall() => RunSeeds(0, GateSeeds);
+
+    /// <summary>WALRUS_SEEDS=FIRST+COUNT runs another range, for example the one seed that failed.</summary>
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public void A_hundred_thousand_seeds_neither_fork_nor_stall()
+    {
+        string[] range = (Environment.GetEnvironmentVariable("WALRUS_SEEDS") ?? $"{GateSeeds}+100000").Split('+');
+        Assert.True(range.Length == 2, "WALRUS_SEEDS must be FIRST+COUNT, such as 4711+1.");
+        RunSeeds(int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[1], CultureInfo.InvariantCulture));
+    }
+
+    [Theory]
+    [InlineData(Weakening.Lock)]
+    [InlineData(Weakening.Sync)]
+    [InlineData(Weakening.Quorum)]
+    public void A_weakened_rule_forks_within_the_seeds_of_the_gate(Weakening rule) => FindSeed(rule, static checks => checks.Fork);
+
+    [Fact]
+    public void Without_the_rule_for_a_lost_record_an_honest_node_signs_twice() =>
+        FindSeed(Weakening.LostRecord, static checks => checks.DoubleSigning);
+
+    [Fact]
+    public void Without_resending_the_ledger_stalls() => FindSeed(Weakening.Resend, static checks => checks.Stall);
+
+    [Fact]
+    public void A_seed_always_gives_the_same_run()
+    {
+        Simulator first = new Simulator(Scenario.FromSeed(7)).Run(), second = new Simulator(Scenario.FromSeed(7)).Run();
+        Assert.Equal(first.Checks.Chain, second.Checks.Chain);
+        Assert.Equal(first.NowMs, second.NowMs);
+    }
+
+    [Theory]
+    [InlineData(7, 145)]
+    [InlineData(100, 157)]
+    public void A_good_round_costs_three_signature_checks_whatever_the_committee(int nodes, int certificateBytes)
+    {
+        const int ProposalBytes = 1190, VoteBytes = 145;
+
+        // The proposer changes with every block, so each node proposes once, and all others hand over to it.
+        int bytes = ((nodes - 1) * (ProposalBytes + (2 * VoteBytes) + (2 * certificateBytes))) + ((nodes - 2) * certificateBytes);
+        Simulator run = new Simulator(new Scenario(0, nodes) { Heights = nodes, BodyBytes = 1000 }).Run();
+        Assert.Null(run.Checks.Failure);
+        Assert.Equal(250 * nodes, run.NowMs);
+        Assert.Equal((3 * (nodes - 1)) + 2, Assert.Single(run.Nodes.Select(static node => node.Signatures.Checks).Distinct()));
+        Assert.Equal((bytes, bytes), Assert.Single(run.Nodes.Select(static node => (node.BytesSent, node.BytesReceived)).Distinct()));
+        output.WriteLine($"{nodes} nodes: each sends and receives {bytes / nodes} bytes for a block of 1000.");
+    }
+
+    private static Checks Run(int seed, Weakening rule)
+    {
+        try
+        {
+            return new Simulator(Scenario.FromSeed(seed, rule)).Run().Checks;
+        }
+        catch (Exception failure)
+        {
+            throw new InvalidOperationException($"Seed {seed} threw.", failure);
+        }
+    }
+
+    private void RunSeeds(int first, int count)
+    {
+        Sighting[] sightings = Enum.GetValues<Sighting>();
+        int[] seedsWith = new int[sightings.Length];
+        long heights = 0;
+        for (int seed = first; seed < first + count; seed++)
+        {
+            Checks checks = Run(seed, Weakening.None);
+            if (checks.Failure is { } failure)
+                Assert.Fail($"Seed {seed}: {failure} {Scenario.FromSeed(seed)}");
+            heights += checks.Decided;
+            for (int i = 0; i < sightings.Length; i++)
+                seedsWith[i] += Math.Sign(checks.Sightings[i]);
+        }
+
+        output.WriteLine($"{count} seeds from {first}, {heights} heights. Seeds with: {string.Join(", ", sightings.Zip(seedsWith))}");
+        Assert.All(sightings, sighting => Assert.True(seedsWith[(int)sighting] >= count / 100, $"Too few seeds reach {sighting}."));
+    }
+
+    private void FindSeed(Weakening rule, Func<Checks, string?> failureOf)
+    {
+        int seed = Enumerable.Range(0, GateSeeds).FirstOrDefault(seed => failureOf(Run(seed, rule)) is not null, -1);
+        Assert.True(seed >= 0, $"No seed notices that the rule '{rule}' is weakened.");
+        output.WriteLine($"{rule}: seed {seed}. {failureOf(Run(seed, rule))}");
+    }
+}

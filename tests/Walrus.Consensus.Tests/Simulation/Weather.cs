@@ -1,0 +1,70 @@
+namespace Walrus.Consensus.Tests;
+
+internal enum Partition
+{
+    None,
+
+    /// <summary>Two sides that cannot reach each other.</summary>
+    Sides,
+
+    /// <summary>One side hears the other, but is not heard.</summary>
+    OneWay,
+
+    /// <summary>Different sides for each step of each round. This finds the schedules that locks exist for.</summary>
+    PerStep,
+
+    /// <summary>Only twins are cut off: each of the two reaches half of the nodes.</summary>
+    Twins,
+}
+
+/// <summary>The state of the network for a few seconds.</summary>
+internal sealed record Weather(int MinDelayMs, int MaxDelayMs, int LossPercent, int DuplicatePercent, Partition Partition, ulong Salt)
+{
+    private static readonly Partition[] Partitions =
+        [Partition.None, Partition.Sides, Partition.Sides, Partition.OneWay, Partition.PerStep, Partition.PerStep, Partition.Twins];
+
+    /// <summary>A round trip of 100 ms.</summary>
+    public static Weather Perfect { get; } = new(50, 50, 0, 0, Partition.None, 0);
+
+    /// <summary>Decisions are lost, so nodes that missed one continue with further rounds.</summary>
+    public bool DropsDecisions { get; init; }
+
+    public static Weather Draw(Random random) => new(
+        MinDelayMs: 1,
+        MaxDelayMs: random.GetItems([10, 60, 60, 300, 2500], 1)[0],
+        LossPercent: random.GetItems([0, 0, 5, 30], 1)[0],
+        DuplicatePercent: random.GetItems([0, 0, 20], 1)[0],
+        Partitions[random.Next(Partitions.Length)],
+        (ulong)random.NextInt64())
+    { DropsDecisions = random.Next(4) == 0 };
+
+    public bool Connects(SimulatedNode from, SimulatedNode to, Message message)
+    {
+        if (DropsDecisions && message is Decision)
+            return false;
+        ulong salt = Partition == Partition.PerStep ? FakeSignatures.Mix(Salt, StepOf(message)) : Salt;
+        return Partition switch
+        {
+            Partition.None => true,
+            Partition.OneWay => SideOf(from, salt) || !SideOf(to, salt),
+            Partition.Twins when !from.IsTwin && !to.IsTwin => true,
+            _ => SideOf(from, salt) == SideOf(to, salt),
+        };
+    }
+
+    /// <summary>The two copies of a twin are always on opposite sides. The sides are even or uneven, by the salt.</summary>
+    private static bool SideOf(SimulatedNode node, ulong salt) =>
+        (FakeSignatures.Mix(salt, (ulong)node.Key + 1) % (2 + (salt % 3)) == 0) != node.IsSecondCopy;
+
+    private static ulong StepOf(Message message)
+    {
+        Step step = message switch
+        {
+            Vote vote => vote.Step,
+            QuorumCertificate certificate => certificate.Step,
+            Proposal or Request => Step.Propose,
+            _ => Step.Precommit,
+        };
+        return (message.Height << 32) + ((ulong)(message.Round + 1) << 2) + (ulong)step;
+    }
+}
