@@ -6,6 +6,7 @@ internal static class Layers
     private static readonly Dictionary<string, string[]> Direct = new()
     {
         ["Walrus.Core"] = [],
+        ["Walrus.Consensus"] = [],
         ["Walrus.Ledger"] = ["Walrus.Core"],
         ["Walrus.Ledger.Generators"] = [],
         ["Walrus.Storage"] = ["Walrus.Core"],
