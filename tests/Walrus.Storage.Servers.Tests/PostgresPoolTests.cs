@@ -27,8 +27,8 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
             await AskAsync<object>((i % 2 == 0 ? orleans : s3).Source, "SELECT pg_sleep(0.02)");
         }));
 
-        long sessions = await AskAsync<long>(s3.Source, "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND usesysid <> 0");
-        Assert.InRange(sessions, 3, 5);
+        const string Sessions = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND usesysid <> 0";
+        Assert.InRange(await AskAsync<long>(s3.Source, Sessions), 3, 5);
     }
 
     [Fact]
@@ -57,6 +57,17 @@ public sealed class PostgresPoolTests(PostgresPoolTests.OwnServer server) : ICla
         // The second query gets a connection that has been back in the pool.
         foreach (NpgsqlDataSource source in new[] { pool.Source, pool.Source, unpooled })
             Assert.InRange(await AskAsync<int>(source, Seconds), 1, 15);
+    }
+
+    [Fact]
+    public async Task A_Unix_socket_works_too()
+    {
+        string database = await server.CreateDatabaseAsync();
+        using PostgresPool tcp = PostgresPool.Acquire(database);
+        string folder = await AskAsync<string>(tcp.Source, "SHOW unix_socket_directories");
+        await using PostgresLedgerJournal journal = new($"{database};Host={folder}");
+        Assert.Equal(0, await journal.GetHeadAsync(Cancel));
+        Assert.Equal(0, await journal.AcquireWriterAsync(Cancel));
     }
 
     [Fact]

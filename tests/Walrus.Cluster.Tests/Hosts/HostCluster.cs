@@ -146,7 +146,8 @@ internal sealed class HostCluster : IAsyncDisposable
             ? ["--roles", "node", "--node-index", $"{node}", "--node-base-port", $"{NodeBasePort}"]
             : ["--roles", _plan.HasS3 ? "gateway,s3" : "gateway", "--gateway-port", $"{GatewayPort}"];
         string[] account = gateway > 0 ? ["--account", $"gateway-{gateway}"] : [];
-        return [.. Server, .. role, .. account, "--genesis", GenesisFile, "--keys", KeysFolder, "--data", Path.Combine(host.Folder, "data")];
+        string data = Path.Combine(host.Folder, "data");
+        return [.. Server, .. role, .. account, "--genesis", GenesisFile, "--keys", KeysFolder, "--data", data];
     }
 
     /// <summary><c>deploy/environment</c>, filled in for a host.</summary>

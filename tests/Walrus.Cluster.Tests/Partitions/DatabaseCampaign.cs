@@ -30,7 +30,10 @@ public sealed class DatabaseCampaign
         TestHost node = cluster.Nodes[^1];
         await HostNetwork.CutAsync(node, cluster.Network.Hosts);
         await trial.UntilAsync(
-            $"the sessions of {node.Name} have ended", TimeSpan.FromSeconds(25), async () => await cluster.Database.CountSessionsAsync(node) == 0);
+            "its sessions have ended", TimeSpan.FromSeconds(25), async () => await cluster.Database.CountSessionsAsync(node) == 0);
+        await trial.UntilReportedAsync(cluster.Gateways[0], "nodes_down", TimeSpan.FromSeconds(60));
+        // The orderer moves if the node held its entry in the actors' directory.
+        await Trial.LastAsync(TimeSpan.FromSeconds(10));
         TestHost orderer = await OrdererCampaign.CutOrdererAsync(trial, OrdererCampaign.CutFromAllAsync, TimeSpan.FromSeconds(40));
 
         await trial.FinishAsync(node, orderer);
@@ -81,21 +84,24 @@ public sealed class DatabaseCampaign
         (ulong pausedMs, TimeSpan pause) = Assert.Single(reads, static read => read.Took > TimeSpan.FromSeconds(2));
         Trial.Note($"blob reads paused once, for {pause.TotalSeconds:0.0} s");
         Assert.InRange(pausedMs, schedule.PauseMs(0) - 1000, schedule.PauseMs(0) + 1000);
-        Request[] s3 = [.. trial.Load.Requests.Where(request => request.Kind is RequestKind.S3Read or RequestKind.S3Write && request.Start > cut)];
-        Trial.Note($"S3 answered {s3.Length} requests, the slowest in {s3.Max(static request => request.End - request.Start).TotalSeconds:0.0} s");
+        Request[] s3 = [.. trial.Load.Requests
+            .Where(request => request.Kind is RequestKind.S3Read or RequestKind.S3Write && request.Start > cut)];
+        Trial.Note($"S3 answered {s3.Length} requests, the slowest in {s3.Max(static request => request.Took).TotalSeconds:0.0} s");
         Assert.All(s3, static request => Assert.True(
-            request.Status == HttpStatusCode.ServiceUnavailable && request.End - request.Start <= TimeSpan.FromSeconds(5), $"{request}"));
+            request.Status == HttpStatusCode.ServiceUnavailable && request.Took <= TimeSpan.FromSeconds(5), $"{request}"));
         await trial.FinishAsync();
     }
 
-    private static TimeSpan Until(ulong instantMs) => DateTimeOffset.FromUnixTimeMilliseconds((long)instantMs) - TimeProvider.System.GetUtcNow();
+    private static TimeSpan Until(ulong instantMs) =>
+        DateTimeOffset.FromUnixTimeMilliseconds((long)instantMs) - TimeProvider.System.GetUtcNow();
 
     /// <summary>Follows the ledger until the epoch in which a challenge may ask for the blob.</summary>
     private static async Task<ChallengeSchedule> FindNextChallengeAsync(Trial trial, BlobId blob)
     {
         Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(trial.Cluster.GenesisFile));
         await using PostgresLedgerJournal journal = new(trial.Cluster.Database.AdminConnectionString);
-        using LedgerReplica replica = new(journal, new LedgerFounding(genesis, new BlsAggregateVerifier()), new NetworkClock(TimeProvider.System));
+        LedgerFounding founding = new(genesis, new BlsAggregateVerifier());
+        using LedgerReplica replica = new(journal, founding, new NetworkClock(TimeProvider.System));
         await replica.StartAsync(CancellationToken.None);
         await replica.CatchUpAsync();
         ChallengeSchedule? schedule = null;

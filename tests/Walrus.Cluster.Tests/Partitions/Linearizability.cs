@@ -25,7 +25,8 @@ internal static class Linearizability
         while (open.TryPop(out State state))
         {
             int[] left = [.. Enumerable.Range(0, operations.Length).Where(index => !state.Has(index))];
-            if (left.Select(index => operations[index]).MinBy(static operation => operation.End ?? TimeSpan.MaxValue) is not { End: not null } due)
+            Operation? due = left.Select(index => operations[index]).MinBy(static operation => operation.End ?? TimeSpan.MaxValue);
+            if (due?.End is null)
                 return null;
             if (furthest is null || due.End > furthest.End)
                 furthest = due;

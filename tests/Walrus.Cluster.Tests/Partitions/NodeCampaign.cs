@@ -38,6 +38,43 @@ public sealed class NodeCampaign
         await trial.FinishAsync(node);
     }
 
+    [Fact]
+    public async Task A_node_that_is_cut_from_all_says_so()
+    {
+        await using Trial trial = await Trial.StartAsync();
+        TestHost node = trial.Cluster.Nodes[^1];
+        TimeSpan start = trial.Load.Now;
+        await OrdererCampaign.CutFromAllAsync(trial.Cluster, node);
+        foreach (string problem in new[] { "peer_unreachable", "membership_unreadable", "ledger_stalled", "no_quorum" })
+            await trial.UntilReportedAsync(node, problem, Limit);
+        await trial.UntilReportedAsync(trial.Cluster.Gateways[0], "nodes_down", Limit);
+
+        Assert.StartsWith("Degraded", await trial.HealthOfAsync(node), StringComparison.Ordinal);
+        foreach (TestHost gateway in trial.Cluster.Gateways)
+            Assert.InRange(trial.Load.LongestGap(RequestKind.StoreBlob, gateway, start).TotalSeconds, 0, 30);
+        await trial.FinishAsync(node);
+    }
+
+    [Fact]
+    public async Task A_node_with_a_new_address_is_found_within_the_epoch()
+    {
+        await using Trial trial = await Trial.StartAsync();
+        HostCluster cluster = trial.Cluster;
+        TestHost node = cluster.Nodes[^1];
+        await node.ChangeAddressAsync();
+        await cluster[node].KillAsync();
+        cluster[node].Environment["Orleans__Endpoints__AdvertisedIPAddress"] = $"{node.Address}";
+        cluster[node].Start();
+        await cluster.WaitUntilReadyAsync(node);
+        foreach (TestHost gateway in cluster.Gateways)
+            await trial.UntilReportedAsync(gateway, "nodes_down", Limit);
+
+        await cluster.RunAsync(cluster.Client, $"walrus node move {node.Name} {cluster.UrlOf(node)} --keys {cluster.KeysFolder}");
+        await trial.UntilAsync("the gateways reach it", TimeSpan.FromSeconds(20), async () =>
+            (await Task.WhenAll(cluster.Gateways.Select(trial.HealthOfAsync))).All(static health => !health.Contains("nodes_down")));
+        await trial.FinishAsync(node);
+    }
+
     /// <summary>Returns the URL of a sliver that the node holds.</summary>
     private static async Task<Uri> FindSliverAsync(Trial trial, TestHost node, string blob)
     {

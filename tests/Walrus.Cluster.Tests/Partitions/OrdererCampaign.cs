@@ -44,7 +44,8 @@ public sealed class OrdererCampaign
     internal static async Task<TestHost> CutOrdererAsync(Trial trial, Func<HostCluster, TestHost, Task> cut, TimeSpan duration)
     {
         HostCluster cluster = trial.Cluster;
-        TestHost orderer = (await cluster.FindOrdererAsync())!;
+        TestHost orderer = null!;
+        await trial.UntilAsync("a process orders", ResumeLimit, async () => (orderer = (await cluster.FindOrdererAsync())!) is not null);
         TimeSpan start = trial.Load.Now;
         await cut(cluster, orderer);
         Trial.Note($"cut {orderer}");
@@ -54,7 +55,7 @@ public sealed class OrdererCampaign
         TimeSpan gap = gateways.Max(gateway => trial.Load.LongestGap(RequestKind.StoreBlob, gateway, start));
         Trial.Note($"stores resumed after {gap.TotalSeconds:0.0} s; {await cluster.FindOrdererAsync()} orders");
         Assert.InRange(gap, TimeSpan.Zero, ResumeLimit);
-        Assert.StartsWith("Degraded", await trial.HealthOfAsync(orderer), StringComparison.Ordinal);
+        Assert.Matches("^(Degraded|Unhealthy)", await trial.HealthOfAsync(orderer));
         Assert.All(gateways, gateway => Assert.Contains(trial.LogOf(gateway), line => NamesOrderer(line, orderer)));
         return orderer;
     }

@@ -21,6 +21,8 @@ internal enum RequestKind
 internal sealed record Request(RequestKind Kind, TestHost Gateway, TimeSpan Start, TimeSpan End, HttpStatusCode Status)
 {
     public bool Succeeded => (int)Status is >= 200 and < 300 or 404;
+
+    public TimeSpan Took => End - Start;
 }
 
 /// <summary>
@@ -143,7 +145,8 @@ internal sealed class RecordedLoad : IAsyncDisposable
         if (request.Status != HttpStatusCode.OK)
             return;
         JsonElement outcome = JsonElement.Parse(answer).EnumerateObject().Single().Value;
-        string blob = (outcome.TryGetProperty("blobObject", out JsonElement created) ? created : outcome).GetProperty("blobId").GetString()!;
+        JsonElement stored = outcome.TryGetProperty("blobObject", out JsonElement created) ? created : outcome;
+        string blob = stored.GetProperty("blobId").GetString()!;
         Record(blob, new Operation(IsWrite: true, Fingerprint(content), request.Start, request.End));
         _blobs.Enqueue(blob);
     }
@@ -175,7 +178,8 @@ internal sealed class RecordedLoad : IAsyncDisposable
 
     private async Task WriteKeyAsync(TestHost gateway, string key, byte[]? content)
     {
-        using HttpRequestMessage write = _signers[gateway].CreateRequest(content is null ? HttpMethod.Delete : HttpMethod.Put, key, body: content);
+        HttpMethod method = content is null ? HttpMethod.Delete : HttpMethod.Put;
+        using HttpRequestMessage write = _signers[gateway].CreateRequest(method, key, body: content);
         (Request request, _) = await SendAsync(RequestKind.S3Write, gateway, write);
         TimeSpan? end = request.Succeeded ? request.End : null;
         Record(key, new Operation(IsWrite: true, content is null ? null : Fingerprint(content), request.Start, end));
@@ -208,7 +212,8 @@ internal sealed class RecordedLoad : IAsyncDisposable
 internal static class HttpAttempts
 {
     /// <summary>Sends a request to a server that may be down or cut off. The status is 0 if no whole answer comes in time.</summary>
-    public static async Task<(HttpStatusCode Status, byte[] Body)> TrySendAsync(this HttpClient http, HttpRequestMessage request, TimeSpan limit)
+    public static async Task<(HttpStatusCode Status, byte[] Body)> TrySendAsync(
+        this HttpClient http, HttpRequestMessage request, TimeSpan limit)
     {
         using CancellationTokenSource timeout = new(limit);
         try

@@ -12,7 +12,8 @@ internal sealed class Trial : IAsyncDisposable
 {
     private const int MaxLogLinesPerHost = 30;
 
-    private static readonly TimeSpan RecoveryLimit = TimeSpan.FromMinutes(2);
+    // S3 retries a failed task after two minutes, and reports it until then.
+    private static readonly TimeSpan RecoveryLimit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(500);
 
     private readonly DateTimeOffset _loadStarted = TimeProvider.System.GetUtcNow();
@@ -31,7 +32,11 @@ internal sealed class Trial : IAsyncDisposable
         try
         {
             if (amend is not null)
-                File.WriteAllBytes(cluster.GenesisFile, BcsFormat.ToBytes(amend(BcsFormat.FromBytes<Genesis>(File.ReadAllBytes(cluster.GenesisFile)))));
+            {
+                Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(cluster.GenesisFile));
+                await File.WriteAllBytesAsync(cluster.GenesisFile, BcsFormat.ToBytes(amend(genesis)));
+            }
+
             await cluster.StartAsync();
             trial = new Trial(cluster, await RecordedLoad.StartAsync(cluster));
             await trial.UntilRecoveredAsync();
@@ -44,7 +49,8 @@ internal sealed class Trial : IAsyncDisposable
         }
     }
 
-    public static void Note(string text) => TestContext.Current.TestOutputHelper!.WriteLine($"{TimeProvider.System.GetUtcNow():HH:mm:ss.f} {text}");
+    public static void Note(string text) =>
+        TestContext.Current.TestOutputHelper!.WriteLine($"{TimeProvider.System.GetUtcNow():HH:mm:ss.f} {text}");
 
     /// <summary>Lets a fault last.</summary>
     public static Task LastAsync(TimeSpan duration)
@@ -93,7 +99,8 @@ internal sealed class Trial : IAsyncDisposable
         {
             List<int> members = await Cluster.Database.QueryAsync<int>("SELECT port FROM silo WHERE status = 3");
             string[] answers = await Task.WhenAll(Cluster.Members.Select(HealthOfAsync));
-            return members.Count == Cluster.Members.Count && answers.All(static answer => answer.StartsWith("Healthy", StringComparison.Ordinal));
+            return members.Count == Cluster.Members.Count
+                && answers.All(static answer => answer.StartsWith("Healthy", StringComparison.Ordinal));
         });
         await UntilAsync("every gateway serves", RecoveryLimit, () => Task.FromResult(Load.Requests
             .Where(request => request.Start > since && request.Succeeded)
@@ -124,7 +131,7 @@ internal sealed class Trial : IAsyncDisposable
         await Cluster.Network.HealAsync();
         await Load.DisposeAsync();
         foreach (var answers in Load.Requests.GroupBy(static request => (request.Kind, request.Status)).OrderBy(static group => group.Key))
-            Note($"{answers.Key}: {answers.Count()}, the slowest in {answers.Max(static request => request.End - request.Start).TotalSeconds:0.0} s");
+            Note($"{answers.Key}: {answers.Count()}, the slowest in {answers.Max(static request => request.Took).TotalSeconds:0.0} s");
         Note($"{Cluster.Members.SelectMany(LogOf).Count(IsMessageHeader)} log messages");
         await CloseAsync(Cluster);
     }

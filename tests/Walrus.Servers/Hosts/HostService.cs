@@ -111,7 +111,8 @@ public sealed class HostService
     {
         Note("[started]");
         // The first line is the process id, as its host knows it.
-        using Process process = Host.Sandbox.Start(["env", "-C", Host.Folder, "sh", "-c", "echo $$; exec \"$@\" 2>&1", "sh", .. Command], Environment);
+        string[] shell = ["env", "-C", Host.Folder, "sh", "-c", "echo $$; exec \"$@\" 2>&1", "sh"];
+        using Process process = Host.Sandbox.Start([.. shell, .. Command], Environment);
         run.ProcessId.SetResult(await process.StandardOutput.ReadLineAsync());
         while (await process.StandardOutput.ReadLineAsync() is { } line)
         {

@@ -28,7 +28,7 @@ internal sealed class Sandbox : IAsyncDisposable
         if (await owner.StandardOutput.ReadLineAsync() is not null)
             return new Sandbox(owner);
         using (owner)
-            throw new InvalidOperationException($"Tests on several hosts need Linux and root: {await owner.StandardError.ReadToEndAsync()}");
+            throw new InvalidOperationException($"Hosts need Linux and root: {await owner.StandardError.ReadToEndAsync()}");
     }
 
     /// <summary>Starts a program inside, with all three streams redirected.</summary>
@@ -38,7 +38,8 @@ internal sealed class Sandbox : IAsyncDisposable
         ProcessStartInfo start = new("nsenter", ["--target", $"{ProcessId}", "--net", "--mount", "--uts", "--ipc", processes, .. command]);
         start.Environment["PATH"] += $":{SearchPath}";
         // No proxy can be reached from here.
-        foreach (string proxy in start.Environment.Keys.Where(static name => name.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase)).ToList())
+        string[] proxies = [.. start.Environment.Keys.Where(static name => name.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase))];
+        foreach (string proxy in proxies)
             start.Environment.Remove(proxy);
         foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
             start.Environment[name] = value;
