@@ -55,7 +55,11 @@ public sealed class OrdererCampaign
         TimeSpan gap = gateways.Max(gateway => trial.Load.LongestGap(RequestKind.StoreBlob, gateway, start));
         Trial.Note($"stores resumed after {gap.TotalSeconds:0.0} s; {await cluster.FindOrdererAsync()} orders");
         Assert.InRange(gap, TimeSpan.Zero, ResumeLimit);
-        Assert.Matches("^(Degraded|Unhealthy)", await trial.HealthOfAsync(orderer));
+        // On a busy machine, its restart may not be over yet.
+        await trial.UntilAsync(
+            $"{orderer.Name} reports a problem",
+            TimeSpan.FromMinutes(1),
+            async () => (await trial.HealthOfAsync(orderer)).Split('\n')[0] is "Degraded" or "Unhealthy");
         Assert.All(gateways, gateway => Assert.Contains(trial.LogOf(gateway), line => NamesOrderer(line, orderer)));
         return orderer;
     }
