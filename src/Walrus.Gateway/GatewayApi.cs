@@ -23,7 +23,7 @@ using Walrus.Gateway.Payments;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Relaying;
 using Walrus.Gateway.Resuming;
-using Walrus.Grains.Contracts.Blobs;
+using Walrus.Grains.Blobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
@@ -66,10 +66,9 @@ public static class GatewayApi
 
     internal static Publisher CreatePublisher(IServiceProvider services, GatewayOptions options, StoreResources resources, Blocklist? blocked)
     {
-        IGrainFactory grains = services.GetRequiredService<IGrainFactory>();
         return new Publisher(
             options,
-            blob => grains.GetGrain<IBlobStoreGrain>(IBlobStoreGrain.KeyPrefix + blob),
+            ActivatorUtilities.CreateInstance<BlobGrains>(services).For,
             services.GetRequiredService<LedgerReplica>(),
             services.GetRequiredService<ILedgerOrderer>(),
             services.GetRequiredService<CommitteeDirectory>(),

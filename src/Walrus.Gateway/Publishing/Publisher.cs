@@ -111,7 +111,7 @@ internal sealed partial class Publisher(
     {
         for (int plans = 0; plans < MaxPlans; plans++)
         {
-            await replica.RequireCaughtUpAsync(cancellationToken);
+            await store.RequireCaughtUpAsync(cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
             PaymentFence fence = new(store.Blob, replica.Position);
             StoreStep? step = replica.Read(machine => new StorePlanner(machine, store).Plan());
@@ -181,7 +181,7 @@ internal sealed partial class Publisher(
     {
         try
         {
-            return await _submitter.SubmitAsync(commands, submission => ledger.SubmitAsync(submission with { Fence = fence }), CancellationToken.None);
+            return await _submitter.SubmitOnceAsync(commands, submission => ledger.SubmitAsync(submission with { Fence = fence }));
         }
         catch (LedgerRefusedException refused) when (refused.Reason == SubmissionRefusals.StalePlan)
         {
@@ -226,7 +226,7 @@ internal sealed partial class Publisher(
             commands.Add(new ShareBlob(step.Object));
         if (request.Receiver is { } receiver)
             commands.Add(new TransferObject(step.Object, receiver));
-        TransactionEffects effects = await _submitter.SubmitAsync(commands, ledger.SubmitAsync, CancellationToken.None);
+        TransactionEffects effects = await _submitter.SubmitOnceAsync(commands, ledger.SubmitAsync);
         return Created(step.Object, request.Share ? effects.Created[^1] : null, step.Operation, step.Cost + effects.Cost.Storage);
     }
 

@@ -21,10 +21,12 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     private const string NoQuorum = "INSUFFICIENT_CONFIRMATIONS";
 
     private static readonly TimeSpan RenewalPeriod = TimeSpan.FromSeconds(IBlobStoreGrain.LeaseSeconds) / 5;
+    private static readonly TimeSpan SlowAnswer = TimeSpan.FromMilliseconds(20);
 
     private readonly Guid _operation = Guid.CreateVersion7();
     private string? _fingerprint;
     private ObjectId? _deleted;
+    private Task? _catchingUp;
 
     public required VerifiedBlobMetadata Metadata { get; init; }
 
@@ -59,8 +61,10 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     public async Task<PublishOutcome?> JoinAsync(bool wait, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        // An abandoned call could be given the lead and block the blob until the lease expires.
-        StoreTurn turn = await LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
+        // Most stores lead at once, so the two round trips can overlap.
+        _catchingUp = wait ? null : replica.RequireCaughtUpAsync(cancellationToken);
+        _catchingUp?.Ignore();
+        StoreTurn turn = await TakeTurnAsync(wait);
         (Leads, Taken) = (turn.Leads, turn.Taken);
         if (turn.Result is { FailureReason: { } reason, FailureMessage: { } message })
             throw new RefusalException(reason == NoQuorum ? ErrorStatus.DeadlineExceeded : ErrorStatus.Unavailable, reason, message);
@@ -72,6 +76,14 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
             return ToOutcome(created);
         _deleted = created.Id;
         return null;
+    }
+
+    /// <summary>Catches up with the ledger before a plan. The catch-up that ran beside the join counts once, unless another store came first.</summary>
+    /// <exception cref="LedgerBehindException">The ledger's state is unknown.</exception>
+    public Task RequireCaughtUpAsync(CancellationToken cancellationToken)
+    {
+        (Task? early, _catchingUp) = (_catchingUp, null);
+        return early is { IsFaulted: false } && Taken.Length == 0 ? early : replica.RequireCaughtUpAsync(cancellationToken);
     }
 
     /// <summary>Runs the store while it renews the lease, then reports to the grain.</summary>
@@ -100,6 +112,25 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
             await renewing;
             await NotifyAsync(() => grain.FinishAsync(Claim, result));
         }
+    }
+
+    /// <summary>
+    /// A claim says how old the request was when it was sent. If it was slow to arrive, as a forwarded one is, the grain may take a result
+    /// for older than the request. A second claim goes there directly.
+    /// </summary>
+    private async Task<StoreTurn> TakeTurnAsync(bool wait)
+    {
+        long asked = time.GetTimestamp();
+        StoreTurn turn = await AskAsync();
+        if (turn is not { Leads: true, Taken.Length: > 0 } || time.GetElapsedTime(asked) < SlowAnswer)
+            return turn;
+        turn = await AskAsync();
+        if (!turn.Leads)
+            await NotifyAsync(() => grain.FinishAsync(Claim, null));
+        return turn;
+
+        // An abandoned call could be given the lead and block the blob until the lease expires.
+        Task<StoreTurn> AskAsync() => LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
     }
 
     private async Task RenewAsync(PeriodicTimer timer)

@@ -19,11 +19,17 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 public sealed class AccountSubmitter
 {
+    private const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     // A process that ends is replaced within this time; one that is frozen is not.
     private static readonly TimeSpan NormalPause = TimeSpan.FromSeconds(3);
+
+    // A grain that takes longer to answer is on a distant host.
+    private static readonly TimeSpan NearbyAnswer = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PauseAfterWrongGuess = TimeSpan.FromSeconds(10);
 
     private readonly Ed25519Account _account;
     private readonly ILedgerOrderer _ledger;
@@ -34,6 +40,8 @@ public sealed class AccountSubmitter
 
     // Used while the grain cannot be reached.
     private readonly NonceLeases _localNonces;
+    private int _submitting;
+    private long? _guessedWrongAt;
 
     /// <summary>A submitter for <paramref name="account"/>.</summary>
     public AccountSubmitter(Ed25519Account account, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock)
@@ -64,14 +72,25 @@ public sealed class AccountSubmitter
     /// <summary>As the other overload, through a function that must pass the submission on to the ledger.</summary>
     /// <exception cref="LedgerRefusedException">The transaction was refused, or aborted.</exception>
     /// <exception cref="LedgerSilentException">Whether it was applied is not known.</exception>
-    public async Task<TransactionEffects> SubmitAsync(
-        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellation = default)
+    public Task<TransactionEffects> SubmitAsync(
+        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellation = default) =>
+        SubmitAsync(commands, by, mayGuess: false, cancellation);
+
+    /// <summary>
+    /// Submits commands that should apply only once even if another process submits equal ones, as those of a store. That allows a guess at
+    /// the nonce, which saves the round trip to a distant grain.
+    /// </summary>
+    internal Task<TransactionEffects> SubmitOnceAsync(TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by) =>
+        SubmitAsync(commands, by, mayGuess: true, CancellationToken.None);
+
+    private async Task<TransactionEffects> SubmitAsync(
+        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, bool mayGuess, CancellationToken cancellationToken)
     {
-        await _replica.WaitForPositionAsync(1, cancellation);
+        await _replica.WaitForPositionAsync(1, cancellationToken);
         long started = _time.GetTimestamp();
-        while (true)
+        for (; ; mayGuess = false)
         {
-            SubmissionReply reply = await SignAndSendAsync(commands, by, cancellation);
+            SubmissionReply reply = await SignAndSendAsync(commands, by, mayGuess, cancellationToken);
             if (reply.Refusal is not { } refusal)
             {
                 TransactionEffects effects = BcsFormat.FromBytes<TransactionEffects>(reply.Effects);
@@ -82,16 +101,18 @@ public sealed class AccountSubmitter
             bool mayPass = refusal is Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted;
             if (!mayPass || _time.GetElapsedTime(started) > Limit)
                 throw new LedgerRefusedException(refusal);
-            await Task.Delay(RetryPause, _time, cancellation);
+            await Task.Delay(RetryPause, _time, cancellationToken);
         }
     }
 
     private async Task<SubmissionReply> SignAndSendAsync(
-        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, CancellationToken cancellationToken)
+        TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, bool mayGuess, CancellationToken cancellationToken)
     {
-        SignedTransaction signed = await SignAsync(commands);
+        bool isAlone = Interlocked.Increment(ref _submitting) == 1;
+        SignedTransaction? signed = null;
         try
         {
+            signed = await SignAsync(commands, mayGuess && isAlone);
             SubmissionReply reply = await SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellationToken);
             // A nonce is free again when the replica knows whether it was used.
             await WaitForReplicaAsync(reply.Head, cancellationToken);
@@ -99,14 +120,15 @@ public sealed class AccountSubmitter
         }
         finally
         {
-            await ReleaseAsync(signed);
+            Interlocked.Decrement(ref _submitting);
+            if (signed is not null)
+                await ReleaseAsync(signed);
         }
     }
 
     /// <summary>A replica that is catching up is waited for. One that is cut off from the journal is not.</summary>
     private async Task WaitForReplicaAsync(long position, CancellationToken cancellationToken)
     {
-        const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
         Task applied = _replica.WaitForPositionAsync(position, cancellationToken);
         long started = _time.GetTimestamp();
         while (!applied.IsCompleted)
@@ -119,11 +141,11 @@ public sealed class AccountSubmitter
         await applied;
     }
 
-    private async Task<SignedTransaction> SignAsync(TransactionBuilder commands)
+    private async Task<SignedTransaction> SignAsync(TransactionBuilder commands, bool mayGuess)
     {
         while (true)
         {
-            ulong nonce = await LeaseNonceAsync();
+            ulong nonce = await LeaseNonceAsync(mayGuess && !HasGuessedWrong());
             (NetworkId network, Epoch epoch) = _replica.Read(static machine => (machine.Network, machine.Epoch));
             SignedTransaction signed = commands.Sign(network, _account, nonce, epoch.Plus(1));
             lock (_lock)
@@ -135,12 +157,12 @@ public sealed class AccountSubmitter
         }
     }
 
-    private async Task<ulong> LeaseNonceAsync()
+    private async Task<ulong> LeaseNonceAsync(bool mayGuess)
     {
         try
         {
             if (Grain is not null)
-                return await Grain.LeaseNonceAsync(LedgerNonce);
+                return await (mayGuess ? LeaseOrGuessAsync(Grain) : Grain.LeaseNonceAsync(LedgerNonce));
         }
         catch (Exception lost) when (LostActor.IsLost(lost))
         {
@@ -148,6 +170,35 @@ public sealed class AccountSubmitter
         }
 
         return _localNonces.Lease(LedgerNonce);
+    }
+
+    /// <summary>An idle account's next nonce is the ledger's. The grain still gets the request, so that others skip that nonce.</summary>
+    private async Task<ulong> LeaseOrGuessAsync(IAccountGrain grain)
+    {
+        ulong guess = LedgerNonce;
+        Task<ulong> leasing = grain.LeaseNonceAsync(guess);
+        await ((Task)leasing).WaitAsync(NearbyAnswer, _time).ConfigureAwait(Quietly);
+        if (leasing.IsCompleted)
+            return await leasing;
+        // If the grain is lost, its leases are too.
+        CheckGuessAsync().Ignore();
+        return guess;
+
+        async Task CheckGuessAsync()
+        {
+            ulong leased = await leasing;
+            if (leased == guess)
+                return;
+            lock (_lock)
+                _guessedWrongAt = _time.GetTimestamp();
+            await grain.ReleaseNonceAsync(leased);
+        }
+    }
+
+    private bool HasGuessedWrong()
+    {
+        lock (_lock)
+            return _guessedWrongAt is { } at && _time.GetElapsedTime(at) < PauseAfterWrongGuess;
     }
 
     private async Task ReleaseAsync(SignedTransaction signed)

@@ -3,6 +3,7 @@ using System.Net;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
+using Walrus.Grains.Blobs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
@@ -54,6 +55,7 @@ internal static class ClusterSilo
         silo.Services.AddHostedService<MembersWatch>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(CreateJoinGate);
         silo.Services.AddSingleton(CreateJournalProbe);
+        BlobGrains.ShareDirectoryCache(silo.Services);
         PostgresConnections.AddTo(silo.Services, options);
         return silo.Configure<ClusterMembershipOptions>(static membership =>
         {

@@ -125,6 +125,27 @@ public sealed class AccountSubmitterTests
     }
 
     [Fact]
+    public async Task A_lone_store_does_not_wait_for_a_distant_grain_until_a_guess_was_wrong()
+    {
+        await using Ledger ledger = await Ledger.StartAsync();
+        ledger.Orderer.Submit = submission => ledger.Sequencer.SubmitAsync(submission.SignedTransaction);
+        DistantGrain grain = new();
+        AccountSubmitter submitter = ledger.CreateSubmitter(grain);
+        TransactionBuilder payment = new TransactionBuilder().Add(new TransferWal(Receiver, 1));
+
+        await submitter.SubmitOnceAsync(payment, ledger.Orderer.Submit);
+        grain.Lease.SetResult(1);
+        Assert.Equal(1ul, await grain.Released.Task);
+
+        grain.Lease = new();
+        Task second = submitter.SubmitOnceAsync(payment, ledger.Orderer.Submit);
+        await Assert.ThrowsAsync<TimeoutException>(() => second.WaitAsync(TimeSpan.FromMilliseconds(200), TestContext.Current.CancellationToken));
+        grain.Lease.SetResult(1);
+        await second;
+        Assert.Equal(2ul, ledger.Received);
+    }
+
+    [Fact]
     public void A_gap_is_closed_by_the_next_lease_after_a_release_or_an_expiry()
     {
         FakeTimeProvider time = new();
@@ -160,6 +181,17 @@ public sealed class AccountSubmitterTests
         fences.StartBlock(head: 6);
         Assert.False(fences.TryPass(Receiver, default, plannedAt: 5));
         Assert.True(fences.TryPass(Receiver, default, plannedAt: 6));
+    }
+
+    private sealed class DistantGrain : IAccountGrain
+    {
+        public TaskCompletionSource<ulong> Lease { get; set; } = new();
+
+        public TaskCompletionSource<ulong> Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<ulong> LeaseNonceAsync(ulong ledgerNonce) => Lease.Task;
+
+        public Task ReleaseNonceAsync(ulong nonce) => Task.FromResult(Released.TrySetResult(nonce));
     }
 
     private sealed class LostGrain : IAccountGrain
@@ -208,10 +240,12 @@ public sealed class AccountSubmitterTests
             return ledger;
         }
 
+        public AccountSubmitter CreateSubmitter(IAccountGrain? grain) => new(Account, Orderer, _replica, _clock) { Grain = grain };
+
         /// <summary>Pays from one process, or from two if there is a grain for them to share.</summary>
         public async Task PayAsync(int payments, bool areEqual = true, IAccountGrain? grain = null)
         {
-            AccountSubmitter[] submitters = [.. Enumerable.Range(0, grain is null ? 1 : 2).Select(_ => new AccountSubmitter(Account, Orderer, _replica, _clock) { Grain = grain })];
+            AccountSubmitter[] submitters = [.. Enumerable.Range(0, grain is null ? 1 : 2).Select(_ => CreateSubmitter(grain))];
             ulong[] amounts = [.. Enumerable.Range(1, payments).Select(number => areEqual ? 1 : (ulong)number)];
             TransactionEffects[] effects = await Task.WhenAll(amounts
                 .Select((amount, index) => submitters[index % submitters.Length].SubmitAsync(new TransactionBuilder().Add(new TransferWal(Receiver, amount)), TestContext.Current.CancellationToken)));
