@@ -17,6 +17,8 @@ if (args is ["challenge", ..])
     return await ChallengeCosts.RunAsync(args[1..]);
 if (args is ["network", ..])
     return await NetworkBenchmark.RunAsync(args[1..]);
+if (args is ["tls", ..])
+    return await TlsCost.RunAsync(args[1..]);
 if (args is ["s3", ..])
     return await S3Benchmark.RunAsync(args[1..]);
 BenchmarkSwitcher.FromAssembly(typeof(InProcessConfig).Assembly).Run(args, new InProcessConfig());

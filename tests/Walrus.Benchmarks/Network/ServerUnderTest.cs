@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Benchmarks.Network;
 
@@ -25,20 +26,28 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     private readonly ConcurrentQueue<string> _said = new();
     private Process _process = null!;
 
-    private ServerUnderTest(string program, string folder, int nodes, int shards, int? firstPort)
+    private ServerUnderTest(string program, string folder, int nodes, int shards, int? firstPort, string[] more)
     {
         int port = FindRow(firstPort ?? 20_000 + Environment.ProcessId % 500 * 20, nodes + 3);
         string[] arguments =
         [
             program, "--data", folder,
             "--nodes", Text(nodes), "--shards", Text(shards), "--gateway-port", Text(port), "--node-base-port", Text(port + 1),
-            "--dashboard-port", Text(port + 1 + nodes),
+            "--dashboard-port", Text(port + 1 + nodes), .. more,
         ];
         // A build without the S3 interface refuses its option.
         if (File.Exists(Path.Combine(Path.GetDirectoryName(program)!, "Walrus.S3.dll")))
             arguments = [.. arguments, "--s3-port", Text(port + 2 + nodes)];
         _start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        Gateway = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}"), Timeout = Timeout };
+        SocketsHttpHandler handler = new();
+        string? certificate = more.SkipWhile(static option => option != "--tls-cert").ElementAtOrDefault(1);
+        if (certificate is not null)
+        {
+            handler.SslOptions.CertificateChainPolicy = NetworkKey.CreateOfflinePolicy();
+            handler.SslOptions.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(certificate);
+        }
+
+        Gateway = new HttpClient(handler) { BaseAddress = new Uri($"{(certificate is null ? "http" : "https")}://127.0.0.1:{port}"), Timeout = Timeout };
         Folder = folder;
     }
 
@@ -51,9 +60,9 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>The time until it said <c>ready</c>.</summary>
     public TimeSpan StartTime { get; private set; }
 
-    public static async Task<ServerUnderTest> StartAsync(string program, string folder, int nodes, int shards, int? firstPort)
+    public static async Task<ServerUnderTest> StartAsync(string program, string folder, int nodes, int shards, int? firstPort, params string[] more)
     {
-        ServerUnderTest server = new(program, folder, nodes, shards, firstPort);
+        ServerUnderTest server = new(program, folder, nodes, shards, firstPort, more);
         try
         {
             await server.LaunchAsync();
