@@ -15,6 +15,7 @@ internal static class NodeCommand
         RegisterNodeCommand.Create(console),
         NodeChanges.CreateSetUrl(console),
         NodeChanges.CreateSetVotes(console),
+        SetParameterCommand.Create(console),
         RehearseCommand.Create(console),
     };
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Cli.Tests.Support;
+using Walrus.Ledger.Networks;
 using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Nodes;
@@ -12,6 +13,16 @@ public sealed class NodeOperationTests : IAsyncDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public ValueTask DisposeAsync() => _live.DisposeAsync();
+
+    [Fact]
+    public async Task The_operator_of_all_nodes_changes_a_parameter()
+    {
+        WalrusNetwork network = await _live.GetAsync();
+        (await RunAsync(["set-parameter", "ChallengeSkewMillis", "1"])).AssertFails(1, "takes 5 to 10000");
+        await DoAsync("set-parameter", "ChallengeSkewMillis", "777");
+        await network.Clock.AdvanceEpochsAsync(2, Cancel);
+        Assert.Equal(777UL, network.Ledger.Read(static machine => machine.Parameter(GovernedParameter.ChallengeSkewMillis)));
+    }
 
     [Fact]
     public async Task Nodes_join_with_equal_shares_even_when_the_treasury_runs_short_and_one_retires()

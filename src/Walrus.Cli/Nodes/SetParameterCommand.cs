@@ -1,0 +1,62 @@
+using System.CommandLine;
+using System.Globalization;
+using Walrus.Cli.Network;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Cli.Staking;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Events;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.Networks;
+using Command = System.CommandLine.Command;
+
+namespace Walrus.Cli.Nodes;
+
+/// <summary><c>walrus node set-parameter</c>: the operator of most of the network proposes a change, and votes for it.</summary>
+internal static class SetParameterCommand
+{
+    public static Command Create(CommandConsole console)
+    {
+        string[] names = Enum.GetNames<GovernedParameter>();
+        Argument<string> name = new Argument<string>("PARAMETER") { Description = "A governed parameter, such as ChallengeSkewMillis." }
+            .Accept(names.Contains, $"one of {string.Join(", ", names)}");
+        Argument<string> value = new Argument<string>("VALUE") { Description = "Its new value." }
+            .Accept(static text => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _), "a whole number");
+        Option<string> keys = NodeOperator.KeysOption();
+        Command command = new("set-parameter", "Proposes a parameter's value, and votes for it with all your nodes.") { name, value, keys };
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
+        {
+            GovernedChange.SetParameter change = new(
+                Enum.Parse<GovernedParameter>(parsed.GetRequiredValue(name)),
+                ulong.Parse(parsed.GetRequiredValue(value), CultureInfo.InvariantCulture));
+            GovernedParameterBounds bounds = GovernedParameters.Of(change.Parameter);
+            if (change.Value < bounds.Min || change.Value > bounds.Max)
+                throw new CommandFailedException($"{change.Parameter} takes {bounds.Min} to {bounds.Max}.", "Nothing was changed.");
+
+            NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
+            return await VoteAsync(owner, change, cancellationToken);
+        });
+    }
+
+    private static async Task<IReport> VoteAsync(NodeOperator owner, GovernedChange change, CancellationToken cancellationToken)
+    {
+        ShardMarket market = await owner.ReadMarketAsync(cancellationToken);
+        RegisteredNodeBody[] voters = [.. market.Nodes.Where(node => node.Shards > 0 && owner.Find(node) is not null)];
+        (int shards, int all) = (voters.Sum(static node => node.Shards), market.Body.Shards);
+        if (3 * shards <= 2 * all)
+        {
+            throw new CommandFailedException(
+                $"A change needs more than two thirds of the shards, but these keys hold {shards} of {all}.",
+                "Nothing was changed. Add the account keys of more nodes.");
+        }
+
+        // The ledger applies a change as early as its time lock allows.
+        ProposeChange propose = new(voters[0].Id, change, Earliest: new Epoch(0));
+        ChangeProposed proposed = (await owner.Require(voters[0]).SubmitAsync([propose], cancellationToken)).Event<ChangeProposed>();
+        foreach (RegisteredNodeBody node in voters)
+            await owner.Require(node).SubmitAsync([new VoteOnChange(node.Id, proposed.ProposalId, Support: true)], cancellationToken);
+        return new FieldReport().Add("proposal", proposed.ProposalId.ToString()).Add("shardsInFavor", shards).Add("shards", all);
+    }
+}

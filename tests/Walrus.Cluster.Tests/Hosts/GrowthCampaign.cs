@@ -1,0 +1,153 @@
+using System.Security.Cryptography;
+using Walrus.Client.S3;
+using Walrus.Cluster.Tests.Pages;
+using Walrus.Core.Identifiers;
+using Walrus.Servers.Hosts;
+using Walrus.Testing;
+
+namespace Walrus.Cluster.Tests.Hosts;
+
+/// <summary>The README's server becomes a cluster by the commands of <c>docs/grow.md</c>.</summary>
+[Trait("Category", "Campaign")]
+public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
+{
+    private const int Nodes = 10, NodeHosts = 4;
+
+    private readonly IReadOnlyList<PageSection> _page = ManualPage.Read("grow.md");
+    private readonly string _secret = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+    private readonly byte[] _blob = RandomNumberGenerator.GetBytes(300_000);
+    private readonly List<HostService> _services = [];
+    private readonly Dictionary<string, byte[]> _objects = new()
+    {
+        ["/private/large"] = RandomNumberGenerator.GetBytes(200_000),
+        ["/private/small"] = RandomNumberGenerator.GetBytes(500),
+        ["/private/tiny"] = RandomNumberGenerator.GetBytes(5),
+        ["/public/small"] = RandomNumberGenerator.GetBytes(700),
+    };
+
+    private HostNetwork _network = null!;
+    private HostDatabase _database = null!;
+
+    private static string Programs => $$"""
+        walrus() { dotnet {{Path.Combine(AppContext.BaseDirectory, "walrus.dll")}} "$@"; }
+        Walrus.Server() { exec setpriv --pdeathsig KILL {{string.Join(' ', HostCluster.Server)}} "$@"; }
+        export TMPDIR=$PWD DOTNET_TC_CallCountThreshold=7d0
+
+        """;
+
+    public async ValueTask InitializeAsync()
+    {
+        _network = await HostNetwork.CreateAsync();
+        _database = await HostDatabase.StartAsync(await _network.AddHostAsync("database"));
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        output.WriteLine(string.Join('\n', _services.SelectMany(static service => service.Log).OrderBy(static line => line.Time)));
+        return _network.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Everything_reads_back_after_the_first_machine_is_erased()
+    {
+        TestHost first = await _network.AddHostAsync("first");
+        (BlobId blob, S3KeyBody key) = await FillAsync(first);
+        output.WriteLine(await first.RunAsync(Script("On the old machine")));
+
+        List<TestHost> nodes = [], gateways = [];
+        for (int index = 0; index < NodeHosts; index++)
+            nodes.Add(await _network.AddHostAsync($"host-{index}"));
+        for (int node = 0; node < Nodes; node++)
+            File.Move(Path.Combine(first.Folder, $"node-{node}.tar"), Path.Combine(nodes[node % NodeHosts].Folder, $"node-{node}.tar"));
+        await first.RunAsync("rm -r ./*");
+        for (int index = 0; index < 2; index++)
+            gateways.Add(await _network.AddHostAsync($"gateway-{index}"));
+
+        await Task.WhenAll(nodes.Select(host => StartAsync(host, "On each node host", Directory.GetFiles(host.Folder, "*.tar").Length)));
+        await Task.WhenAll(gateways.Select(host => StartAsync(host, "On each gateway host", processes: 1)));
+        foreach (TestHost gateway in gateways)
+            await AssertReadsAsync(gateway, blob, key);
+
+        string url = $"export WALRUS_URL=http://{gateways[0].Address}:{HostCluster.GatewayPort}\n";
+        output.WriteLine(await gateways[0].RunAsync(url + Script("Check and finish")));
+        using HttpClient http = gateways[1].CreateClient();
+        await SendAsync(http, SignerOf(gateways[1].Address.ToString(), key), "/private/later", _objects["/private/later"] = _blob);
+        await AssertReadsAsync(gateways[0], blob, key);
+
+        await AssertBackupHoldsClusterAsync(gateways[0]);
+    }
+
+    /// <summary>A cluster's backup and its secret are enough to fill a new database.</summary>
+    private async Task AssertBackupHoldsClusterAsync(TestHost gateway)
+    {
+        ShellResult refused = await gateway.TryRunAsync(Script(null) + "walrus restore cluster.zip --data elsewhere --replace");
+        Assert.Contains("A running server", refused.Errors, StringComparison.Ordinal);
+
+        await _database.QueryAsync<int>("CREATE DATABASE spare OWNER walrus");
+        string restored = await gateway.RunAsync(Script(null) + $"""
+            export ConnectionStrings__walrusdb='{_database.ConnectionString};Database=spare'
+            walrus restore cluster.zip --data elsewhere
+            walrus cluster nodes
+            """);
+        Assert.Contains("objects: 4", restored, StringComparison.Ordinal);
+        Assert.Contains("301 shards", restored, StringComparison.Ordinal);
+    }
+
+    /// <summary>Runs the server with its defaults, stores a blob and objects, and stops it.</summary>
+    private async Task<(BlobId, S3KeyBody)> FillAsync(TestHost first)
+    {
+        HostService server = first.Start(HostCluster.Server);
+        _services.Add(server);
+        await server.WaitForLineAsync(static line => line == "ready");
+        using HttpClient http = first.CreateClient(new Uri($"http://127.0.0.1:{HostCluster.GatewayPort}"));
+        BlobId blob = (await new WalrusTestClient(http).StoreAsync(_blob, epochs: 5)).BlobId;
+        string created = await first.RunAsync(Programs + """
+            walrus s3 bucket create private --data data >/dev/null
+            walrus s3 bucket create public --public --data data >/dev/null
+            walrus s3 key create --data data --json
+            """);
+        S3KeyBody key = System.Text.Json.JsonSerializer.Deserialize(created, S3Json.Default.S3KeyBody)!;
+        foreach ((string path, byte[] bytes) in _objects)
+            await SendAsync(http, SignerOf("127.0.0.1", key), path, bytes);
+
+        // The small files go into quilts.
+        using StringContent tenMinutes = new("""{"seconds":600}""");
+        (await http.PostAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), tenMinutes)).EnsureSuccessStatusCode().Dispose();
+        await server.StopAsync();
+        return (blob, key);
+    }
+
+    private async Task StartAsync(TestHost host, string section, int processes)
+    {
+        HostService service = host.Start(["bash", "-c", $"{Script(section)}wait"]);
+        _services.Add(service);
+        await service.WaitForLineAsync(_ => service.Log.Count(static line => line.Text == "ready") == processes);
+    }
+
+    private async Task AssertReadsAsync(TestHost gateway, BlobId blob, S3KeyBody key)
+    {
+        using HttpClient http = gateway.CreateClient(new Uri($"http://{gateway.Address}:{HostCluster.GatewayPort}"));
+        Assert.Equal(_blob, await new WalrusTestClient(http).ReadAsync(blob));
+        foreach ((string path, byte[] bytes) in _objects)
+            Assert.Equal(bytes, await SendAsync(http, SignerOf(gateway.Address.ToString(), key), path, body: null));
+    }
+
+    /// <summary>The page's variables, and the commands of one of its sections.</summary>
+    private string Script(string? section) => Programs
+        + _page[0].Commands.Replace("SECRET", _secret, StringComparison.Ordinal)
+            .Replace("db.example.com", $"{_database.Host.Address}", StringComparison.Ordinal)
+            .Replace("CHANGE-ME", HostDatabase.Password, StringComparison.Ordinal)
+        + (section is null ? "" : _page.Single(found => found.Heading == section).Commands);
+
+    private static S3Signer SignerOf(string host, S3KeyBody key) =>
+        new(new Uri($"http://{host}:{HostCluster.S3Port}"), key.AccessKey, key.SecretKey!, TimeProvider.System);
+
+    private static async Task<byte[]> SendAsync(HttpClient http, S3Signer signer, string path, byte[]? body)
+    {
+        using HttpRequestMessage request = signer.CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Put, path, body: body);
+        using HttpResponseMessage response = await http.SendAsync(request);
+        byte[] answer = await response.Content.ReadAsByteArrayAsync();
+        Assert.True(response.IsSuccessStatusCode, $"{path}: {response.StatusCode} {System.Text.Encoding.UTF8.GetString(answer)}");
+        return answer;
+    }
+}
