@@ -14,7 +14,8 @@ namespace Walrus.Dashboard.SignIn;
 
 /// <summary>Signs viewers in at an OpenID Connect provider, with ASP.NET Core's handler: the code flow with PKCE.</summary>
 internal sealed partial class OpenIdProvider(
-    OpenIdSignIn options, IOptionsMonitor<OpenIdConnectOptions> handlers, HealthBoard health, ILogger<OpenIdProvider> logger) : BackgroundService
+    OpenIdSignIn options, IOptionsMonitor<OpenIdConnectOptions> handlers, HealthBoard health, ILogger<OpenIdProvider> logger)
+    : BackgroundService
 {
     private const string Scheme = OpenIdConnectDefaults.AuthenticationScheme;
 
@@ -25,9 +26,12 @@ internal sealed partial class OpenIdProvider(
     {
         IServiceCollection services = authentication.AddOpenIdConnect().Services;
         services.AddOptions<OpenIdConnectOptions>(Scheme).Configure<SessionKeys>((handler, keys) => Configure(handler, keys, options));
-        services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<OpenIdProvider>(viewer, options, process.GetRequiredService<HealthBoard>()));
+        HealthBoard health = process.GetRequiredService<HealthBoard>();
+        services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<OpenIdProvider>(viewer, options, health));
         services.AddHostedService(static viewer => viewer.GetRequiredService<OpenIdProvider>());
     }
+
+    public static OpenIdProvider Of(HttpContext http) => http.RequestServices.GetRequiredService<OpenIdProvider>();
 
     /// <summary>Sends the browser to the provider, which sends it back to <paramref name="target"/>.</summary>
     public async Task ChallengeAsync(HttpContext http, string target)
@@ -56,7 +60,8 @@ internal sealed partial class OpenIdProvider(
 
     private static void Configure(OpenIdConnectOptions handler, SessionKeys keys, OpenIdSignIn options)
     {
-        (handler.Authority, handler.ClientId, handler.ClientSecret) = (options.Authority.AbsoluteUri, options.ClientId, options.ClientSecret);
+        handler.Authority = options.Authority.AbsoluteUri;
+        (handler.ClientId, handler.ClientSecret) = (options.ClientId, options.ClientSecret);
         handler.RequireHttpsMetadata = !options.Authority.IsLoopback;
         handler.BackchannelTimeout = Timeout;
         handler.DataProtectionProvider = keys.Provider;
@@ -85,8 +90,6 @@ internal sealed partial class OpenIdProvider(
             return Task.CompletedTask;
         };
     }
-
-    private static OpenIdProvider Of(HttpContext http) => http.RequestServices.GetRequiredService<OpenIdProvider>();
 
     private Task UsePublicUrl(RedirectContext redirect)
     {
@@ -132,10 +135,10 @@ internal sealed partial class OpenIdProvider(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "Dashboard sign-in refused: no claim of user {User} matches --oidc-allow. The provider sent {Claims}.")]
+        [LoggerMessage(1, LogLevel.Warning, "Sign-in refused: no claim of user {User} matches --oidc-allow. The provider sent {Claims}.")]
         public static partial void Refused(ILogger logger, string user, string claims);
 
-        [LoggerMessage(2, LogLevel.Warning, "Dashboard sign-in failed: {Reason}")]
+        [LoggerMessage(2, LogLevel.Warning, "Sign-in failed: {Reason}")]
         public static partial void Failed(ILogger logger, string reason);
     }
 }

@@ -36,7 +36,8 @@ internal sealed class SessionKeys : IXmlRepository, IDisposable
     public IReadOnlyCollection<XElement> GetAllElements()
     {
         using Secret secret = new(Derive("session key", 64));
-        XmlSerializedDescriptorInfo key = new AuthenticatedEncryptorDescriptor(new AuthenticatedEncryptorConfiguration(), secret).ExportToXml();
+        XmlSerializedDescriptorInfo key = new AuthenticatedEncryptorDescriptor(new(), secret).ExportToXml();
+        XAttribute deserializer = new("deserializerType", key.DeserializerType.AssemblyQualifiedName!);
         return
         [
             new XElement(
@@ -46,8 +47,7 @@ internal sealed class SessionKeys : IXmlRepository, IDisposable
                 new XElement("creationDate", DateTimeOffset.UnixEpoch),
                 new XElement("activationDate", DateTimeOffset.UnixEpoch),
                 new XElement("expirationDate", DateTimeOffset.UnixEpoch.AddYears(1000)),
-                new XElement(
-                    "descriptor", new XAttribute("deserializerType", key.DeserializerType.AssemblyQualifiedName!), key.SerializedDescriptorElement)),
+                new XElement("descriptor", deserializer, key.SerializedDescriptorElement)),
         ];
     }
 

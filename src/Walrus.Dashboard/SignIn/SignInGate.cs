@@ -50,11 +50,13 @@ internal sealed class SignInGate(SignInOptions options)
     public static void Restrict(CookieBuilder cookie, SignInOptions options)
     {
         cookie.SameSite = SameSiteMode.Lax;
-        cookie.SecurePolicy = options.PublicUrl?.Scheme == Uri.UriSchemeHttps ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest;
+        bool usesTls = options.PublicUrl?.Scheme == Uri.UriSchemeHttps;
+        cookie.SecurePolicy = usesTls ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest;
     }
 
     /// <summary>A new session. It holds none of a provider's claims, which can outgrow a cookie.</summary>
-    public static ClaimsPrincipal CreateSession() => new(new ClaimsIdentity([new(SessionClaim, RandomNumberGenerator.GetHexString(32))], Cookies));
+    public static ClaimsPrincipal CreateSession() =>
+        new(new ClaimsIdentity([new(SessionClaim, RandomNumberGenerator.GetHexString(32))], Cookies));
 
     /// <summary>Sends the browser to the sign-in page.</summary>
     public static void ShowPage(HttpContext http, string? target, SignInError? error = null)
@@ -78,14 +80,14 @@ internal sealed class SignInGate(SignInOptions options)
         if (options is TokenSignIn token)
             open.MapPost("/sign-in", http => CheckTokenAsync(http, token));
         else
-            open.MapGet("/sign-in/openid", http => http.RequestServices.GetRequiredService<OpenIdProvider>().ChallengeAsync(http, TargetOf(http)));
+            open.MapGet("/sign-in/openid", http => OpenIdProvider.Of(http).ChallengeAsync(http, TargetOf(http)));
     }
 
     private async Task GuardAsync(HttpContext http, RequestDelegate next)
     {
         if (!IsFromOwnOrigin(http.Request))
         {
-            await RefuseAsync(http, StatusCodes.Status403Forbidden, "Pages of other origins are refused. Behind a proxy, set --dashboard-url.");
+            await RefuseAsync(http, StatusCodes.Status403Forbidden, "Other origins are refused. Behind a proxy, set --dashboard-url.");
         }
         else if (Probes.Contains(http.Request.Path) || http.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null)
         {
@@ -95,7 +97,7 @@ internal sealed class SignInGate(SignInOptions options)
         {
             await ServeAsync(http, next, session);
         }
-        else if (HttpMethods.IsGet(http.Request.Method) && http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal))
+        else if (AsksForPage(http.Request))
         {
             ShowPage(http, http.Request.GetEncodedPathAndQuery());
         }
@@ -104,6 +106,9 @@ internal sealed class SignInGate(SignInOptions options)
             await RefuseAsync(http, StatusCodes.Status401Unauthorized, "Sign in first.");
         }
     }
+
+    private static bool AsksForPage(HttpRequest request) =>
+        HttpMethods.IsGet(request.Method) && request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal);
 
     private async Task<Session?> FindSessionAsync(HttpContext http) =>
         await http.AuthenticateAsync() is { Principal: { } viewer, Properties.ExpiresUtc: { } end }
@@ -137,10 +142,11 @@ internal sealed class SignInGate(SignInOptions options)
         }
     }
 
-    /// <summary>Browsers send the cookie also for stored pages on the gateway's port, and WebSockets ignore the same-origin policy.</summary>
+    /// <summary>Browsers also send the cookie for stored pages on other ports, and WebSockets ignore the same-origin policy.</summary>
     private bool IsFromOwnOrigin(HttpRequest request)
     {
-        string?[] own = ["", $"{request.Scheme}://{request.Host}", $"https://{request.Host}", options.PublicUrl?.GetLeftPart(UriPartial.Authority)];
+        string? proxy = options.PublicUrl?.GetLeftPart(UriPartial.Authority);
+        string?[] own = ["", $"{request.Scheme}://{request.Host}", $"https://{request.Host}", proxy];
         return own.Contains(request.Headers.Origin.ToString(), StringComparer.OrdinalIgnoreCase);
     }
 
@@ -178,7 +184,8 @@ internal sealed class SignInGate(SignInOptions options)
 
     private async Task SignOutAsync(HttpContext http)
     {
-        foreach (KeyValuePair<string, DateTimeOffset> expired in _revoked.Where(static ended => ended.Value < TimeProvider.System.GetUtcNow()))
+        DateTimeOffset now = TimeProvider.System.GetUtcNow();
+        foreach (KeyValuePair<string, DateTimeOffset> expired in _revoked.Where(ended => ended.Value < now))
             _revoked.TryRemove(expired);
         if (await FindSessionAsync(http) is { } session)
         {
@@ -194,11 +201,12 @@ internal sealed class SignInGate(SignInOptions options)
     private static string TargetOf(HttpContext http)
     {
         string target = http.Request.Query["to"].ToString();
-        bool isLocal = target.StartsWith('/') && RedirectHttpResult.IsLocalUrl(target) && !target.AsSpan().ContainsAnyExceptInRange('!', '~');
-        return isLocal ? target : $"{http.Request.PathBase}/";
+        bool isLocal = target.StartsWith('/') && RedirectHttpResult.IsLocalUrl(target);
+        return isLocal && !target.AsSpan().ContainsAnyExceptInRange('!', '~') ? target : $"{http.Request.PathBase}/";
     }
 
-    private static Task RefuseAsync(HttpContext http, int status, string reason) => Results.Text(reason, statusCode: status).ExecuteAsync(http);
+    private static Task RefuseAsync(HttpContext http, int status, string reason) =>
+        Results.Text(reason, statusCode: status).ExecuteAsync(http);
 
     private static string? Explain(SignInError error) => error switch
     {

@@ -9,7 +9,8 @@ internal sealed class AccessOptions(IConfiguration configuration)
 {
     private static readonly ServerOption[] OpenId =
     [
-        OptionTable.OidcAuthority.Option, OptionTable.OidcClientId.Option, OptionTable.OidcClientSecret.Option, OptionTable.OidcAllow.Option,
+        OptionTable.OidcAuthority.Option, OptionTable.OidcClientId.Option,
+        OptionTable.OidcClientSecret.Option, OptionTable.OidcAllow.Option,
     ];
 
     /// <summary>The PEM files, checked; null for cleartext. A host with only storage nodes need not have the files.</summary>
@@ -28,7 +29,8 @@ internal sealed class AccessOptions(IConfiguration configuration)
     /// <summary>Null for a dashboard that is open to all.</summary>
     public SignInOptions? ReadSignIn()
     {
-        (bool? isOn, string? token, Uri? url) = (Get(OptionTable.DashboardSignIn), Get(OptionTable.DashboardToken), Get(OptionTable.DashboardUrl));
+        (bool? isOn, string? token) = (Get(OptionTable.DashboardSignIn), Get(OptionTable.DashboardToken));
+        Uri? url = Get(OptionTable.DashboardUrl);
         bool usesOpenId = OpenId.Append(OptionTable.OidcScopes.Option).Any(IsGiven);
         if (isOn != true && token is null && !usesOpenId)
             return null;
@@ -45,7 +47,8 @@ internal sealed class AccessOptions(IConfiguration configuration)
         return usesOpenId ? ReadOpenId(url) : new TokenSignIn(token) { PublicUrl = url };
     }
 
-    private static bool SharesOrigin(Uri url, Uri? other) => url.GetLeftPart(UriPartial.Authority) == other?.GetLeftPart(UriPartial.Authority);
+    private static bool SharesOrigin(Uri url, Uri? other) =>
+        url.GetLeftPart(UriPartial.Authority) == other?.GetLeftPart(UriPartial.Authority);
 
     private OpenIdSignIn ReadOpenId(Uri? url)
     {
@@ -58,8 +61,14 @@ internal sealed class AccessOptions(IConfiguration configuration)
             ClientId = Get(OptionTable.OidcClientId)!,
             ClientSecret = Get(OptionTable.OidcClientSecret)!,
             Scopes = Get(OptionTable.OidcScopes),
-            Allowed = [.. from rule in Get(OptionTable.OidcAllow)! let parts = rule.Split('=', 2) select (parts[0].Trim(), parts[1].Trim())],
+            Allowed = [.. Get(OptionTable.OidcAllow)!.Select(SplitRule)],
         };
+    }
+
+    private static (string Claim, string Value) SplitRule(string rule)
+    {
+        string[] parts = rule.Split('=', 2, StringSplitOptions.TrimEntries);
+        return (parts[0], parts[1]);
     }
 
     private bool IsGiven(ServerOption option) => configuration[option.Key] is not null;

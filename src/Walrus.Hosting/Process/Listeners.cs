@@ -8,7 +8,8 @@ namespace Walrus.Hosting.Process;
 internal sealed class Listeners(ServerOptions options)
 {
     /// <summary>An address at which this machine reaches a listener. Clients cannot dial the wildcards 0.0.0.0 and [::].</summary>
-    public static IPAddress Reachable(IPAddress bind) => bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
+    public static IPAddress Reachable(IPAddress bind) =>
+        bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
 
     /// <summary>The URL to give to users of a listener.</summary>
     public static Uri UrlOf(IPAddress bind, int port, ListenerTls? tls) => tls is null

@@ -29,7 +29,11 @@ internal sealed class InternalTls
     public string Fingerprint { get; }
 
     /// <summary>Makes a handler accept an https server only if <paramref name="isTrusted"/> knows its fingerprint.</summary>
-    public static Action<SocketsHttpHandler> Pin(Predicate<string> isTrusted) => handler => handler.ConnectCallback = async (to, cancellationToken) =>
+    public static Action<SocketsHttpHandler> Pin(Predicate<string> isTrusted) =>
+        handler => handler.ConnectCallback = (to, cancellationToken) => ConnectAsync(to, isTrusted, cancellationToken);
+
+    private static async ValueTask<Stream> ConnectAsync(
+        SocketsHttpConnectionContext to, Predicate<string> isTrusted, CancellationToken cancellationToken)
     {
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
@@ -45,7 +49,7 @@ internal sealed class InternalTls
             socket.Dispose();
             throw;
         }
-    };
+    }
 
     private static async Task<Stream> AuthenticateAsync(Stream stream, Predicate<string> isTrusted, CancellationToken cancellationToken)
     {

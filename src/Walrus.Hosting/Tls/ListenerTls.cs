@@ -15,7 +15,7 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Tls;
 
 /// <summary>
-/// TLS for the gateway, S3 and the dashboard. Each handshake takes the certificate that is current, so a renewal touches no open connection.
+/// TLS for the gateway, S3 and the dashboard. Each handshake takes the current certificate, so a renewal touches no open connection.
 /// </summary>
 internal sealed class ListenerTls(PemFiles files, TimeProvider time)
 {
@@ -54,7 +54,7 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
             HandshakeTimeout = HandshakeTimeout,
             OnConnection = handshake => ValueTask.FromResult(new SslServerAuthenticationOptions
             {
-                ServerCertificateContext = handshake.ClientHelloInfo.ServerName == InternalTls.ServerName ? Internal.Context : _current.Context,
+                ServerCertificateContext = Select(handshake.ClientHelloInfo.ServerName),
             }),
         });
     }
@@ -69,6 +69,8 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
             .Where(static name => Uri.CheckHostName(name) != UriHostNameType.Unknown);
         return local.Where(host => certificate.MatchesHostname(host)).Concat(named).FirstOrDefault($"{address}");
     }
+
+    private SslStreamCertificateContext Select(string name) => name == InternalTls.ServerName ? Internal.Context : _current.Context;
 
     /// <summary>Answers cleartext HTTP with the reason. A failed handshake would only close the connection.</summary>
     private static async Task RequireTlsAsync(ConnectionContext connection, ConnectionDelegate next)

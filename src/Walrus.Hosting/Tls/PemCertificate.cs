@@ -57,7 +57,8 @@ internal sealed class PemCertificate
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            throw new OptionException($"{option} {path}: {(Directory.Exists(path) ? "this is a folder, not a file." : unreadable.Message)}");
+            string cause = Directory.Exists(path) ? "this is a folder, not a file." : unreadable.Message;
+            throw new OptionException($"{option} {path}: {cause}");
         }
     }
 
