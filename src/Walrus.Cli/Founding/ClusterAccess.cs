@@ -15,7 +15,9 @@ internal static class ClusterAccess
     /// <summary>Whether the environment has a cluster's secret.</summary>
     public static bool IsConfigured => Environment.GetEnvironmentVariable(ClusterSecret.Variable) is not null;
 
-    /// <summary>The founded cluster: <c>Founding.Keys</c> has every key, and <c>Nodes</c> the hosts that have announced themselves.</summary>
+    /// <summary>
+    /// The founded cluster: <c>Founding.Keys</c> has every key, and <c>Nodes</c> the hosts that have announced themselves.
+    /// </summary>
     /// <exception cref="CommandFailedException">It cannot be reached, or is not founded yet.</exception>
     public static async Task<(SealedFounding Founding, IReadOnlyList<AnnouncedNode> Nodes)> ReadAsync(CancellationToken cancellationToken)
     {

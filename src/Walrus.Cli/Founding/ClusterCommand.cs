@@ -33,14 +33,17 @@ internal static class ClusterCommand
     {
         Option<string> nodes = NumberOption.Create("--nodes", "N", "Wait until so many storage nodes have started.", 1, MaxNodes);
         Option<string> shards = NumberOption.Create(
-            "--n-shards", "N", $"Shards of the network; {DefaultShards} if not given.", RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
-        Option<string> epoch = new Option<string>("--epoch") { Description = "Epoch duration: 10m, 1h, 14d; 1d if not given.", HelpName = "TIME" }
+            "--n-shards", "N", $"Shards of the network; {DefaultShards} if not given.",
+            RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
+        Option<string> epoch =
+            new Option<string>("--epoch") { Description = "Epoch duration: 10m, 1h, 14d; 1d if not given.", HelpName = "TIME" }
             .Accept(static text => EpochOf(text) >= TimeSpan.FromMilliseconds(500), "a duration of at least 500ms");
         nodes.Required = true;
         Command command = new("init", "Writes the genesis, with all storage nodes that are waiting.") { nodes, shards, epoch };
         return command.Runs(console, async (registry, parsed, cancellationToken) =>
         {
-            ClusterPlan plan = new((int)parsed.Number(nodes, 0), (int)parsed.Number(shards, DefaultShards), EpochOf(parsed.GetValue(epoch) ?? "1d"));
+            ClusterPlan plan =
+                new((int)parsed.Number(nodes, 0), (int)parsed.Number(shards, DefaultShards), EpochOf(parsed.GetValue(epoch) ?? "1d"));
             if (plan.Nodes > plan.Shards)
                 throw new CommandFailedException($"{plan.Nodes} nodes are too many for {plan.Shards} shards.", "Raise --n-shards.");
             ClusterState state = await FoundAsync(registry, plan, console, cancellationToken);
@@ -51,7 +54,8 @@ internal static class ClusterCommand
             if (genesis.Nodes.Length >= plan.Nodes && genesis.Shards == plan.Shards && founded == plan.Epoch)
                 return Describe(state);
             throw new CommandFailedException(
-                $"The cluster was already founded with {genesis.Nodes.Length} nodes, {genesis.Shards} shards and epochs of {HumanText.Duration(founded)}.",
+                $"The cluster was already founded with {genesis.Nodes.Length} nodes, {genesis.Shards} shards "
+                    + $"and epochs of {HumanText.Duration(founded)}.",
                 "Shards and epoch duration cannot change. `walrus node add` adds a node.");
         });
     }
@@ -65,15 +69,18 @@ internal static class ClusterCommand
             if (state.Founding is not null)
                 return state;
             if (state.Founders.Count != shown)
-                await console.Error.WriteLineAsync($"Waiting for storage nodes: {shown = state.Founders.Count} of {plan.Nodes} have started.");
+                await console.Error.WriteLineAsync(
+                    $"Waiting for storage nodes: {shown = state.Founders.Count} of {plan.Nodes} have started.");
         }
     }
 
     private static Command CreateImport(CommandConsole console)
     {
         Option<string> keys = new("--keys") { Description = "Folder of the network's key files.", HelpName = "DIR", Required = true };
-        Option<string> file = new("--genesis") { Description = "The genesis file, if the ledger is not in the database.", HelpName = "FILE" };
-        Command command = new("import", "Seals the key files of an existing network with the secret, and stores them in the database.") { keys, file };
+        Option<string> file =
+            new("--genesis") { Description = "The genesis file, if the ledger is not in the database.", HelpName = "FILE" };
+        Command command =
+            new("import", "Seals the key files of an existing network with the secret, and stores them in the database.") { keys, file };
         return command.Runs(console, async (registry, parsed, cancellationToken) =>
         {
             Genesis? genesis = parsed.GetValue(file) is { } path
@@ -85,8 +92,11 @@ internal static class ClusterCommand
                 .Concat(["gateway.account.key", "treasury.account.key", "buckets.key"]);
             string[] missing = [.. needed.Except(founding.ImportedKeys!.Keys)];
             if (missing.Length > 0)
-                await console.Error.WriteLineAsync($"Still missing: {string.Join(", ", missing).Visible()}. Import the folders that hold them.");
-            return new FieldReport().Add("networkId", NetworkId.Of(founding.Genesis).ToString()).Add("keys", (long)founding.ImportedKeys.Count);
+                await console.Error.WriteLineAsync(
+                    $"Still missing: {string.Join(", ", missing).Visible()}. Import the folders that hold them.");
+            return new FieldReport()
+                .Add("networkId", NetworkId.Of(founding.Genesis).ToString())
+                .Add("keys", (long)founding.ImportedKeys.Count);
         });
     }
 
@@ -112,7 +122,8 @@ internal static class ClusterCommand
 
         void WriteText(TextWriter output)
         {
-            output.WriteLine(genesis is null ? "The cluster has not been founded yet." : $"Network {NetworkId.Of(genesis)}, {genesis.Shards} shards");
+            output.WriteLine(
+                genesis is null ? "The cluster has not been founded yet." : $"Network {NetworkId.Of(genesis)}, {genesis.Shards} shards");
             TextTable table = new("Node", "URL", "Capacity", "State");
             foreach (AnnouncedNode node in state.Nodes)
                 table.Add(node.Name, node.Url.ToString().TrimEnd('/'), HumanText.Size((ulong)node.Capacity), StateOf(node));
@@ -138,7 +149,8 @@ internal static class ClusterCommand
     private static Command Runs(this Command command, CommandConsole console, Work work)
     {
         command.SetAction(parsed => Network.Gateway.Run(async cancellationToken =>
-            console.Write(await ClusterAccess.UseAsync(registry => work(registry, parsed, cancellationToken)), parsed.Has(SharedOptions.Json))));
+            console.Write(
+                await ClusterAccess.UseAsync(registry => work(registry, parsed, cancellationToken)), parsed.Has(SharedOptions.Json))));
         return command;
     }
 

@@ -31,7 +31,8 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
         string[] stores = Directory.Exists(slivers) ? Directory.GetDirectories(slivers) : [];
         return stores.Length <= 1
             ? options with { NodeName = stores.Select(Path.GetFileName).FirstOrDefault() }
-            : throw new OptionException($"--node-name: {slivers} holds {stores.Length} nodes, and a process with a secret hosts one. Name it.");
+            : throw new OptionException(
+                $"--node-name: {slivers} holds {stores.Length} nodes, and a process with a secret hosts one. Name it.");
     }
 
     /// <summary>Returns the options with everything that was found out, and the cluster's genesis and keys.</summary>
@@ -46,7 +47,8 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
         ServerOptions found = options with { Bind = options.IsBindGiven ? options.Bind : address };
         RequireReachable(await registry.ReadAsync(cancellationToken), address);
 
-        AnnouncedNode? node = options.Roles.HasFlag(ServerRoles.Node) ? await AnnounceAsync(registry, found, address, cancellationToken) : null;
+        AnnouncedNode? node =
+            options.Roles.HasFlag(ServerRoles.Node) ? await AnnounceAsync(registry, found, address, cancellationToken) : null;
         SealedFounding founding = await WaitAsync(registry, node, address, cancellationToken);
         if (node is not null)
             found = found with { NodeName = node.Name, NodeIndex = null, NodePort = PortOf(options), PublicUrl = node.Url };
@@ -104,7 +106,8 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
         {
             if (node is not null)
                 await registry.AnnounceAsync(node, cancellationToken);
-            ClusterState state = await (plan is null ? registry.ReadAsync(cancellationToken) : registry.TryFoundAsync(plan, cancellationToken));
+            ClusterState state =
+                await (plan is null ? registry.ReadAsync(cancellationToken) : registry.TryFoundAsync(plan, cancellationToken));
             RequireReachable(state, address);
             if (state.Founding is { } founding)
                 return founding;

@@ -3,13 +3,17 @@ using System.Net.Sockets;
 
 namespace Walrus.Hosting.Clusters;
 
-/// <summary>Guesses the address at which other hosts reach this one: all of them reach the database, so it is the one on that route.</summary>
+/// <summary>
+/// Guesses the address at which other hosts reach this one: all of them reach the database, so it is the one on that route.
+/// </summary>
 internal static class HostAddress
 {
     // Connecting a datagram socket only chooses a route. Nothing is sent, so the port does not matter.
     private const int AnyPort = 5432;
 
-    /// <param name="databaseHosts">The value of Host in a connection string: names, addresses or socket folders, with optional ports.</param>
+    /// <param name="databaseHosts">
+    /// The value of Host in a connection string: names, addresses or socket folders, with optional ports.
+    /// </param>
     /// <param name="cancellationToken">Ends the name lookup.</param>
     /// <exception cref="IOException">No host has a route.</exception>
     public static async Task<IPAddress> GuessAsync(string databaseHosts, CancellationToken cancellationToken)

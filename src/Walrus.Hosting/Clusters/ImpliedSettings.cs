@@ -15,7 +15,8 @@ internal static class ImpliedSettings
     {
         if (options.ClusterSecret is null)
             return;
-        Dictionary<string, string?> implied = new() { [AddressKey] = $"{options.ClusterAddress}", ["Orleans:Endpoints:SiloPort"] = SiloPort };
+        Dictionary<string, string?> implied =
+            new() { [AddressKey] = $"{options.ClusterAddress}", ["Orleans:Endpoints:SiloPort"] = SiloPort };
         // An operator who chose where the members meet has chosen the other providers too.
         if (!OrleansDefaults.IsCluster(configuration))
         {
@@ -23,7 +24,8 @@ internal static class ImpliedSettings
             {
                 implied[$"{section}:ProviderType"] = "AdoNet";
                 implied[$"{section}:Invariant"] = "Npgsql";
-                implied[$"{section}:ConnectionName"] = options.PostgresConnection is null ? ServerOptions.S3Name : ServerOptions.PostgresName;
+                implied[$"{section}:ConnectionName"] =
+                    options.PostgresConnection is null ? ServerOptions.S3Name : ServerOptions.PostgresName;
             }
         }
 

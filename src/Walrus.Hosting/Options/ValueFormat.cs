@@ -89,7 +89,8 @@ internal static class ValueFormats
 
     public static string ShowSize(long bytes) => bytes == 0 ? "0" : InLargestUnit(bytes, SizeUnits);
 
-    public static string ShowDuration(TimeSpan time) => time == TimeSpan.Zero ? "0s" : InLargestUnit((long)time.TotalMilliseconds, TimeUnits);
+    public static string ShowDuration(TimeSpan time) =>
+        time == TimeSpan.Zero ? "0s" : InLargestUnit((long)time.TotalMilliseconds, TimeUnits);
 
     private static string InLargestUnit(long value, (string Unit, long Factor)[] units)
     {

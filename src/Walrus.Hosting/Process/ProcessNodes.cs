@@ -61,7 +61,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             new(index, node.Name, IsLocalNetwork ? _listeners.NodeUrl(index) : new Uri(node.Url));
     }
 
-    /// <summary>Opens all nodes at once, since each waits for its disk. One whose disk fails is left out, unless none would remain.</summary>
+    /// <summary>
+    /// Opens all nodes at once, since each waits for its disk. One whose disk fails is left out, unless none would remain.
+    /// </summary>
     public async Task<List<HostedNode>> OpenAsync(IReadOnlyList<PlannedNode> planned, CancellationToken cancellationToken)
     {
         Task<HostedNode>[] openings = [.. planned.Select(node => OpenAsync(node, cancellationToken))];
@@ -76,7 +78,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             }
             catch (Exception failure) when (options.Slivers == StorageKind.Local && failure is IOException or UnauthorizedAccessException)
             {
-                string fault = $"Storage node {node.Name} is not running: {Explain(StorageFactory.SliverFolder(options, node.Name), failure)}";
+                string fault =
+                    $"Storage node {node.Name} is not running: {Explain(StorageFactory.SliverFolder(options, node.Name), failure)}";
                 if (opening == openings[^1] && nodes.Count == 0)
                     throw new IOException(fault, failure);
                 _faults.Add($"{fault} The other nodes of this process are. Restart it when the disk is back.");

@@ -24,7 +24,9 @@ internal sealed class ClusterSecret
     private ClusterSecret(string text) =>
         _key = HKDF.Extract(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(text), "walrus-cloud/cluster-secret/1"u8.ToArray());
 
-    /// <summary>Returns null for text that is too short or too regular to hold 256 random bits. Surrounding white space is ignored.</summary>
+    /// <summary>
+    /// Returns null for text that is too short or too regular to hold 256 random bits. Surrounding white space is ignored.
+    /// </summary>
     public static ClusterSecret? TryParse(string text)
     {
         text = text.Trim();
@@ -44,5 +46,6 @@ internal sealed class ClusterSecret
 
     /// <summary>Whether the text is a shorter one, typed again and again.</summary>
     private static bool Repeats(string text) =>
-        Enumerable.Range(1, Math.Min(text.Length / 2, MinBase64Length - 1)).Any(period => text.StartsWith(text[period..], StringComparison.Ordinal));
+        Enumerable.Range(1, Math.Min(text.Length / 2, MinBase64Length - 1))
+            .Any(period => text.StartsWith(text[period..], StringComparison.Ordinal));
 }

@@ -8,7 +8,9 @@ namespace Walrus.Client.Founding;
 /// <summary>What a host needs besides the cluster's secret. The database holds it encrypted with that secret, using AES-256-GCM.</summary>
 /// <param name="Secret">The cluster's secret.</param>
 /// <param name="Genesis">The network.</param>
-/// <param name="ImportedKeys">The key files of a network that is older than the secret, by file name; null if the secret founded it.</param>
+/// <param name="ImportedKeys">
+/// The key files of a network that is older than the secret, by file name; null if the secret founded it.
+/// </param>
 internal sealed record SealedFounding(ClusterSecret Secret, Genesis Genesis, IReadOnlyDictionary<string, string>? ImportedKeys)
 {
     private const int NonceBytes = 12, TagBytes = 16;
@@ -47,7 +49,9 @@ internal sealed record SealedFounding(ClusterSecret Secret, Genesis Genesis, IRe
         using BinaryReader reader = new(new MemoryStream(plain));
         Genesis genesis = BcsFormat.FromBytes<Genesis>(reader.ReadBytes(reader.ReadInt32()));
         int count = reader.ReadInt32();
-        return new(secret, genesis, count < 0 ? null : Enumerable.Range(0, count).ToDictionary(_ => reader.ReadString(), _ => reader.ReadString()));
+        Dictionary<string, string>? keys =
+            count < 0 ? null : Enumerable.Range(0, count).ToDictionary(_ => reader.ReadString(), _ => reader.ReadString());
+        return new SealedFounding(secret, genesis, keys);
     }
 
     /// <summary>Nonce, tag and ciphertext.</summary>

@@ -10,12 +10,15 @@ namespace Walrus.Storage.Clusters;
 /// <param name="Nodes">The nodes that hosts with this secret have announced, whether or not the ledger knows them.</param>
 internal sealed record ClusterState(SealedFounding? Founding, IReadOnlyList<AnnouncedNode> Nodes)
 {
-    /// <summary>The nodes that would found the cluster now. One on loopback is left out if there are others, which cannot reach it.</summary>
+    /// <summary>
+    /// The nodes that would found the cluster now. One on loopback is left out if there are others, which cannot reach it.
+    /// </summary>
     public IReadOnlyList<AnnouncedNode> Founders =>
         [.. Nodes.Where(node => node.IsWaiting && !(IPAddress.IsLoopback(node.Address) && Remote is not null))];
 
     /// <summary>A node that is not on loopback, if there is one.</summary>
-    public AnnouncedNode? Remote => Nodes.FirstOrDefault(node => (node.IsWaiting || Founding is not null) && !IPAddress.IsLoopback(node.Address));
+    public AnnouncedNode? Remote =>
+        Nodes.FirstOrDefault(node => (node.IsWaiting || Founding is not null) && !IPAddress.IsLoopback(node.Address));
 }
 
 /// <summary>The choices that a cluster's genesis fixes.</summary>
@@ -126,7 +129,8 @@ internal sealed class ClusterRegistry : IAsyncDisposable
                 throw new ClusterException("The database belongs to another network than this genesis.", "Check the connection string.");
             try
             {
-                SealedFounding founding = (state.Founding ?? new SealedFounding(_secret, known, new Dictionary<string, string>())).Import(folder);
+                SealedFounding founding =
+                    (state.Founding ?? new SealedFounding(_secret, known, new Dictionary<string, string>())).Import(folder);
                 await tables.WriteFoundingAsync(founding.Seal());
                 return founding;
             }
@@ -200,7 +204,9 @@ internal sealed class ClusterRegistry : IAsyncDisposable
         }
     }
 
-    /// <summary>Before the founding, the hosts that are waiting decide which secret is right. A mistyped one is forgotten when its host stops.</summary>
+    /// <summary>
+    /// Before the founding, the hosts that are waiting decide which secret is right. A mistyped one is forgotten when its host stops.
+    /// </summary>
     private async Task<ClusterState> ReadStateAsync(ClusterTables tables)
     {
         byte[]? box = await tables.ReadFoundingAsync();

@@ -49,7 +49,9 @@ internal sealed class DeploymentHosts(HostNetwork network, HostDatabase database
 
     /// <summary>Reads lines of <c>NAME=value</c> as systemd does.</summary>
     public static Dictionary<string, string> ReadVariables(string file) =>
-        File.ReadLines(file).Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1].Trim('"'));
+        File.ReadLines(file)
+            .Select(static line => line.Split('=', 2))
+            .ToDictionary(static pair => pair[0], static pair => pair[1].Trim('"'));
 
     public Task IssueCertificateAsync(params string[] names) => database.Host.RunAsync($"""
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj /CN=gateways \

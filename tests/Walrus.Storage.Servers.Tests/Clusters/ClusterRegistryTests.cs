@@ -49,7 +49,9 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
 
         SealedFounding founding = (await _registry.ReadAsync(Cancellation)).Founding!;
         Genesis genesis = founding.Genesis;
-        Assert.Equal([NetworkId.Of(genesis)], states.Where(state => state.Founding is not null).Select(state => NetworkId.Of(state.Founding!.Genesis)).Distinct());
+        Assert.Equal(
+            [NetworkId.Of(genesis)],
+            states.Where(state => state.Founding is not null).Select(state => NetworkId.Of(state.Founding!.Genesis)).Distinct());
         Assert.Equal(["node-0", "node-1", "node-2", "node-3"], genesis.Nodes.Select(node => node.Name));
         Assert.All(genesis.Nodes, node =>
         {
@@ -71,7 +73,8 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
         await _registry.AnnounceAsync(Host(2), Cancellation);
         await _registry.AnnounceAsync(new("", new Uri("https://127.0.0.1:9185"), IPAddress.Loopback, 1), Cancellation);
         Assert.Null((await _registry.TryFoundAsync(Four with { Nodes = 2 }, Cancellation)).Founding);
-        Assert.Equal("node-1", Assert.Single((await _registry.TryFoundAsync(Four with { Nodes = 1 }, Cancellation)).Founding!.Genesis.Nodes).Name);
+        Assert.Equal(
+            "node-1", Assert.Single((await _registry.TryFoundAsync(Four with { Nodes = 1 }, Cancellation)).Founding!.Genesis.Nodes).Name);
     }
 
     [Fact]
@@ -79,7 +82,8 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
     {
         await using ClusterRegistry wrong = new(_database, NewSecret());
         await wrong.AnnounceAsync(Host(1), Cancellation);
-        await RefusedAsync("Wrong secret: node-0 at https://192.0.2.1:9185/ is waiting", () => _registry.AnnounceAsync(Host(2), Cancellation));
+        await RefusedAsync(
+            "Wrong secret: node-0 at https://192.0.2.1:9185/ is waiting", () => _registry.AnnounceAsync(Host(2), Cancellation));
 
         await StopAllHostsAsync();
         await _registry.AnnounceAsync(Host(2), Cancellation);
@@ -96,8 +100,10 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
         Genesis genesis = (await _registry.TryFoundAsync(Four with { Nodes = 1 }, Cancellation)).Founding!.Genesis;
 
         Assert.Equal("node-1", (await _registry.AnnounceAsync(Host(2), Cancellation)).Name);
-        await RefusedAsync("--node-name node-0. To be a new node, start with --node-name node-2", () => _registry.AnnounceAsync(Host(1), Cancellation));
-        Assert.Equal(NetworkId.Of(genesis), NetworkId.Of((await _registry.TryFoundAsync(Four with { Nodes = 2 }, Cancellation)).Founding!.Genesis));
+        await RefusedAsync(
+            "--node-name node-0. To be a new node, start with --node-name node-2", () => _registry.AnnounceAsync(Host(1), Cancellation));
+        Assert.Equal(
+            NetworkId.Of(genesis), NetworkId.Of((await _registry.TryFoundAsync(Four with { Nodes = 2 }, Cancellation)).Founding!.Genesis));
         await RefusedAsync("derive from its secret", () => _registry.ImportAsync(FoundWithFiles("old").Folder, null, Cancellation));
     }
 
@@ -140,7 +146,8 @@ public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime
         await RefusedAsync("database at 127.0.0.1 cannot be used", () => registry.ReadAsync(Cancellation));
         silent.Stop();
         await RefusedAsync("database at 127.0.0.1 cannot be used", () => registry.ReadAsync(Cancellation));
-        Assert.DoesNotContain("hidden", Assert.Throws<ClusterException>(() => new ClusterRegistry("hidden=1", _secret)).Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "hidden", Assert.Throws<ClusterException>(() => new ClusterRegistry("hidden=1", _secret)).Message, StringComparison.Ordinal);
     }
 
     private static ClusterSecret NewSecret() => ClusterSecret.TryParse(Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)))!;
