@@ -1,0 +1,163 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using k8s;
+using k8s.Models;
+using Walrus.Cluster.Tests.Pages;
+using Walrus.Servers.Hosts;
+using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
+
+namespace Walrus.Cluster.Tests.Deployments;
+
+/// <summary>The chart in <c>deploy/helm</c>, with real Helm and Kubernetes programs but without containers.</summary>
+[Trait("Category", "Campaign")]
+public sealed partial class HelmTests
+{
+    private const string Chart = "deploy/helm/walrus";
+    private const string Everything = "--set tls.secretName=gateways,database.external=true,settingsSecretName=more "
+        + "--set ingress.s3Host=s3.example.com,ingress.gatewayHost=blobs.example.com,ingress.className=nginx,ingress.tlsSecretName=public "
+        + "--set ingress.annotations.a=b,s3.serviceType=LoadBalancer,nodes.count=7,nodes.capacity=900GB,nodes.nodeSelector.disk=large "
+        + "--set nodes.tolerations[0].operator=Exists,image.pullSecrets[0]=registry,settings.Walrus__ScrubRate=16MiB";
+
+    private static readonly string Tools = Path.Combine(ManualPage.Repository, "artifacts", "kubernetes", "bin");
+
+    [Fact]
+    public async Task A_real_API_server_accepts_the_commands_of_the_manual_and_an_upgrade_with_every_value()
+    {
+        await using HostNetwork network = await HostNetwork.CreateAsync();
+        TestHost host = await network.AddHostAsync("kubernetes");
+        await RunAsync(host, $"helm lint --strict {Chart}; helm lint --strict {Chart} {Everything}");
+        await RunAsync(
+            host, $"helm template {Chart} --set nodes.cuont=5 2>{host.Folder}/refusal && exit 1; grep cuont {host.Folder}/refusal");
+        await StartApiServerAsync(host);
+
+        await RunAsync(host, ManualPage.Read("kubernetes.md").Single().Commands);
+        Assert.Equal("walrus-gateway=2 walrus-node=4 walrus-postgres=1 ", await ListSetsAsync(host));
+        await RunAsync(host, $$"""
+            kubectl label namespace walrus pod-security.kubernetes.io/warn=restricted
+            kubectl -n walrus get statefulsets -o yaml | kubectl --warnings-as-errors replace --dry-run=server -f -
+            helm upgrade walrus {{Chart}} -n walrus {{Everything}}
+            helm get manifest walrus -n walrus | kubectl -n walrus --warnings-as-errors create --dry-run=client -o yaml -f - |
+                sed 's/walrus-/copy-/' | kubectl -n walrus --warnings-as-errors create --dry-run=server --validate=strict -f -
+            """);
+        Assert.Equal("walrus-gateway=2 walrus-node=7 ", await ListSetsAsync(host));
+        string ingress = await RunAsync(host, "kubectl -n walrus get ingress -o jsonpath='{..rules[*].host} {..service.name}'");
+        Assert.Equal("s3.example.com blobs.example.com walrus-s3 walrus-gateway", ingress);
+
+        await RunAsync(host, $"cp -r deploy/kubernetes {host.Folder}/kustomize\n" + ManualPage.Read("deployment.md")
+            .Single(static section => section.Heading == "Kubernetes").Commands
+            .Replace("deploy/kubernetes", $"{host.Folder}/kustomize", StringComparison.Ordinal)
+            .Replace("/opt/walrus/walrus", $"dotnet {Path.Combine(AppContext.BaseDirectory, "walrus.dll")}", StringComparison.Ordinal)
+            + "kubectl apply -k .");
+    }
+
+    [Fact]
+    public async Task Its_pods_found_a_cluster_from_empty_volumes_and_serve_its_bucket_over_TLS()
+    {
+        await using DeploymentHosts hosts = await CreateAsync("walrus-postgres");
+        await hosts.IssueCertificateAsync("walrus-gateway-0", "walrus-gateway-1");
+        string rendered = await RunAsync(
+            hosts.Database.Host,
+                $"helm template walrus {Chart} -n walrus --set network.shards=10,tls.secretName=gateways,s3.buckets[0]=photos");
+        Dictionary<string, string> secret = new()
+        {
+            ["cluster-secret"] = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)),
+            ["database-password"] = HostDatabase.Password,
+        };
+        List<(HostService Service, V1Container Container)> pods = [];
+        foreach (V1StatefulSet set in KubernetesYaml.LoadAllFromString(rendered, strict: true).OfType<V1StatefulSet>())
+        {
+            V1Container container = set.Spec.Template.Spec.Containers.Single();
+            for (int ordinal = 0; container.Name == "walrus" && ordinal < set.Spec.Replicas; ordinal++)
+                pods.Add((await StartPodAsync(hosts, set, ordinal, secret), container));
+        }
+
+        Assert.Equal(6, pods.Count);
+        await WaitUntilReadyAsync(pods.Select(static pod => pod.Service));
+        foreach ((HostService service, V1Container container) in pods)
+            await ProbeAsync(hosts.Database.Host, service.Host.Address, container);
+        await hosts.Network.Hosts.Single(static host => host.Name == "walrus-gateway-0").RunAsync(
+            """
+            export $(grep _KEY data/s3.env)
+            head -c 300000 /dev/urandom > photo
+            aws --endpoint-url https://walrus-gateway-0:31417 s3 cp photo s3://photos/
+            aws --endpoint-url https://walrus-gateway-1:31417 s3 cp s3://photos/photo - | cmp - photo
+            """,
+            hosts.AwsEnvironment);
+        Assert.All(pods, static pod => Assert.Empty(pod.Service.Exits));
+    }
+
+    /// <summary>Does what the kubelet would: resolves the variables and mounts the volumes. A node's host has its name in DNS.</summary>
+    private static async Task<HostService> StartPodAsync(
+        DeploymentHosts hosts, V1StatefulSet set, int ordinal, Dictionary<string, string> secret)
+    {
+        string pod = $"{set.Metadata.Name}-{ordinal}";
+        TestHost host =
+            await hosts.Network.AddHostAsync(set.Metadata.Name == "walrus-node" ? $"{pod}.{set.Spec.ServiceName}.walrus.svc" : pod);
+        await host.RunAsync($"mkdir data tls; cp {hosts.Certificate} tls/tls.crt; cp {hosts.PrivateKey} tls/tls.key");
+        V1Container container = set.Spec.Template.Spec.Containers.Single();
+        Dictionary<string, string> environment = [];
+        foreach (V1EnvVar variable in container.Env)
+        {
+            string value = variable.ValueFrom switch
+            {
+                { SecretKeyRef: { Name: "walrus" } reference } => secret[reference.Key],
+                { FieldRef.FieldPath: "metadata.name" } => pod,
+                { FieldRef.FieldPath: "status.podIP" } => $"{host.Address}",
+                _ => Reference().Replace(variable.Value, match => environment[match.Groups[1].Value]),
+            };
+            bool isMounted = container.VolumeMounts.Any(mount => $"{value}/".StartsWith($"{mount.MountPath}/", StringComparison.Ordinal));
+            environment[variable.Name] = isMounted ? host.Folder + value : value;
+        }
+
+        return StartServer(host, container.Args, environment);
+    }
+
+    /// <summary>Like the kubelet, it does not verify certificates.</summary>
+    private static async Task ProbeAsync(TestHost kubelet, IPAddress pod, V1Container container)
+    {
+        foreach (V1HTTPGetAction probe in
+            new[] { container.StartupProbe.HttpGet, container.LivenessProbe.HttpGet, container.ReadinessProbe.HttpGet })
+        {
+            int port = container.Ports.Single(port => port.Name == probe.Port.Value).ContainerPort;
+            await kubelet.RunAsync($"curl -fsSk --retry 30 --retry-delay 1 {probe.Scheme}://{pod}:{port}{probe.Path}");
+        }
+    }
+
+    private static async Task StartApiServerAsync(TestHost host)
+    {
+        await host.RunAsync("openssl genrsa -out accounts.pem 2048; echo 'test-token,admin,1,system:masters' > tokens.csv");
+        host.Start(
+        [
+            $"{Tools}/etcd", "--data-dir", "etcd", "--listen-peer-urls", "http://127.0.0.1:2380",
+            "--listen-client-urls", "http://127.0.0.1:2379", "--advertise-client-urls", "http://127.0.0.1:2379",
+        ]);
+        host.Start(
+        [
+            $"{Tools}/kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--bind-address=127.0.0.1", "--secure-port=6443",
+            $"--advertise-address={host.Address}", "--cert-dir=certificates", "--token-auth-file=tokens.csv", "--authorization-mode=RBAC",
+            "--service-cluster-ip-range=10.96.0.0/24", "--service-account-issuer=test",
+            "--service-account-key-file=accounts.pem", "--service-account-signing-key-file=accounts.pem",
+        ]);
+        await RunAsync(host, $"""
+            kubectl config set-cluster test --server=https://127.0.0.1:6443 --certificate-authority={host.Folder}/certificates/apiserver.crt
+            kubectl config set-credentials admin --token=test-token
+            kubectl config set-context test --cluster=test --user=admin
+            kubectl config use-context test
+            timeout 300 sh -c 'until kubectl get --raw /readyz 2>/dev/null; do sleep 1; done'
+            """);
+    }
+
+    private static Task<string> ListSetsAsync(TestHost host) =>
+        RunAsync(host, "kubectl -n walrus get statefulsets -o jsonpath='{range .items[*]}{.metadata.name}={.spec.replicas} {end}'");
+
+    private static Task<string> RunAsync(TestHost host, string commands) => host.RunAsync($"""
+        export PATH={Tools}:$PATH HOME={host.Folder} KUBECONFIG={host.Folder}/kubeconfig
+        command -v helm >/dev/null || (echo 'Helm is not installed: run ./test campaign.'; exit 1)
+        cd {ManualPage.Repository}
+        {commands}
+        """);
+
+    [GeneratedRegex(@"\$\((\w+)\)")]
+    private static partial Regex Reference();
+}
