@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Orleans.Placement;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 
@@ -24,7 +26,7 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
     BlobMaintenance blobs, ObjectMaintenance objects, Reconciler reconciler, CatalogSnapshots snapshots, S3Health health, S3Metrics metrics,
-    NetworkClock clock, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    LedgerReplica replica, NetworkClock clock, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     /// <summary>The name of this task in metrics.</summary>
     public const string Extend = "prolong";
@@ -38,6 +40,7 @@ internal sealed class BucketGrain(
 
     public async Task<bool> KeepAsync()
     {
+        this.MoveIfCutOff(replica);
         long bucket = Bucket;
         CancellationToken stopping = lifetime.ApplicationStopping;
         int done = await RunAsync(Extend, () => blobs.ExtendAsync(bucket, stopping), TimeSpan.Zero);
