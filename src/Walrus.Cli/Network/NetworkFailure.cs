@@ -24,9 +24,12 @@ internal static class NetworkFailure
             new(untrusted.Message, "Check that --genesis is the genesis of this network, or choose another gateway with --url."),
         WalrusException { InnerException: { } cause } when Explain(cause) is { } explained => explained,
         WalrusException failed => new(failed.Message, failed.IsTransient ? "`walrus health` shows which storage nodes are down." : "Check the arguments of the command."),
-        LedgerApiException { Reason: LedgerApiException.NotAGateway } other => new(other.Message, "Name the gateway with --url or WALRUS_URL."),
+        LedgerApiException { Reason: LedgerApiException.NotAGateway } other =>
+            new(other.Message, "Name the gateway with --url or WALRUS_URL."),
         LedgerApiException or GatewayUnreachableException when AdviseOnTls(exception) is { } advice => new(exception.Message, advice),
         LedgerApiException { Code: null } silent => new(silent.Message, NotReached),
+        LedgerApiException { Reason: "OUTCOME_UNKNOWN" } unknown =>
+            new(unknown.Message, "The transaction may have gone through. Check its result before you run the command again."),
         LedgerApiException { Reason: { } reason } refused => LedgerFailure.Find(reason) ?? new($"{refused.Message} ({reason})", "Nothing was spent. Check the options of the command, or try again later."),
         LedgerApiException refused => new(refused.Message, "Nothing was spent. Check the options of the command, or try again later."),
         TransactionAbortedException refused => LedgerFailure.Explain(refused),
