@@ -42,11 +42,13 @@ for (int index = 0; index < network.Nodes; index++)
     // A published node speaks TLS with its own key, which no proxy may terminate.
     nodes.Add(network.IsPublished
         ? node.WithEndpoint(port, port, scheme: "tcp", name: "node", isProxied: false)
-        : ServeHttp(node, port).WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = ($"{url.Url}/v1/health", "Health and shards")));
+        : ServeHttp(node, port).WithUrlForEndpoint(
+            "http", static url => (url.Url, url.DisplayText) = ($"{url.Url}/v1/health", "Health and shards")));
 }
 
 IResourceBuilder<ProjectResource> gateway = AddServer(
-    "gateway", "--roles", "gateway,dashboard,s3", "--gateway-port", Text(network.GatewayPort), "--dashboard-port", Text(network.DashboardPort));
+    "gateway", "--roles", "gateway,dashboard,s3", "--gateway-port", Text(network.GatewayPort), "--dashboard-port",
+    Text(network.DashboardPort));
 ServeHttp(gateway, network.GatewayPort)
     .WithExternalHttpEndpoints()
     .WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = (url.Url + "/v1/ledger/info", "Ledger"))

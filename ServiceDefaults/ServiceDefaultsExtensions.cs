@@ -102,7 +102,9 @@ public static class ServiceDefaultsExtensions
         IEnumerable<string?> lines =
             from check in report.Entries.Values
             where check.Status != HealthStatus.Healthy
-            select ServerOwner.Sent(context.Request) ? check.Description : check.Data.GetValueOrDefault(DefaultEndpoints.PublicDescription) as string;
+            select ServerOwner.Sent(context.Request)
+                ? check.Description
+                : check.Data.GetValueOrDefault(DefaultEndpoints.PublicDescription) as string;
         ServerOwner.HideFromPages(context.Response);
         context.Response.ContentType = "text/plain";
         return context.Response.WriteAsync(string.Join('\n', [report.Status.ToString(), .. lines.OfType<string>()]));

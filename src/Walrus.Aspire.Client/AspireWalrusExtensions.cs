@@ -62,7 +62,8 @@ public static class AspireWalrusExtensions
         void Require(string option, bool isSet)
         {
             if (!isSet && !string.IsNullOrEmpty(section[option]))
-                throw new InvalidOperationException($"{section.Path}:{option} cannot come from configuration. Set it in configureSettings.");
+                throw new InvalidOperationException(
+                    $"{section.Path}:{option} cannot come from configuration. Set it in configureSettings.");
         }
     }
 

@@ -146,7 +146,8 @@ public static class ActorExtensions
     {
         services.AddSingleton(new BoundedWork());
         services.AddSingleton(provider => new StorageNodeClients(
-            provider.GetRequiredService<IStorageNodeConnector>(), new RedStuffParameters(parts.Founding.Genesis.Shards), parts.Clock.Underlying)
+            provider.GetRequiredService<IStorageNodeConnector>(), new RedStuffParameters(parts.Founding.Genesis.Shards),
+            parts.Clock.Underlying)
         {
             Locate = provider.GetRequiredService<CommitteeDirectory>().Locate,
         });

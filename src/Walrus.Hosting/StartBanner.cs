@@ -78,7 +78,9 @@ internal static class StartBanner
         console.WriteLine(options is { Dev: true, S3Settings.RootKey: null } && (options.KeysFolder is null || !Console.IsOutputRedirected)
             ? $"s3 key               export {string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"))}"
             : $"s3 key               {(s3.EnvironmentFile is { } file ? $"in {file}; " : "")}`walrus s3 env` prints the exports");
-        string? key = options.ClusterSecret is not null ? "the cluster secret" : options.KeysFolder is { } keys ? Path.Combine(keys, "buckets.key") : null;
+        string? key = options.ClusterSecret is not null ? "the cluster secret"
+            : options.KeysFolder is { } keys ? Path.Combine(keys, "buckets.key")
+            : null;
         if (!s3.IsTemporary && !account.WasUsed && key is not null)
             console.WriteLine($"s3 backup            keep a copy of {key}: no bucket can be read without it");
         if (!options.Dev && account.Balance == 0)

@@ -61,7 +61,8 @@ public static class WalrusHostingExtensions
         if (parts.TakesDevelopmentControls)
             builder.Services.AddHostedService<ChallengeAdoption>();
         if (parts is { Scrub: { } scrub, RemoteLedger: null })
-            builder.Services.AddHostedService(services => ActivatorUtilities.CreateInstance<LedgerScrub>(services, scrub, parts.Clock.Underlying));
+            builder.Services.AddHostedService(
+                services => ActivatorUtilities.CreateInstance<LedgerScrub>(services, scrub, parts.Clock.Underlying));
 
         if (parts.Gateway is { } gateway)
             builder.AddWalrusGateway(gateway, parts.Account);

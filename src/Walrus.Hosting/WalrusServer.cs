@@ -145,11 +145,13 @@ public static class WalrusServer
             else
                 silo.UseWalrusCluster(options, builder.Configuration);
             silo.UseWalrusRoles(process.Parts.Nodes, options.IsCluster && process.Parts.Gateway is { } gateway
-                ? ClusterGateways.Describe(gateway.SpoolFolder, new IPEndPoint(options.Bind, options.GatewayPort), tls?.Internal.Fingerprint)
+                ? ClusterGateways.Describe(
+                    gateway.SpoolFolder, new IPEndPoint(options.Bind, options.GatewayPort), tls?.Internal.Fingerprint)
                 : null);
         });
         if (options.Roles.HasFlag(ServerRoles.Gateway))
-            builder.Services.AddSingleton<IGatewayListener>(new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = tls });
+            builder.Services.AddSingleton<IGatewayListener>(
+                new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = tls });
         builder.AddWalrus(process.Parts);
     }
 

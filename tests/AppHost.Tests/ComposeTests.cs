@@ -58,7 +58,8 @@ public sealed class ComposeTests : IAsyncDisposable
             await File.WriteAllTextAsync(In($"secrets/keys/{key}.key"), "");
         JsonNode services = (await PublishAsync("--Walrus:Topology=azure"))["services"]!;
 
-        Assert.Matches("^CLUSTER_SECRET=[0-9A-F]+\nPOSTGRES_PASSWORD=ours\nTABLES=ours\nBLOBS=ours$", await File.ReadAllTextAsync(In(".env")));
+        Assert.Matches(
+            "^CLUSTER_SECRET=[0-9A-F]+\nPOSTGRES_PASSWORD=ours\nTABLES=ours\nBLOBS=ours$", await File.ReadAllTextAsync(In(".env")));
         Assert.Equal(["/home/app/keys/node-0.account.key"], KeysOf("node-0"));
         Assert.Equal(["/home/app/keys/buckets.key", "/home/app/keys/gateway.account.key"], KeysOf("gateway"));
         Assert.All(["node-0", "gateway"], name =>

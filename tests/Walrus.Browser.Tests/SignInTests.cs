@@ -26,7 +26,8 @@ public sealed class SignInTests(Browser browser) : IDisposable
     public async Task A_link_signs_in_over_TLS_and_signing_out_ends_every_tab()
     {
         TestAuthority authority = new();
-        await using ServerProcessHandle server = await StartAsync(["--dashboard-sign-in", "true", .. authority.Issue().Install(_files.Path)]);
+        await using ServerProcessHandle server = await StartAsync(
+            ["--dashboard-sign-in", "true", .. authority.Issue().Install(_files.Path)]);
         string link = server.Output.Single(static line => line.StartsWith("sign-in ", StringComparison.Ordinal)).Split(' ')[^1];
         Uri dashboard = new($"https://localhost:{_port}/");
         await AssertClosedAsync(authority.CreateClient(), dashboard);
@@ -69,7 +70,8 @@ public sealed class SignInTests(Browser browser) : IDisposable
             ArgumentList =
             {
                 Repository.Find("tests/Walrus.Browser.Tests/openid-provider.mjs"),
-                Repository.Find("artifacts/oidc/node_modules/oidc-provider/lib/index.js"), $"{providerPort}", Secret, $"{dashboard}signin-oidc",
+                Repository.Find("artifacts/oidc/node_modules/oidc-provider/lib/index.js"), $"{providerPort}", Secret,
+                $"{dashboard}signin-oidc",
             },
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -117,7 +119,8 @@ public sealed class SignInTests(Browser browser) : IDisposable
     {
         using HttpClient http = client;
         http.BaseAddress = dashboard;
-        string[] paths = ["", "nodes", "NODES/", "buckets", "development", "not-found", "health/x", "assets/x", "_blazor", "_blazor/initializers"];
+        string[] paths =
+            ["", "nodes", "NODES/", "buckets", "development", "not-found", "health/x", "assets/x", "_blazor", "_blazor/initializers"];
         foreach (string path in paths)
             Assert.Equal((path, HttpStatusCode.Unauthorized), (path, (await http.GetAsync(path)).StatusCode));
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.PostAsync("_blazor/negotiate?negotiateVersion=1", content: null)).StatusCode);
@@ -137,7 +140,8 @@ public sealed class SignInTests(Browser browser) : IDisposable
         await page.GetByLabel("New bucket").FillAsync("photos");
         await Button(page, "Create bucket").ClickAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "photos" }).ClickAsync();
-        await page.Locator(".drop input:enabled").SetInputFilesAsync(new FilePayload { Name = "a.txt", MimeType = "text/plain", Buffer = [1] });
+        await page.Locator(".drop input:enabled").SetInputFilesAsync(
+            new FilePayload { Name = "a.txt", MimeType = "text/plain", Buffer = [1] });
         await Expect(page.Locator("main")).ToContainTextAsync("1 file stored");
     }
 

@@ -29,7 +29,8 @@ public sealed class RoundTripTests(ITestOutputHelper output)
 
         // Without a delay, to compile the code.
         await MeasureAsync(cluster, operations, roundTrip: null);
-        TimeSpan[] near = await MeasureAsync(cluster, operations, ShortRoundTrip), far = await MeasureAsync(cluster, operations, LongRoundTrip);
+        TimeSpan[] near = await MeasureAsync(cluster, operations, ShortRoundTrip);
+        TimeSpan[] far = await MeasureAsync(cluster, operations, LongRoundTrip);
 
         output.WriteLine($"the orderer is on {await cluster.FindOrdererAsync()}");
         double[] trips = [.. far.Zip(near, static (slow, fast) => (slow - fast) / (LongRoundTrip - ShortRoundTrip))];
@@ -46,7 +47,8 @@ public sealed class RoundTripTests(ITestOutputHelper output)
         return
         [
             new($"blob store at {gateway.Name}", 7, () => new(HttpMethod.Put, blobs) { Content = new ByteArrayContent(NewBytes()) }),
-            new($"S3 put at {gateway.Name}", 4, () => s3.CreateRequest(HttpMethod.Put, $"/trips/{gateway.Name}/{++written}", body: NewBytes())),
+            new($"S3 put at {gateway.Name}", 4, () => s3.CreateRequest(
+                HttpMethod.Put, $"/trips/{gateway.Name}/{++written}", body: NewBytes())),
             new($"S3 get at {gateway.Name}", 2, () => s3.CreateRequest(HttpMethod.Get, $"/trips/{gateway.Name}/{written}")),
         ];
 

@@ -69,7 +69,8 @@ public sealed class TlsTests : IDisposable
             $"{Gateway}/v1/blobs", new ByteArrayContent(bytes[..1000]) { Headers = { { "Upload-Complete", "?0" } } });
         using ByteArrayContent rest = new(bytes[1000..]) { Headers = { { "Upload-Complete", "?1" }, { "Upload-Offset", "1000" } } };
         rest.Headers.ContentType = new("application/partial-upload");
-        using HttpResponseMessage stored = await toSecond.PatchAsync($"https://localhost:{otherPort}/v1/blobs{started.Headers.Location}", rest);
+        using HttpResponseMessage stored = await toSecond.PatchAsync(
+            $"https://localhost:{otherPort}/v1/blobs{started.Headers.Location}", rest);
 
         Assert.Equal(bytes, await toFirst.GetByteArrayAsync($"{Gateway}/v1/blobs/{await ReadIdAsync(stored)}"));
 
@@ -146,7 +147,9 @@ public sealed class TlsTests : IDisposable
     private S3Signer CreateSigner()
     {
         Dictionary<string, string> variables = new S3Probe(_data.Path).Variables;
-        return new(new Uri(variables["AWS_ENDPOINT_URL"]), variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+        return new(
+            new Uri(variables["AWS_ENDPOINT_URL"]), variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"],
+            TimeProvider.System);
     }
 
     private async Task<byte[]> SendToS3Async(HttpClient http, HttpMethod method, string path, byte[]? body = null)

@@ -38,7 +38,8 @@ public sealed class TestAuthority
         using X509Certificate2 leaf = request.Create(
             _intermediate.SubjectName, X509SignatureGenerator.CreateForECDsa(_intermediateKey), end.AddDays(-90), end, NewSerial());
         string chain = $"{leaf.ExportCertificatePem()}\n{_intermediate.ExportCertificatePem()}\n";
-        return new IssuedCertificate(chain, key is RSA rsa ? rsa.ExportRSAPrivateKeyPem() : key.ExportPkcs8PrivateKeyPem(), leaf.Thumbprint);
+        return new IssuedCertificate(
+            chain, key is RSA rsa ? rsa.ExportRSAPrivateKeyPem() : key.ExportPkcs8PrivateKeyPem(), leaf.Thumbprint);
     }
 
     /// <summary>A client that trusts only this authority's root, and speaks only HTTP/2.</summary>
@@ -67,7 +68,8 @@ public sealed class TestAuthority
 
     private static byte[] NewSerial() => [1, .. RandomNumberGenerator.GetBytes(8)];
 
-    private static CertificateRequest RequestAuthority(string name, ECDsa key) => new($"CN=Test {name} {Guid.NewGuid()}", key, HashAlgorithmName.SHA256)
+    private static CertificateRequest RequestAuthority(string name, ECDsa key) =>
+        new($"CN=Test {name} {Guid.NewGuid()}", key, HashAlgorithmName.SHA256)
     {
         CertificateExtensions =
         {

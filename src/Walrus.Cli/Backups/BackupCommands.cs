@@ -29,7 +29,8 @@ internal static class BackupCommands
             Description = "The server's own options, such as --data DIR or --journal postgres. Its environment variables apply too.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        Option<string> server = new("--server") { Description = "The server's file; by default, the one beside walrus.", HelpName = "FILE" };
+        Option<string> server =
+            new("--server") { Description = "The server's file; by default, the one beside walrus.", HelpName = "FILE" };
         command.Arguments.Add(file);
         command.Arguments.Add(serverOptions);
         foreach (Option option in options.Append(server))

@@ -42,7 +42,9 @@ internal static class HealthCommand
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
-            IReadOnlyList<Target> wanted = parsed.Has(active) ? ListActive(network) : Choose(network.Info, parsed.GetValue(ids) ?? [], parsed.GetValue(urls) ?? []);
+            IReadOnlyList<Target> wanted = parsed.Has(active)
+                ? ListActive(network)
+                : Choose(network.Info, parsed.GetValue(ids) ?? [], parsed.GetValue(urls) ?? []);
             using NodeConnections nodes = new(console, network.Info, NodeTimeout);
             NodeHealthReport[] reports = await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellationToken);
             reports = [.. reports.OrderBy(Orders[parsed.GetValue(order) ?? "name"], StringComparer.OrdinalIgnoreCase)];
@@ -53,7 +55,8 @@ internal static class HealthCommand
     }
 
     private static IReadOnlyList<Target> ListActive(NetworkDetails network) =>
-        [.. network.Members.Concat(network.NextMembers ?? []).Select(static node => node.Member).DistinctBy(static member => member.Node).Select(static member => new Target(member, member.Url))];
+        [.. network.Members.Concat(network.NextMembers ?? []).Select(static node => node.Member).DistinctBy(static member => member.Node)
+            .Select(static member => new Target(member, member.Url))];
 
     private static IReadOnlyList<Target> Choose(LedgerInfo network, string[] ids, string[] urls)
     {

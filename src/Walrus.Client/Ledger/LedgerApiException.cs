@@ -6,7 +6,9 @@ namespace Walrus.Client.Ledger;
 /// <summary>The ledger API refused a request, could not be reached, or answered what it must not.</summary>
 public sealed class LedgerApiException : Exception
 {
-    /// <summary>The <see cref="Reason"/> when another kind of server answered. The <see cref="Code"/> is then 421, whatever it sent.</summary>
+    /// <summary>
+    /// The <see cref="Reason"/> when another kind of server answered. The <see cref="Code"/> is then 421, whatever it sent.
+    /// </summary>
     public const string NotAGateway = "NOT_A_GATEWAY";
 
     internal LedgerApiException(Uri? server, string sign)

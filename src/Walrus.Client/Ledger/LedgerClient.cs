@@ -100,7 +100,8 @@ public sealed class LedgerClient(HttpClient http)
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
         {
-            throw new LedgerApiException($"The ledger API at {http.BaseAddress} cannot be reached: {ConnectionFailure.Describe(failure)}", failure);
+            throw new LedgerApiException(
+                $"The ledger API at {http.BaseAddress} cannot be reached: {ConnectionFailure.Describe(failure)}", failure);
         }
     }
 

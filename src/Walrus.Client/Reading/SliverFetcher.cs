@@ -162,7 +162,8 @@ internal sealed class SliverFetcher(
         try
         {
             IEnumerable<SliverPairIndex> pairs = group.Select(index => Parameters.PairOf(index, axis));
-            if (await clients.For(node).Bundles.TryGetAsync(Blob, axis, pairs, limit, cancellationToken).ConfigureAwait(false) is not { } body)
+            if (await clients.For(node).Bundles.TryGetAsync(Blob, axis, pairs, limit, cancellationToken).ConfigureAwait(false)
+                is not { } body)
                 return fetched;
             using SharedBuffer buffer = new(body);
             Sliver[] slivers = Unpack(node, body.Memory, group, axis);

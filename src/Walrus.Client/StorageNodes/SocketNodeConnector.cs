@@ -37,7 +37,9 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
 
     /// <inheritdoc/>
     public HttpMessageHandler HandlerFor(Uri nodeUrl, ReadOnlyMemory<byte> networkKey) =>
-        networkKey.IsEmpty ? _handler : _pinned.GetOrAdd(Convert.ToBase64String(networkKey.Span), _ => CreatePinnedHandler(networkKey.ToArray()));
+        networkKey.IsEmpty
+            ? _handler
+            : _pinned.GetOrAdd(Convert.ToBase64String(networkKey.Span), _ => CreatePinnedHandler(networkKey.ToArray()));
 
     /// <summary>Closes all connections.</summary>
     public void Dispose()

@@ -24,7 +24,9 @@ public sealed class StorageNodeClients
         _options = options ?? new StorageNodeClientOptions();
     }
 
-    /// <summary>Finds a node's latest URL and network key, so that long reads and uploads follow a change. Null if it knows no better.</summary>
+    /// <summary>
+    /// Finds a node's latest URL and network key, so that long reads and uploads follow a change. Null if it knows no better.
+    /// </summary>
     public Func<ObjectId, CommitteeMember?>? Locate { get; init; }
 
     /// <summary>The client of the node at this base URL, which has no network key.</summary>
@@ -38,7 +40,9 @@ public sealed class StorageNodeClients
         return For(latest.Url, latest.NetworkKey);
     }
 
-    /// <summary>The client of the node at this base URL. Unless the key is empty, it pins the key and uses TLS whatever the URL says.</summary>
+    /// <summary>
+    /// The client of the node at this base URL. Unless the key is empty, it pins the key and uses TLS whatever the URL says.
+    /// </summary>
     public StorageNodeClient For(Uri nodeUrl, ReadOnlyMemory<byte> networkKey) => _clients.GetOrAdd(
         (nodeUrl, Convert.ToBase64String(networkKey.Span)),
         static (node, clients) => clients.Create(node.Url, Convert.FromBase64String(node.Key)),

@@ -17,7 +17,8 @@ public sealed class NetworkKey
     private const string CurveOid = "1.2.840.10045.3.1.7";
 
     private static readonly BigInteger Order =
-        BigInteger.Parse("0ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        BigInteger.Parse(
+            "0ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     private static readonly DateTimeOffset NotBefore = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset NotAfter = new(4000, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -68,7 +69,9 @@ public sealed class NetworkKey
         return key is null ? default : Compress(key.ExportParameters(includePrivateParameters: false));
     }
 
-    /// <summary>The chain policy for a peer whose key is pinned. It loads no authorities and downloads nothing that the peer names.</summary>
+    /// <summary>
+    /// The chain policy for a peer whose key is pinned. It loads no authorities and downloads nothing that the peer names.
+    /// </summary>
     public static X509ChainPolicy CreateOfflinePolicy() => new()
     {
         TrustMode = X509ChainTrustMode.CustomRootTrust,
@@ -83,7 +86,9 @@ public sealed class NetworkKey
         return key.ExportPkcs8PrivateKeyPem();
     }
 
-    /// <summary>A self-signed certificate with this key, for a server at <paramref name="host"/> or for a client. It does not expire.</summary>
+    /// <summary>
+    /// A self-signed certificate with this key, for a server at <paramref name="host"/> or for a client. It does not expire.
+    /// </summary>
     public SslStreamCertificateContext CreateCertificate(string host)
     {
         // The official client makes a trust anchor of the ledger's key under this name, so the issuer has to match it.

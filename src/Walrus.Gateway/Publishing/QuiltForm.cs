@@ -46,7 +46,8 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
             if (name == Metadata)
                 tags = QuiltFormTags.Read(contents);
             else if (files.Count == parameters.SecondarySymbols - 1)
-                throw Refusals.Invalid($"a quilt of this network holds at most {files.Count} files, because it has {parameters.Shards} shards");
+                throw Refusals.Invalid(
+                    $"a quilt of this network holds at most {files.Count} files, because it has {parameters.Shards} shards");
             else
                 files.Add((name, contents));
         }

@@ -78,7 +78,9 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         return null;
     }
 
-    /// <summary>Catches up with the ledger before a plan. The catch-up that ran beside the join counts once, unless another store came first.</summary>
+    /// <summary>
+    /// Catches up with the ledger before a plan. The catch-up that ran beside the join counts once, unless another store came first.
+    /// </summary>
     /// <exception cref="LedgerBehindException">The ledger's state is unknown.</exception>
     public Task RequireCaughtUpAsync(CancellationToken cancellationToken)
     {

@@ -235,7 +235,7 @@ public sealed class AccountSubmitter
             }
             catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
-                // A call to a former orderer may fail long after its successor has begun.
+                // A call to a former orderer may fail long after its successor has started.
                 if (_replica.Position != still.Position)
                     still = (_replica.Position, _time.GetTimestamp());
                 if (_time.GetElapsedTime(still.Since) > NormalPause)

@@ -17,11 +17,13 @@ internal sealed class BlobGrains(IGrainFactory grains, ILocalSiloDetails silo, I
     /// <summary>Has Orleans use its usual cache, but one that this class can reach.</summary>
     public static void ShareDirectoryCache(IServiceCollection services)
     {
-        services.Configure<GrainDirectoryOptions>(static options => options.CachingStrategy = GrainDirectoryOptions.CachingStrategyType.Custom);
+        services.Configure<GrainDirectoryOptions>(
+            static options => options.CachingStrategy = GrainDirectoryOptions.CachingStrategyType.Custom);
         services.AddSingleton(static provider =>
         {
             GrainDirectoryOptions configured = provider.GetRequiredService<IOptions<GrainDirectoryOptions>>().Value;
-            return GrainDirectoryCacheFactory.CreateGrainDirectoryCache(provider, new GrainDirectoryOptions { CacheSize = configured.CacheSize });
+            return GrainDirectoryCacheFactory.CreateGrainDirectoryCache(
+                provider, new GrainDirectoryOptions { CacheSize = configured.CacheSize });
         });
     }
 

@@ -49,7 +49,8 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
     {
         try
         {
-            return await clients.For(holder).GetChallengeValuesAsync(committees.Current.Epoch, shard, other, question.ValuesLength, cancellationToken);
+            return await clients.For(holder).GetChallengeValuesAsync(
+                committees.Current.Epoch, shard, other, question.ValuesLength, cancellationToken);
         }
         catch (StorageNodeException)
         {

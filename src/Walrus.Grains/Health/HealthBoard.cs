@@ -80,7 +80,9 @@ internal sealed partial class HealthBoard : BackgroundService
         }
     }
 
-    /// <summary>Calls <paramref name="check"/> every second and for every request to <c>/health</c>, and reports its result. It must not block.</summary>
+    /// <summary>
+    /// Calls <paramref name="check"/> every second and for every request to <c>/health</c>, and reports its result. It must not block.
+    /// </summary>
     public void Watch(Problem problem, Func<string?> check)
     {
         lock (_lock)

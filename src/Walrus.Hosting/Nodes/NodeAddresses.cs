@@ -20,7 +20,8 @@ internal sealed class NodeAddresses(
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         // A node that was told nothing starts even if the ledger is unreachable.
-        HostedNode[] told = [.. nodes.Where(static hosted => hosted.IsUrlGiven || hosted.NetworkKey is not null || hosted.RemovesNetworkKey)];
+        HostedNode[] told = [.. nodes.Where(
+            static hosted => hosted.IsUrlGiven || hosted.NetworkKey is not null || hosted.RemovesNetworkKey)];
         if (told.Length > 0)
         {
             await replica.WaitForPositionAsync(1, cancellationToken);
@@ -50,7 +51,8 @@ internal sealed class NodeAddresses(
     }
 
     private StorageNode? Find(HostedNode hosted) =>
-        replica.Read(machine => machine.Nodes().FirstOrDefault(node => node.Account == hosted.Node.Account.Address && node.Name == hosted.Node.Name));
+        replica.Read(machine => machine.Nodes().FirstOrDefault(
+            node => node.Account == hosted.Node.Account.Address && node.Name == hosted.Node.Name));
 
     private async Task RegisterAsync(HostedNode hosted, CancellationToken cancellationToken)
     {

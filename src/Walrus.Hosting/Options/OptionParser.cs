@@ -13,7 +13,9 @@ using Walrus.S3;
 
 namespace Walrus.Hosting.Options;
 
-/// <summary>Puts each option of <see cref="OptionTable"/> into the settings of its role, and picks defaults that depend on others.</summary>
+/// <summary>
+/// Puts each option of <see cref="OptionTable"/> into the settings of its role, and picks defaults that depend on others.
+/// </summary>
 internal sealed class OptionParser(IConfiguration configuration)
 {
     public ServerOptions Parse()
@@ -77,7 +79,8 @@ internal sealed class OptionParser(IConfiguration configuration)
     private IPAddress? ReadClusterAddress()
     {
         if (configuration[ImpliedSettings.AddressKey] is { Length: > 0 } text)
-            return ValueFormats.Address.TryParse(text) ?? throw new OptionException($"{ImpliedSettings.AddressKey} {text}: expected an IP address.");
+            return ValueFormats.Address.TryParse(text)
+                ?? throw new OptionException($"{ImpliedSettings.AddressKey} {text}: expected an IP address.");
         return Get(OptionTable.Bind) is { } bind && !bind.Equals(IPAddress.Any) && !bind.Equals(IPAddress.IPv6Any) ? bind : null;
     }
 

@@ -101,7 +101,8 @@ internal static class OptionTable
         "node-tls", Flag, "on with a cluster secret",
         "nodes speak only TLS, with a key that they register on the ledger; false removes that key").AsGuard();
     public static readonly TypedOption<long?> Capacity = Optional(
-        "capacity", Size(max: 1L << 54), "90% of the free disk space", "encoded bytes that each node offers when it founds or joins a network");
+        "capacity",
+        Size(max: 1L << 54), "90% of the free disk space", "encoded bytes that each node offers when it founds or joins a network");
     public static readonly TypedOption<StorageKind?> Slivers = Optional(
         "slivers", OneOf(StorageKind.Local, StorageKind.Azure, StorageKind.Memory), "local",
         "where slivers are kept; azure uses ConnectionStrings:blobs");
@@ -144,13 +145,15 @@ internal static class OptionTable
     public static readonly TypedOption<long> ReadBatch = Add(
         "read-batch", Size(), (long)new SettlementOptions().BatchBytes,
         "bytes that readers may owe this gateway before it settles: the most that it can lose");
-    public static readonly TypedOption<long?> MaxBlobSize = Optional("max-blob-size", Size(), "none", "largest blob that the gateway serves");
+    public static readonly TypedOption<long?> MaxBlobSize = Optional(
+        "max-blob-size", Size(), "none", "largest blob that the gateway serves");
     public static readonly TypedOption<bool> BurnAfterStore = Add(
         "burn-after-store", Flag, GatewayDefaults.BurnsAfterStore, "destroy the gateway's own blob object once the blob is certified");
     public static readonly TypedOption<int> MaxReads = Add(
         "max-reads", Number(1, 1_000_000), GatewayDefaults.Reading.Reads, "reads in progress or waiting; more are answered 429");
     public static readonly TypedOption<string?> Blocklist = Optional(
-        "blocklist", FilePath, "none", "file with one blob id a line: these blobs are neither read nor stored; changes apply at once").AsGuard();
+        "blocklist", FilePath, "none",
+        "file with one blob id a line: these blobs are neither read nor stored; changes apply at once").AsGuard();
     public static readonly TypedOption<IReadOnlyList<string>> AllowedHeaders = Add(
         "allowed-headers", CommaList, GatewayDefaults.Reading.AllowedHeaders, "attributes and tags of blobs that become response headers");
     public static readonly TypedOption<bool> AllowQuiltTags = Add(
@@ -176,7 +179,8 @@ internal static class OptionTable
     public static readonly TypedOption<Uri?> GatewayUrl = Optional(
         "gateway-url", Url, "the dashboard's host and the gateway's port", "URL at which browsers reach the gateway behind a proxy");
     public static readonly TypedOption<bool?> DashboardSignIn = Optional(
-        "dashboard-sign-in", Flag, "on with a token or OpenID Connect", "viewers must sign in; by itself, it prints a login link").AsGuard();
+        "dashboard-sign-in", Flag, "on with a token or OpenID Connect",
+        "viewers must sign in; by itself, it prints a login link").AsGuard();
     public static readonly TypedOption<string?> DashboardToken = Optional(
         "dashboard-token", SignInSecret, "a new one at each start", "token for signing in; set Walrus__DashboardToken").AsGuard();
     public static readonly TypedOption<Uri?> OidcAuthority = Optional(

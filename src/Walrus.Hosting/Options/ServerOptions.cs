@@ -152,7 +152,8 @@ public sealed record ServerOptions
     internal long? Capacity { get; init; }
 
     /// <summary>The storage nodes that this process expects to host.</summary>
-    internal int HostedNodes => !Roles.HasFlag(ServerRoles.Node) ? 0 : HostsOneNode || ClusterSecret is not null ? 1 : Nodes ?? DefaultNodes;
+    internal int HostedNodes =>
+        !Roles.HasFlag(ServerRoles.Node) ? 0 : HostsOneNode || ClusterSecret is not null ? 1 : Nodes ?? DefaultNodes;
 
     /// <summary>Folder of key files; null when keys are not kept.</summary>
     public required string? KeysFolder { get; init; }

@@ -24,7 +24,8 @@ internal sealed partial class SiloTls(ClusterSecret secret)
     public void AddTo(ISiloBuilder silo)
     {
         SslStreamCertificateContext certificate = _key.CreateCertificate(HostName);
-        silo.Services.AddOptions<Orleans.Configuration.SiloConnectionOptions>().Configure<ILogger<SiloTls>>((_, logger) => _logger = logger);
+        silo.Services.AddOptions<Orleans.Configuration.SiloConnectionOptions>()
+            .Configure<ILogger<SiloTls>>((_, logger) => _logger = logger);
         silo.UseTls(certificate.TargetCertificate, tls =>
         {
             tls.ClientCertificateMode = RemoteCertificateMode.RequireCertificate;

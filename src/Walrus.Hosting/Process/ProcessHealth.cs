@@ -7,7 +7,9 @@ using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Process;
 
-/// <summary>The answer of one listener's <c>/health</c>: all problems of the process, and Unhealthy if one of them stops its role.</summary>
+/// <summary>
+/// The answer of one listener's <c>/health</c>: all problems of the process, and Unhealthy if one of them stops its role.
+/// </summary>
 internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHealthCheck
 {
     /// <summary>Makes the <c>/health</c> of a listener report the problems of its process.</summary>
@@ -22,7 +24,9 @@ internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHe
     {
         HealthCheckResult result = Check();
         HealthReportEntry entry = new(result.Status, result.Description, TimeSpan.Zero, exception: null, result.Data);
-        http.Response.StatusCode = result.Status == HealthStatus.Unhealthy ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK;
+        http.Response.StatusCode = result.Status == HealthStatus.Unhealthy
+            ? StatusCodes.Status503ServiceUnavailable
+            : StatusCodes.Status200OK;
         http.Response.Headers.CacheControl = "no-store";
         return http.WriteHealthAsync(new HealthReport(new Dictionary<string, HealthReportEntry> { ["process"] = entry }, TimeSpan.Zero));
     }
@@ -34,8 +38,10 @@ internal sealed class ProcessHealth(HealthBoard board, ListenerRoles role) : IHe
             return HealthCheckResult.Healthy();
 
         HealthStatus status = problems.Any(active => active.Problem.Stops.HasFlag(role)) ? HealthStatus.Unhealthy : HealthStatus.Degraded;
-        string reasons = string.Join('\n', problems.Select(static active => $"{active.Problem.Name}: {active.Reason.ReplaceLineEndings(" ")}"));
+        string reasons = string.Join(
+            '\n', problems.Select(static active => $"{active.Problem.Name}: {active.Reason.ReplaceLineEndings(" ")}"));
         string names = string.Join('\n', problems.Select(static active => active.Problem.Name).Distinct());
-        return new HealthCheckResult(status, reasons, data: new Dictionary<string, object> { [DefaultEndpoints.PublicDescription] = names });
+        return new HealthCheckResult(
+            status, reasons, data: new Dictionary<string, object> { [DefaultEndpoints.PublicDescription] = names });
     }
 }

@@ -1,7 +1,6 @@
 using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Messages;
-using Walrus.Core.Signatures;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Clusters;
@@ -110,7 +109,9 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private async Task OpenAsync(TimeProvider time, bool ledgerWasRestored, CancellationToken cancellationToken)
     {
-        Genesis genesis = _remote is null ? await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken) : _given!;
+        Genesis genesis = _remote is null
+            ? await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken)
+            : _given!;
         if (LedgerStore.Of(_options) is AzureLedgerStore azure)
             _inUse = await azure.MarkInUseAsync(time);
         MemberKeys members = new(_keys, genesis);

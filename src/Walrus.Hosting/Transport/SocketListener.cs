@@ -3,7 +3,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Walrus.Hosting.Transport;
 
-/// <summary>Settings shared by the listeners of all roles: protocols, and connections that leave files for the rest of the process.</summary>
+/// <summary>
+/// Settings shared by the listeners of all roles: protocols, and connections that leave files for the rest of the process.
+/// </summary>
 internal static class SocketListener
 {
     // Load balancers keep an idle connection for up to 10 minutes. If the server closed it first, a request could meet the end.

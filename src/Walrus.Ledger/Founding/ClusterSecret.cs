@@ -12,7 +12,7 @@ internal sealed class ClusterSecret
     /// <summary>The environment variable that holds it.</summary>
     public const string Variable = "Walrus__ClusterSecret";
 
-    /// <summary>What a valid secret looks like, for error messages.</summary>
+    /// <summary>The form of a valid secret, for error messages.</summary>
     public const string Expected = "256 random bits as text, such as `openssl rand -base64 32` prints";
 
     private const int MinBase64Length = 43;

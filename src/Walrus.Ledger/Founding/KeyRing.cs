@@ -96,7 +96,8 @@ public sealed class KeyRing
     }
 
     /// <summary>
-    /// The key of a node's TLS certificate; it is made when there is none. A lost one can be replaced: the node's account registers the new one.
+    /// The key of a node's TLS certificate; it is made when there is none. A lost one can be replaced: the node's account registers the new
+    /// one.
     /// </summary>
     /// <exception cref="InvalidDataException">The file does not hold a network key.</exception>
     public NetworkKey Network(string node)

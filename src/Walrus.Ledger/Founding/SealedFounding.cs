@@ -5,7 +5,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Client.Founding;
 
-/// <summary>What a host needs besides the cluster's secret. The database holds it encrypted with that secret, using AES-256-GCM.</summary>
+/// <summary>The genesis and imported keys. The database holds them encrypted with the cluster's secret, using AES-256-GCM.</summary>
 /// <param name="Secret">The cluster's secret.</param>
 /// <param name="Genesis">The network.</param>
 /// <param name="ImportedKeys">

@@ -67,7 +67,8 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
     {
         if (length <= network.MaxBlobSize - _usedBytes)
             return;
-        string limit = $"The content is too large: a blob of this network of {network.Shards} shards holds at most {network.MaxBlobSize} bytes.";
+        string limit =
+            $"The content is too large: a blob of this network of {network.Shards} shards holds at most {network.MaxBlobSize} bytes.";
         string advice = ShardAdvice.ForBlob(_usedBytes + length) is { } larger
             ? Advise(larger, $"{larger.MaxBlobSize} bytes")
             : "Split it, or store it through S3.";

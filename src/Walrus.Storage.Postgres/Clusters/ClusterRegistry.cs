@@ -5,7 +5,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Storage.Clusters;
 
-/// <summary>What the database knows about a cluster.</summary>
+/// <summary>A cluster's state in the database.</summary>
 /// <param name="Founding">Its genesis and imported keys; null until it is founded.</param>
 /// <param name="Nodes">The nodes that hosts with this secret have announced, whether or not the ledger knows them.</param>
 internal sealed record ClusterState(SealedFounding? Founding, IReadOnlyList<AnnouncedNode> Nodes)
@@ -37,7 +37,7 @@ internal sealed class ClusterException(string problem, string remedy, Exception?
 }
 
 /// <summary>
-/// Where the hosts of a cluster with a secret meet. Storage nodes announce themselves in the database; whoever founds the cluster writes
+/// Where the hosts of a cluster with a secret meet. Storage nodes announce themselves in the database; the founder writes
 /// a genesis with those that are waiting. The genesis is sealed with the secret, so a host with another secret cannot join.
 /// Every method throws <see cref="ClusterException"/>, and changes nothing then.
 /// </summary>

@@ -19,7 +19,8 @@ internal sealed class AnnouncedRecords
     public static string ToNotice(long position, IReadOnlyList<ReadOnlyMemory<byte>> records) =>
         records.Sum(static record => Base64.GetMaxEncodedToUtf8Length(record.Length) + 1L) > MaxNoticeLength
             ? ""
-            : string.Join(' ', [position.ToString(CultureInfo.InvariantCulture), .. records.Select(static record => Convert.ToBase64String(record.Span))]);
+            : string.Join(' ', [position.ToString(CultureInfo.InvariantCulture), .. records.Select(
+                static record => Convert.ToBase64String(record.Span))]);
 
     /// <summary>Keeps the records of a notice. Ignores a notice of any other form.</summary>
     public void Add(string notice)

@@ -40,7 +40,8 @@ public sealed class S3LayerTests
     [InlineData("SQL", @"\b(SELECT|INSERT INTO|DELETE FROM|UPDATE \w+ SET)\b|System\.Data|Npgsql|Microsoft\.Data", "Catalog")]
     [InlineData("HTTP", @"Microsoft\.AspNetCore|Microsoft\.Net\.Http|System\.Xml", "Protocol")]
     [InlineData("the ledger's objects", @"Walrus\.Ledger\.(Commands|Objects)|Walrus\.Gateway\.", "Content", "Maintenance")]
-    [InlineData("objects and their keys", @"\b(StoredObject|ObjectSummary|MultipartUpload)\b", "Model", "Catalog", "Maintenance", "Protocol")]
+    [InlineData(
+        "objects and their keys", @"\b(StoredObject|ObjectSummary|MultipartUpload)\b", "Model", "Catalog", "Maintenance", "Protocol")]
     public void Knowledge_stays_in_its_layer(string subject, string pattern, params string[] layers)
     {
         string[] knowing = [.. Sources.Where(source => Regex.IsMatch(source.Text, pattern)).Select(static source => source.Path)];

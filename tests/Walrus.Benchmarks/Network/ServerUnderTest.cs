@@ -47,7 +47,8 @@ internal sealed class ServerUnderTest : IAsyncDisposable
             handler.SslOptions.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(certificate);
         }
 
-        Gateway = new HttpClient(handler) { BaseAddress = new Uri($"{(certificate is null ? "http" : "https")}://127.0.0.1:{port}"), Timeout = Timeout };
+        string scheme = certificate is null ? "http" : "https";
+        Gateway = new HttpClient(handler) { BaseAddress = new Uri($"{scheme}://127.0.0.1:{port}"), Timeout = Timeout };
         Folder = folder;
     }
 
@@ -60,7 +61,8 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>The time until it said <c>ready</c>.</summary>
     public TimeSpan StartTime { get; private set; }
 
-    public static async Task<ServerUnderTest> StartAsync(string program, string folder, int nodes, int shards, int? firstPort, params string[] more)
+    public static async Task<ServerUnderTest> StartAsync(
+        string program, string folder, int nodes, int shards, int? firstPort, params string[] more)
     {
         ServerUnderTest server = new(program, folder, nodes, shards, firstPort, more);
         try

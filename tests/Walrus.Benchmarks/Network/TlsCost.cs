@@ -8,7 +8,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Benchmarks.Network;
 
 /// <summary>
-/// <c>tls [FIRST PORT]</c>: the processor time of storing and reading 20 MB with TLS, as a ratio to cleartext. Two networks get their load in
+/// <c>tls [FIRST PORT]</c>: the processor time of storing and reading 20 MB with TLS, as a ratio to cleartext. Two networks get their load
+/// in
 /// turns. First each is one server, where only the client's connection is a socket. Then each has its gateway and its nodes apart, so
 /// every sliver is encrypted and decrypted too.
 /// </summary>
@@ -67,7 +68,8 @@ internal sealed class TlsCost(ServerUnderTest gateway, ServerUnderTest? nodes) :
 
         double Print(string row, double secure, double clear)
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{layout,-12} {row,-16} {secure,9:F1} {clear,9:F1} {secure / clear,6:F2}"));
+            Console.WriteLine(
+                string.Create(CultureInfo.InvariantCulture, $"{layout,-12} {row,-16} {secure,9:F1} {clear,9:F1} {secure / clear,6:F2}"));
             return secure / clear;
         }
     }
@@ -78,7 +80,8 @@ internal sealed class TlsCost(ServerUnderTest gateway, ServerUnderTest? nodes) :
     /// <summary>The nodes' process also orders the ledger, which the measured gateway follows over HTTP.</summary>
     private static async Task<TlsCost> StartApartAsync(string folder, int? port, bool usesTls)
     {
-        ServerUnderTest nodes = await StartAsync(Path.Combine(folder, "nodes"), port, ["--roles", "node,gateway", "--node-tls", $"{usesTls}"]);
+        ServerUnderTest nodes = await StartAsync(
+            Path.Combine(folder, "nodes"), port, ["--roles", "node,gateway", "--node-tls", $"{usesTls}"]);
         try
         {
             string genesis = Path.Combine(folder, "genesis.bin"), keys = Path.Combine(nodes.Folder, "keys");

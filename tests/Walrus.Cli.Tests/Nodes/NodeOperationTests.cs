@@ -40,7 +40,8 @@ public sealed class NodeOperationTests : IAsyncDisposable
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(31), Cancel);
         Assert.Contains("when epoch 4 begins", await DoAsync("retire", "node-0", "--yes"), StringComparison.Ordinal);
         await DoAsync("retire", "node-4", "--yes");
-        Assert.Contains("survives its failure", await DoAsync("add", "http://node-6.test", "--capacity", "100000GB"), StringComparison.Ordinal);
+        Assert.Contains(
+            "survives its failure", await DoAsync("add", "http://node-6.test", "--capacity", "100000GB"), StringComparison.Ordinal);
         Assert.Matches(@"node-0 +up, leaving +10 -> 0 ", (await _live.RunAsync("status")).Out);
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Equal(10, network.Nodes[0].Weight);
@@ -57,7 +58,8 @@ public sealed class NodeOperationTests : IAsyncDisposable
         string before = await network.Gateway.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative), Cancel);
         (await RunAsync("add", "http://node-4.test", "--capacity", "1GB")).AssertFails(1, "too little for one of the network's 60 shards");
         (await RunAsync("add", "http://node-5.test")).AssertFails(1, "does not have the keys of node-4");
-        (await RunAsync("add", "http://node-1.test", "--node-name", "twin")).AssertFails(1, "node-1 is registered at", "walrus node replace");
+        (await RunAsync("add", "http://node-1.test", "--node-name", "twin")).AssertFails(
+            1, "node-1 is registered at", "walrus node replace");
         (await RunAsync("add", "http://node-4.test", "--node-name", "../treasury")).AssertFails(2, "Invalid value");
         (await RunAsync("move", "node-1", "http://node-2.test")).AssertFails(1, "node-2 is registered at");
         (await RunAsync("move", "node-1", "http://node-4.test")).AssertFails(1, "Another node answers at");
@@ -99,7 +101,8 @@ public sealed class NodeOperationTests : IAsyncDisposable
         JsonElement nodes = JsonDocument.Parse((await _live.RunAsync("status", "--json")).Out).RootElement.GetProperty("nodes");
         Assert.Equal(
             ("http://node-9.test:9185", "2147483648", "http://node-8.test"),
-            (nodes[1].GetProperty("url").GetString(), nodes[1].GetProperty("capacityBytes").GetString(), nodes[2].GetProperty("url").GetString()));
+            (nodes[1].GetProperty("url").GetString(), nodes[1].GetProperty("capacityBytes").GetString(),
+                nodes[2].GetProperty("url").GetString()));
 
         using HttpRequestMessage proxied = new(HttpMethod.Get, "/v1/network/status") { Headers = { { "X-Forwarded-For", "192.0.2.1" } } };
         using HttpResponseMessage answer = await network.Gateway.SendAsync(proxied, Cancel);
@@ -113,7 +116,8 @@ public sealed class NodeOperationTests : IAsyncDisposable
     {
         WalrusNetwork network = await _live.GetAsync();
         await network.Nodes[4].RegisterAsync(new(100, 2000, 0, 1L << 38));
-        string[] stake = ["stake", "--node-ids", $"{network.Nodes[4].Id}", "--wallet", await _live.CreateWalletAsync(100_000_000), "--amounts"];
+        string[] stake =
+            ["stake", "--node-ids", $"{network.Nodes[4].Id}", "--wallet", await _live.CreateWalletAsync(100_000_000), "--amounts"];
         string small = (await _live.RunAsync([.. stake, "1000"])).Out;
         Assert.Contains("This stake earns node-4 no shard; it will have 0 of 60.", small, StringComparison.Ordinal);
 

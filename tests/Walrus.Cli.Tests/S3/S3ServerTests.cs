@@ -43,7 +43,8 @@ public sealed class S3ServerTests : IDisposable
             (await RunAsync("restore")).AssertFails(1, "DatabaseIsCurrent: ");
 
             // Only the snapshot of a clean stop has this one.
-            (await _http.SendAsync(signer.CreateRequest(HttpMethod.Put, "/photos/last", body: objects["/photos/last"] = [4]))).EnsureSuccessStatusCode();
+            (await _http.SendAsync(signer.CreateRequest(HttpMethod.Put, "/photos/last", body: objects["/photos/last"] = [4])))
+                .EnsureSuccessStatusCode();
             Assert.Equal(0, await server.TerminateAsync());
         }
 
@@ -99,7 +100,8 @@ public sealed class S3ServerTests : IDisposable
         (await RunAsync("bucket set photos --quota 1KiB --versioning on --cors-origin https://app.example/")).AssertDone();
         Assert.Equal(1024, (await RunAsync("bucket list --json")).Json().EnumerateArray()
             .Single(static bucket => bucket.GetProperty("name").GetString() == "photos").GetProperty("quotaBytes").GetInt64());
-        Assert.Equal([true, false], [await MayCallAsync("https://app.example"), await MayCallAsync("https://other.example")]);
+        Assert.True(await MayCallAsync("https://app.example"));
+        Assert.False(await MayCallAsync("https://other.example"));
         (await RunAsync("bucket set photos --quota none --cors-origin none")).AssertDone();
         Assert.DoesNotContain("quotaBytes", (await RunAsync("bucket list --json")).Out, StringComparison.Ordinal);
 
@@ -125,5 +127,7 @@ public sealed class S3ServerTests : IDisposable
     private Task<CliRun> RunAsync(string arguments) => S3Run.OfAsync([.. arguments.Split(' '), "--data", _folder.Of("data")]);
 
     private Task<ServerProcessHandle> StartAsync() =>
-        ServerProcessHandle.StartAsync(_ports, _folder.Of("data"), "--roles", "node,gateway,s3", "--dev", "true", "--nodes", "1", "--shards", "10", "--s3-port", $"{_port}");
+        ServerProcessHandle.StartAsync(
+            _ports, _folder.Of("data"), "--roles", "node,gateway,s3", "--dev", "true", "--nodes", "1", "--shards", "10", "--s3-port",
+            $"{_port}");
 }

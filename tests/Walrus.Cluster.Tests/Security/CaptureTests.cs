@@ -103,7 +103,8 @@ public sealed class CaptureTests(ITestOutputHelper output)
             byte[] blob = Repeat(BlobText, 500_000 + round), file = Repeat(FileText, round < Rounds ? 1000 : 500_000);
             await SendAsync(s3[here].CreateRequest(HttpMethod.Put, $"/private/{ObjectName}-{round}", body: file));
             Assert.Equal(file, await SendAsync(s3[there].CreateRequest(HttpMethod.Get, $"/private/{ObjectName}-{round}")));
-            byte[] stored = await SendAsync(new(HttpMethod.Put, new Uri(gateways[here], "/v1/blobs")) { Content = new ByteArrayContent(blob) });
+            byte[] stored = await SendAsync(
+                new(HttpMethod.Put, new Uri(gateways[here], "/v1/blobs")) { Content = new ByteArrayContent(blob) });
             string id = JsonElement.Parse(stored).GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString()!;
             Assert.Equal(blob, await SendAsync(new(HttpMethod.Get, new Uri(gateways[there], $"/v1/blobs/{id}"))));
             return id;

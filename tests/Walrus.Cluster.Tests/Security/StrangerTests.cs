@@ -1,4 +1,3 @@
-using Orleans.Runtime;
 using Walrus.Cluster.Tests.Hosts;
 using Walrus.Core.Signatures;
 using Walrus.Servers.Hosts;
@@ -33,7 +32,8 @@ public sealed class StrangerTests(ITestOutputHelper output)
     /// <summary>The stranger knows the database's password, so it finds the members and asks to join.</summary>
     private async Task AssertCannotJoinAsync(HostCluster cluster, TestHost stranger)
     {
-        string[] command = [.. HostCluster.Server, "--roles", "gateway", "--gateway-port", $"{HostCluster.GatewayPort}", "--account", "stranger"];
+        string[] command =
+            [.. HostCluster.Server, "--roles", "gateway", "--gateway-port", $"{HostCluster.GatewayPort}", "--account", "stranger"];
         HostService process = stranger.Start(command, cluster.EnvironmentOf(stranger));
         string query = $"SELECT status FROM silo WHERE address = '{stranger.Address}'";
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
@@ -57,7 +57,8 @@ public sealed class StrangerTests(ITestOutputHelper output)
         NetworkKey key = NetworkKey.FromSeed(new byte[32]);
         string certificate = key.CreateCertificate($"{host.Address}").TargetCertificate.ExportCertificatePem();
         await File.WriteAllTextAsync(Path.Combine(host.Folder, "impostor.pem"), $"{certificate}\n{key.ToPem()}\n");
-        HostService impostor = host.Start(["openssl", "s_server", "-www", "-cert", "impostor.pem", "-accept", $"{host.Address}:{HostCluster.NodeBasePort}"]);
+        HostService impostor = host.Start(
+            ["openssl", "s_server", "-www", "-cert", "impostor.pem", "-accept", $"{host.Address}:{HostCluster.NodeBasePort}"]);
         await impostor.WaitForLineAsync(static line => line.StartsWith("ACCEPT", StringComparison.Ordinal));
     }
 }

@@ -30,7 +30,8 @@ internal sealed class RollingRestart
         for (int gateway = 0; gateway < _cluster.Gateways; gateway++)
         {
             FailedAttempt[] failed =
-                await ReplaceAsync($"gateway {gateway}", () => _cluster.StopGatewayAsync(gateway), () => _cluster.StartGatewayAsync(gateway));
+                await ReplaceAsync(
+                    $"gateway {gateway}", () => _cluster.StopGatewayAsync(gateway), () => _cluster.StartGatewayAsync(gateway));
             Assert.All(failed, attempt => Assert.True(attempt.Gateway == gateway && attempt.WasNotAnswered, attempt.ToString()));
         }
     }
@@ -69,7 +70,8 @@ internal sealed class RollingRestart
         FailedAttempt[] failed = [.. _load.Failed.Skip(earlier)];
         foreach ((string kind, int count) in failed.CountBy(static attempt => $"gateway {attempt.Gateway}: {attempt.Failure.Message}"))
             _output.WriteLine($"    {count} attempts, {kind}");
-        foreach (int gateway in failed.Where(static attempt => !attempt.WasNotAnswered).Select(static attempt => attempt.Gateway).Distinct())
+        foreach (int gateway in
+            failed.Where(static attempt => !attempt.WasNotAnswered).Select(static attempt => attempt.Gateway).Distinct())
             _output.WriteLine($"    log of gateway {gateway}:\n{string.Join('\n', _cluster.OutputOf(gateway))}");
         // A client that did not get through ends the load.
         if (_running.IsFaulted)
@@ -94,7 +96,8 @@ internal sealed class RollingRestart
         try
         {
             NodeHealth[] reports = await Task.WhenAll(
-                network.Members.Select(member => nodes.For(member.Url, member.NetworkKey).GetHealthAsync(detailed: false, cancellationToken)));
+                network.Members.Select(
+                    member => nodes.For(member.Url, member.NetworkKey).GetHealthAsync(detailed: false, cancellationToken)));
             return reports.All(static report => report.ShardSummary.Ready == report.ShardSummary.Owned);
         }
         catch (StorageNodeException starting)

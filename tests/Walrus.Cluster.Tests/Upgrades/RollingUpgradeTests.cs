@@ -23,7 +23,8 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     [Theory]
     [InlineData(Membership.Postgres, false)]
     [InlineData(Membership.Redis, true)]
-    public Task From_the_second_release(Membership membership, bool gatewaysFirst) => UpgradeAsync(SecondRelease, membership, gatewaysFirst);
+    public Task From_the_second_release(Membership membership, bool gatewaysFirst) =>
+        UpgradeAsync(SecondRelease, membership, gatewaysFirst);
 
     [Fact]
     public Task From_the_last_release_nodes_first() => UpgradeAsync(LastRelease, Membership.Postgres, gatewaysFirst: false);

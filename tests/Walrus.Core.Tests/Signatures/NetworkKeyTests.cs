@@ -31,7 +31,8 @@ public sealed class NetworkKeyTests
     {
         using ECDsa p384 = ECDsa.Create(ECCurve.NamedCurves.nistP384), p256 = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using RSA rsa = RSA.Create(1024);
-        string[] texts = ["", "a key", p384.ExportPkcs8PrivateKeyPem(), rsa.ExportPkcs8PrivateKeyPem(), p256.ExportSubjectPublicKeyInfoPem()];
+        string[] texts =
+            ["", "a key", p384.ExportPkcs8PrivateKeyPem(), rsa.ExportPkcs8PrivateKeyPem(), p256.ExportSubjectPublicKeyInfoPem()];
 
         Assert.All(texts, static text => Assert.Throws<InvalidKeyException>(() => NetworkKey.FromPem(text)));
     }

@@ -139,7 +139,8 @@ public sealed class AccountSubmitterTests
 
         grain.Lease = new();
         Task second = submitter.SubmitOnceAsync(payment, ledger.Orderer.Submit);
-        await Assert.ThrowsAsync<TimeoutException>(() => second.WaitAsync(TimeSpan.FromMilliseconds(200), TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<TimeoutException>(
+            () => second.WaitAsync(TimeSpan.FromMilliseconds(200), TestContext.Current.CancellationToken));
         grain.Lease.SetResult(1);
         await second;
         Assert.Equal(2ul, ledger.Received);

@@ -52,7 +52,8 @@ public sealed class SiloTlsTests
         {
             TargetHost = "silo",
             ClientCertificateContext = secret is null ? null : KeyOf(secret).CreateCertificate("silo"),
-            RemoteCertificateValidationCallback = (_, shown, _, _) => NetworkKey.PublicKeyOf(shown).Span.SequenceEqual(KeyOf(Secret).PublicKey.Span),
+            RemoteCertificateValidationCallback = (_, shown, _, _) =>
+                NetworkKey.PublicKeyOf(shown).Span.SequenceEqual(KeyOf(Secret).PublicKey.Span),
         };
         try
         {

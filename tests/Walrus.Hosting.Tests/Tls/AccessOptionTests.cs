@@ -25,7 +25,8 @@ public sealed class AccessOptionTests
     [InlineData("DashboardSignIn=true DashboardUrl=https://w.example/admin S3Url=https://w.example", "stored web page")]
     public void It_is_refused_with_the_cause(string settings, string cause)
     {
-        IConfiguration configuration = new ConfigurationBuilder().AddCommandLine([.. settings.Split(' ').Select(static one => $"--Walrus:{one}")]).Build();
+        IConfiguration configuration =
+            new ConfigurationBuilder().AddCommandLine([.. settings.Split(' ').Select(static one => $"--Walrus:{one}")]).Build();
 
         Assert.Contains(cause, Assert.Throws<OptionException>(() => ServerOptions.From(configuration)).Message);
     }

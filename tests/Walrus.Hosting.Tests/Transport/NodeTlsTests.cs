@@ -86,8 +86,9 @@ public sealed class NodeTlsTests : IAsyncDisposable
         NodeUnreachableException refused = await RefusalAsync();
         await RefusalAsync();
 
-        string line = $"Refused the storage node at {_endpoint}: it shows the network key {Convert.ToBase64String(OtherKey.PublicKey.Span)}, "
-            + $"but the ledger has the network key {Convert.ToBase64String(Key.PublicKey.Span)}.";
+        string line =
+            $"Refused the storage node at {_endpoint}: it shows the network key {Convert.ToBase64String(OtherKey.PublicKey.Span)}, "
+                + $"but the ledger has the network key {Convert.ToBase64String(Key.PublicKey.Span)}.";
         Assert.Equal([line], _warnings);
         Assert.Contains(line, refused.Message);
         Assert.Equal((UnreachableKind.Refused, 1), (refused.Kind, _requests));

@@ -25,7 +25,8 @@ public sealed partial class ValueTypeTests
     public void Results_survive_JSON_with_reflection_and_with_generated_code()
     {
         WalrusQuilt quilt = new(Blob, new Dictionary<string, QuiltPatchId> { ["a"] = Patch });
-        string json = $$$"""{"blob":{"blobId":"{{{Id}}}","objectId":"{{{Blob.ObjectId}}}","size":5,"endEpoch":7},"files":{"a":"{{{Patch}}}"}}""";
+        string json =
+            $$$"""{"blob":{"blobId":"{{{Id}}}","objectId":"{{{Blob.ObjectId}}}","size":5,"endEpoch":7},"files":{"a":"{{{Patch}}}"}}""";
 
         foreach (JsonSerializerOptions options in new[] { JsonSerializerOptions.Web, Generated.Default.Options })
         {
@@ -60,7 +61,8 @@ public sealed partial class ValueTypeTests
     [Fact]
     public void Configuration_binds_them()
     {
-        using ConfigurationManager configuration = new() { ["BlobId"] = $"{Id}", ["ObjectId"] = "0x2a", ["Size"] = "5", ["EndEpoch"] = "7" };
+        using ConfigurationManager configuration =
+            new() { ["BlobId"] = $"{Id}", ["ObjectId"] = "0x2a", ["Size"] = "5", ["EndEpoch"] = "7" };
 
         Assert.Equal(Blob, configuration.Get<WalrusBlob>());
         Assert.Throws<InvalidOperationException>(() => configuration.GetValue<BlobId>("Size"));

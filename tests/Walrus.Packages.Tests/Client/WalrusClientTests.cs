@@ -186,7 +186,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     {
         using WalrusClient walrus = new((await Network.ListenAsync()).S3!);
 
-        foreach (Task call in new Task[] { walrus.StoreAsync(NewContent()), walrus.OpenReadAsync(default(BlobId)), walrus.FindAsync(default) })
+        foreach (Task call in
+            new Task[] { walrus.StoreAsync(NewContent()), walrus.OpenReadAsync(default(BlobId)), walrus.FindAsync(default) })
             Assert.Contains("not a Walrus gateway: it answers like an S3 server", (await FailsAsync(WalrusError.Refused, call)).Message);
     }
 
@@ -200,7 +201,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         [
             (walrus.StoreAsync(NewContent(), new() { Epochs = 0 }), "1 to 53 epochs"),
             (walrus.StoreAsync(new MemoryStream(new byte[2_000_000])), "set Shards = 100 "),
-            (walrus.StoreQuiltAsync([.. Enumerable.Range(0, 70).Select(name => new QuiltFile($"{name}", NewContent()))]), "set Shards = 301 "),
+            (walrus.StoreQuiltAsync([.. Enumerable.Range(0, 70).Select(name => new QuiltFile($"{name}", NewContent()))]),
+                "set Shards = 301 "),
             (walrus.StoreAsync(Unseekable(new byte[2_000_000])), "too large"),
             (walrus.StoreQuiltAsync([new("twin", NewContent()), new("twin", NewContent())]), "twin"),
             (walrus.StoreQuiltAsync(Enumerable.Range(0, int.MaxValue).Select(name => new QuiltFile($"{name}", NewContent()))), "at most 6 files"),

@@ -161,7 +161,7 @@ internal sealed class ChangeLoad : IDisposable
             Key = key,
             Verb = verb,
             Expires = DateTime.UtcNow.AddHours(1),
-            Protocol = Enum.Parse<Protocol>(new Uri(_sdk.Config.ServiceURL).Scheme, ignoreCase: true),
+            Protocol = Enum.Parse<Amazon.S3.Protocol>(new Uri(_sdk.Config.ServiceURL).Scheme, ignoreCase: true),
         });
         using HttpRequestMessage request = new(HttpMethod.Parse(verb.ToString()), link) { Headers = { Range = range } };
         return await _http.SendAsync(request);

@@ -88,7 +88,8 @@ public sealed class NodeTlsTests : IDisposable
         Assert.Equal(Content, await server.Gateway.GetByteArrayAsync($"/v1/blobs/{blob}", Stop));
     }
 
-    private Task<HostedServer> StartAsync(params string[] more) => HostedServer.StartAsync(_ports, _data.Path, ["--nodes", "4", "--shards", "10", .. more]);
+    private Task<HostedServer> StartAsync(params string[] more) =>
+        HostedServer.StartAsync(_ports, _data.Path, ["--nodes", "4", "--shards", "10", .. more]);
 
     private string KeyFile(string node) => Path.Combine(_data.Path, "keys", $"{node}.network.key");
 

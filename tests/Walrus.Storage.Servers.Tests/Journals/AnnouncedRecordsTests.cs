@@ -44,7 +44,8 @@ public sealed class AnnouncedRecordsTests(PostgresServer server)
         await using var own = NpgsqlDataSource.Create(connection);
         await using (NpgsqlCommand create = own.CreateCommand("CREATE ROLE announced_stranger LOGIN"))
             await create.ExecuteNonQueryAsync(Cancel);
-        await using var stranger = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(connection) { Username = "announced_stranger" });
+        await using var stranger = NpgsqlDataSource.Create(
+            new NpgsqlConnectionStringBuilder(connection) { Username = "announced_stranger" });
         AppendSignal heard = new();
         PostgresJournalOptions options = new() { PollInterval = TimeSpan.FromMilliseconds(20) };
         await using PostgresNotices notices = new(own, "LISTEN test", heard, options);

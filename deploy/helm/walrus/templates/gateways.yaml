@@ -12,7 +12,7 @@ spec:
       port: 31415
       appProtocol: {{ $scheme }}
 ---
-# S3 has its own service, so that a load balancer for it does not expose the gateway, which pays for anybody's blobs.
+# S3 has its own service, so that a load balancer for it does not expose the gateway, which pays for every caller's blobs.
 apiVersion: v1
 kind: Service
 metadata:
