@@ -52,16 +52,19 @@ internal sealed class AccessOptions(IConfiguration configuration)
 
     private OpenIdSignIn ReadOpenId(Uri? url)
     {
+        // An invalid value is reported before a missing one.
+        (Uri? authority, IReadOnlyList<string>? rules) = (Get(OptionTable.OidcAuthority), Get(OptionTable.OidcAllow));
+        string? secret = Get(OptionTable.OidcClientSecret);
         if (OpenId.FirstOrDefault(option => !IsGiven(option)) is { } missing)
             throw new OptionException($"OpenID Connect needs --{missing.Name}: {missing.Meaning}.");
         return new OpenIdSignIn
         {
             PublicUrl = url,
-            Authority = Get(OptionTable.OidcAuthority)!,
+            Authority = authority!,
             ClientId = Get(OptionTable.OidcClientId)!,
-            ClientSecret = Get(OptionTable.OidcClientSecret)!,
+            ClientSecret = secret!,
             Scopes = Get(OptionTable.OidcScopes),
-            Allowed = [.. Get(OptionTable.OidcAllow)!.Select(SplitRule)],
+            Allowed = [.. rules!.Select(SplitRule)],
         };
     }
 
