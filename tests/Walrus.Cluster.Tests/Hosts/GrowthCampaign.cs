@@ -38,7 +38,7 @@ public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _network = await HostNetwork.CreateAsync();
-        _database = await HostDatabase.StartAsync(await _network.AddHostAsync("database"));
+        _database = await HostDatabase.StartAsync(await _network.AddHostAsync("database"), "max_connections = 150");
     }
 
     public ValueTask DisposeAsync()

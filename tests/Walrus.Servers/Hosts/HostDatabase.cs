@@ -22,13 +22,15 @@ public sealed class HostDatabase
     /// <summary>For the test: a superuser on a Unix socket, which works during every cut and when the server is full.</summary>
     public string AdminConnectionString => $"Host={Host.Folder};Port={Port};Username=postgres;Database=walrus;Pooling=false";
 
-    public static async Task<HostDatabase> StartAsync(TestHost host)
+    /// <summary>Starts the server. <paramref name="settings"/> are further lines of its configuration file.</summary>
+    public static async Task<HostDatabase> StartAsync(TestHost host, string settings = "")
     {
         string[] asOwner = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"];
         await host.RunAsync($"""
             chown postgres .
             {string.Join(' ', asOwner)} {PostgresServer.FindProgram("initdb")} -D data -A trust -U postgres -E UTF8 --no-sync
             echo 'host all all samenet scram-sha-256' >>data/pg_hba.conf
+            echo '{settings}' >>data/postgresql.conf
             """);
         HostService service = host.Start(
             [.. asOwner, PostgresServer.FindProgram("postgres"), "-D", "data", "-h", "0.0.0.0", "-p", $"{Port}", "-k", host.Folder]);
