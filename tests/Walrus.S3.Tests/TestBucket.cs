@@ -115,8 +115,11 @@ public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credential
         form.Add(new ByteArrayContent(file), "file", "file.bin");
         form.Headers.ContentLength = (await form.ReadAsByteArrayAsync()).Length;
         return await SendAsync(
-            new HttpRequestMessage(HttpMethod.Post, $"{Network.S3.Url}/{Name}") { Content = form,
-                Headers = { { "x-amz-acl", "public-read" } } });
+            new HttpRequestMessage(HttpMethod.Post, $"{Network.S3.Url}/{Name}")
+            {
+                Content = form,
+                Headers = { { "x-amz-acl", "public-read" } }
+            });
     }
 
     public async Task<TestBucket> WithNewKeyAsync(string query)

@@ -70,13 +70,13 @@ public sealed class TestAuthority
 
     private static CertificateRequest RequestAuthority(string name, ECDsa key) =>
         new($"CN=Test {name} {Guid.NewGuid()}", key, HashAlgorithmName.SHA256)
-    {
-        CertificateExtensions =
+        {
+            CertificateExtensions =
         {
             X509BasicConstraintsExtension.CreateForCertificateAuthority(),
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true),
         },
-    };
+        };
 }
 
 /// <summary>A certificate with its chain, and its key, in PEM.</summary>

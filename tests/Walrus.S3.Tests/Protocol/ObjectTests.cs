@@ -94,8 +94,14 @@ public sealed class ObjectTests(Networks networks)
         List<string> keys = ["100%2F", "<a&b>'\"", "a b+c", "a//b", "dir/", "line\r\nend", "q?x=1#y", "é日本🦭"];
         foreach (string key in keys)
         {
-            await sdk.PutObjectAsync(new() { BucketName = bucket.Name, Key = key, ContentBody = key, ContentType = "text/x;  a=b",
-                Metadata = { ["Note"] = "a, b" } });
+            await sdk.PutObjectAsync(new()
+            {
+                BucketName = bucket.Name,
+                Key = key,
+                ContentBody = key,
+                ContentType = "text/x;  a=b",
+                Metadata = { ["Note"] = "a, b" }
+            });
             await sdk.CopyObjectAsync(bucket.Name, key, bucket.Name, "!copy");
             using GetObjectResponse copy = await sdk.GetObjectAsync(bucket.Name, "!copy");
             using StreamReader text = new(copy.ResponseStream);
