@@ -35,7 +35,7 @@ public abstract class LifetimeTests(Place place) : IAsyncLifetime
         await _shell.RunAsync("rclone check --download tree s3:$BUCKET");
         CommandRun audit = await CommandRun.OfAsync("verify", "ledger", place.Gateway.BaseAddress!.ToString());
         Assert.True(audit.ExitCode == 0, audit.Error);
-        Assert.Equal(Funds - await PriceAllBlobsAsync(), (long)(await place.Ledger.GetAccountAsync(place.Account)).Balance);
+        await AssertExplainedAsync(spent: Funds - (long)(await place.Ledger.GetAccountAsync(place.Account)).Balance);
     }
 
     public ValueTask InitializeAsync() => place.InitializeAsync();
@@ -47,18 +47,31 @@ public abstract class LifetimeTests(Place place) : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The price of writing every blob of the ledger's history, and of keeping it from its first epoch to its last end.</summary>
-    private async Task<long> PriceAllBlobsAsync()
+    /// <summary>The account paid for writes and for space. It reuses space, so that costs at most as much as buying anew.</summary>
+    private async Task AssertExplainedAsync(long spent)
     {
         LedgerInfo info = await place.Ledger.GetInfoAsync();
+        RedStuffParameters parameters = new(info.Shards);
+        var blobs = (await ListEventsAsync("BlobRegistered", "BlobCertified"))
+            .GroupBy(static happened => happened.Fields.GetProperty("objectId").GetString())
+            .Select(blob => (
+                Units: RedStuffParameters.StorageUnits(parameters.EncodedLength(Number(blob.First(), "size"))),
+                Epochs: Number(blob.Last(), "endEpoch") - Number(blob.First(), "epoch")))
+            .ToList();
+        long bought = (await ListEventsAsync("StorageReserved", "StorageExtended")).Sum(static space => Number(space, "cost"));
+
+        Assert.Equal(spent, bought + blobs.Sum(static blob => blob.Units) * (long)info.WritePrice);
+        Assert.InRange(bought, 1, blobs.Sum(static blob => blob.Units * blob.Epochs) * (long)info.StoragePrice);
+    }
+
+    private async Task<List<LedgerEventAnswer>> ListEventsAsync(params string[] kinds)
+    {
         List<LedgerEventAnswer> events = [];
         for (LedgerEventPage? page = null; page is null || page.Next < page.End; events.AddRange(page.Events))
-            page = await place.Ledger.GetEventsAsync(page?.Next ?? 0, kinds: ["BlobRegistered", "BlobCertified"]);
-
-        return events.GroupBy(static happened => happened.Fields.GetProperty("objectId").GetString()).Sum(blob =>
-            RedStuffParameters.StorageUnits(new RedStuffParameters(info.Shards).EncodedLength(Number(blob.First(), "size")))
-            * ((long)info.WritePrice + (long)info.StoragePrice * (Number(blob.Last(), "endEpoch") - Number(blob.First(), "epoch"))));
-
-        static long Number(LedgerEventAnswer happened, string field) => long.Parse(happened.Fields.GetProperty(field).ToString(), CultureInfo.InvariantCulture);
+            page = await place.Ledger.GetEventsAsync(page?.Next ?? 0, kinds: kinds);
+        return events;
     }
+
+    private static long Number(LedgerEventAnswer happened, string field) =>
+        long.Parse(happened.Fields.GetProperty(field).ToString(), CultureInfo.InvariantCulture);
 }
