@@ -62,7 +62,9 @@ internal static class NetworkFolder
         void Require<T>(string name, T asked, T founded)
         {
             if (!Equals(asked, founded))
-                throw new SettingException($"Walrus:{name}: the network in {network.Data} was founded with {founded}, not {asked}. Use that value, or another folder (Walrus:Data).");
+                throw new SettingException(
+                    $"Walrus:{name}: the network in {network.Data} was founded with {founded}, not {asked}. "
+                    + "Use that value, or another folder (Walrus:Data).");
         }
     }
 

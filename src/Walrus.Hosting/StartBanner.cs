@@ -76,7 +76,8 @@ internal static class StartBanner
 
         // Output that is redirected may be a log, which must not hold a key that outlives the process.
         console.WriteLine(options is { Dev: true, S3Settings.RootKey: null } && (options.KeysFolder is null || !Console.IsOutputRedirected)
-            ? $"s3 key               export {string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"))}"
+            ? "s3 key               export "
+                + string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"))
             : $"s3 key               {(s3.EnvironmentFile is { } file ? $"in {file}; " : "")}`walrus s3 env` prints the exports");
         string? key = options.ClusterSecret is not null ? "the cluster secret"
             : options.KeysFolder is { } keys ? Path.Combine(keys, "buckets.key")
@@ -94,7 +95,11 @@ internal static class StartBanner
         console.WriteLine($"publisher, aggregator {gateway}");
         console.WriteLine($"ledger               {gateway}/v1/ledger/info");
         if (process.Parts.Founding.Genesis is { Shards: not ShardsOfPublicNetworks and var shards })
-            console.WriteLine($"blob ids             of networks with {shards} shards; public ones have {ShardsOfPublicNetworks} (--shards {ShardsOfPublicNetworks})");
+        {
+            console.WriteLine(
+                $"blob ids             of networks with {shards} shards; "
+                + $"public ones have {ShardsOfPublicNetworks} (--shards {ShardsOfPublicNetworks})");
+        }
         console.WriteLine($"data                 {options.DataFolder ?? "in memory, gone with this process"}");
         if (process.Development is { } account)
             console.WriteLine($"development account  {account.Address}{(account.KeyFile is { } file ? $", key in {file}" : "")}");

@@ -11,7 +11,10 @@ public sealed class StoredPageTests(Browser browser, Network network)
     private const string Page = """
         <!DOCTYPE html><meta name="referrer" content="no-referrer"><title>A stored page</title>
         <script>
-        const ask = async (path, options) => { const answer = await fetch(path, options); return `${answer.status} ${await answer.text()}`; };
+        const ask = async (path, options) => {
+          const answer = await fetch(path, options);
+          return `${answer.status} ${await answer.text()}`;
+        };
         const frame = path => new Promise(resolve => {
           const element = Object.assign(document.createElement('iframe'), { src: path });
           element.onload = () => resolve(element.contentDocument.body.textContent);

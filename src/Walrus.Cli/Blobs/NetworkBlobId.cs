@@ -27,7 +27,8 @@ internal static class NetworkBlobId
         if (source.Length > parameters.MaxBlobSize)
         {
             throw new CommandFailedException(
-                $"'{path}' has {source.Length} bytes; a blob has at most {parameters.MaxBlobSize} in this network of {parameters.Shards} shards.",
+                $"'{path}' has {source.Length} bytes; "
+                + $"a blob has at most {parameters.MaxBlobSize} in this network of {parameters.Shards} shards.",
                 $"Nothing was stored. {Failure.ShardsFor(source.Length, "start a new server with --shards")}");
         }
     }

@@ -133,7 +133,7 @@ internal sealed partial class ReadSettler(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Debug, "Reads could not be settled, or their vouchers not be kept; it is tried again.")]
+        [LoggerMessage(1, LogLevel.Debug, "The gateway failed to settle reads or to save their vouchers, and will retry.")]
         public static partial void Failed(ILogger logger, Exception failed);
     }
 }

@@ -39,7 +39,8 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
         if (options.IsCluster)
         {
             throw new OptionException(
-                "--genesis: the journal is empty, and the processes of a cluster start from one genesis file, which `walrus genesis` writes.");
+                "--genesis: the journal is empty, and the processes of a cluster start from one genesis file, "
+                + "which `walrus genesis` writes.");
         }
 
         if (options.DataFolder is { } folder)

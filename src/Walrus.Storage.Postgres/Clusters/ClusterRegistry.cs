@@ -65,7 +65,8 @@ internal sealed class ClusterRegistry : IAsyncDisposable
         catch (Exception invalid) when (invalid is ArgumentException or FormatException or KeyNotFoundException)
         {
             // Its message may quote the password.
-            throw new ClusterException("The database's connection string is invalid.", "Expected Host=…;Username=…;Password=…;Database=….");
+            throw new ClusterException(
+                "The database's connection string is invalid.", "Expected Host=…;Username=…;Password=…;Database=….");
         }
     }
 

@@ -30,7 +30,9 @@ public sealed class NodeOperationTests : IAsyncDisposable
         WalrusNetwork network = await _live.GetAsync();
         StoredBlob blob = await network.Client.StoreAsync(new byte[5000], epochs: 20);
         string first = await DoAsync("add", "http://node-4.test");
-        Assert.Matches(@"^Added node-4 with 256 GiB, and staked [\d.]+ WAL from the treasury\.\nIt gets 12 of 60 shards in about .*, when epoch 2 begins", first);
+        Assert.Matches(
+            @"^Added node-4 with 256 GiB, and staked [\d.]+ WAL from the treasury\.\n"
+            + "It gets 12 of 60 shards in about .*, when epoch 2 begins", first);
         Assert.Contains("nothing was changed", await DoAsync("add", "http://node-4.test/"), StringComparison.Ordinal);
         Assert.Contains("stakes were lowered to match", await DoAsync("add", "http://node-5.test"), StringComparison.Ordinal);
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
@@ -129,7 +131,8 @@ public sealed class NodeOperationTests : IAsyncDisposable
     }
 
     private static int[] Weights(WalrusNetwork network) => network.Ledger.Read(machine => network.Nodes
-        .Select(node => machine.CurrentCommittee.Members.FirstOrDefault(member => machine.FindNode(member.Node)!.Name == node.Name)?.Weight ?? 0)
+        .Select(node => machine.CurrentCommittee.Members
+            .FirstOrDefault(member => machine.FindNode(member.Node)!.Name == node.Name)?.Weight ?? 0)
         .ToArray());
 
     private async Task<string> AssertStatusAsync(int exitCode, string status, string redundancy)
