@@ -25,8 +25,8 @@ public sealed record S3Settings
     /// <summary>The key that may do everything; null derives one from <c>buckets.key</c>.</summary>
     public S3Credentials? RootKey { get; init; }
 
-    /// <summary>Private buckets that are created at the start if they are missing.</summary>
-    internal IReadOnlyList<string> Buckets { get; init; } = [];
+    /// <summary>Buckets that are created at the start if they are missing, and given their declared settings.</summary>
+    internal IReadOnlyList<DeclaredBucket> Buckets { get; init; } = [];
 }
 
 /// <summary>An S3 access key with its secret.</summary>

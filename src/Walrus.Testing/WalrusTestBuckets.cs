@@ -8,6 +8,7 @@ using Walrus.Client.Founding;
 using Walrus.Gateway;
 using Walrus.Hosting.S3;
 using Walrus.S3;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol;
 
@@ -52,6 +53,30 @@ public sealed class WalrusTestBuckets
 
     /// <summary>A handler that passes requests to S3 in memory. Any number of clients may share and dispose it.</summary>
     public HttpMessageHandler CreateHandler() => new MemoryHandler(_memory);
+
+    /// <summary>Creates a bucket of the root key, unless it exists, and gives it these settings.</summary>
+    /// <param name="name">The bucket's name.</param>
+    /// <param name="publicReads">Anyone may read its objects, but not list them.</param>
+    /// <param name="versioning">It keeps overwritten and deleted objects as versions.</param>
+    /// <param name="corsOrigins">The web pages that may call it, such as <c>https://app.example</c>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="ArgumentException">The name or an origin is invalid.</exception>
+    public async Task CreateBucketAsync(
+        string name, bool publicReads = false, bool versioning = false, IEnumerable<string>? corsOrigins = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        if (!Bucket.IsValidName(name))
+        {
+            throw new ArgumentException(
+                $"Invalid bucket name '{name}'. Use 3 to 63 lower-case letters, digits, hyphens and dots.", nameof(name));
+        }
+
+        string[] origins = [.. (corsOrigins ?? []).Select(text => DeclaredBucket.TryParseOrigin(text)
+            ?? throw new ArgumentException($"Invalid origin '{text}': expected one such as https://app.example.", nameof(corsOrigins)))];
+        using DeclaredBuckets buckets = ActivatorUtilities.CreateInstance<DeclaredBuckets>(_network.Services(0));
+        await buckets.ApplyAsync(new DeclaredBucket(name, publicReads, versioning, origins), cancellationToken);
+    }
 
     internal async Task<Uri> ListenAsync()
     {

@@ -2,6 +2,16 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Client.S3;
 
+/// <summary>Additions to S3's own calls, for the dashboard.</summary>
+internal static class S3Extensions
+{
+    /// <summary>In a presigned link: the origin whose pages may use it, whatever the bucket's CORS rules say.</summary>
+    public const string OriginParameter = "walrus-origin";
+
+    /// <summary>In the answer to <c>GET ?acl</c>: nobody has set an ACL, so the answer shows the default.</summary>
+    public const string DefaultAclHeader = "x-walrus-default-acl";
+}
+
 /// <summary>An access key. Only the answer that creates it has the secret. <c>Bucket</c> limits it to one of its user's buckets.</summary>
 internal sealed record S3KeyBody(string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created);
 
@@ -13,6 +23,9 @@ internal sealed record S3StatusBody(
 internal sealed record S3BucketBody(
     string Name, string Owner, bool IsPublic, DateTimeOffset Created, long Blobs, ulong CostPerEpoch, long WaitingFiles,
     long? QuotaBytes = null, long? UsedBytes = null);
+
+/// <summary>The answer of <c>GET /bucket?walrus</c>. <c>OldVersions</c> includes delete markers.</summary>
+internal sealed record S3SizeBody(long Objects, long Bytes, long OldVersions, long OldBytes);
 
 /// <summary>The answer of <c>GET /bucket/key?walrus</c>: the object's blobs, the first of their ends, and whether bytes still wait for a quilt.</summary>
 internal sealed record S3PlacementBody(string[] BlobIds, long? EndEpoch, bool IsWaiting);
@@ -40,6 +53,7 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(S3KeyBody[]))]
 [JsonSerializable(typeof(S3StatusBody))]
+[JsonSerializable(typeof(S3SizeBody))]
 [JsonSerializable(typeof(S3PlacementBody))]
 [JsonSerializable(typeof(S3SnapshotBody))]
 [JsonSerializable(typeof(S3RestoreBody))]

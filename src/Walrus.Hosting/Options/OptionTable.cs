@@ -210,9 +210,9 @@ internal static class OptionTable
     public static readonly TypedOption<long> S3Inline = Add(
         "s3-inline", Size(min: 0, S3Settings.MaxInlineBytes), S3Defaults.InlineBytes,
         "files up to this size stay in the database until they are packed into quilts; 0: none");
-    public static readonly TypedOption<IReadOnlyList<string>?> S3Buckets = Optional(
-        "s3-buckets", CommaList.Where("bucket names such as photos,backups", static names => names.All(Bucket.IsValidName)), "none",
-        "private buckets that are created at the start if they are missing");
+    public static readonly TypedOption<IReadOnlyList<DeclaredBucket>?> S3Buckets = Optional(
+        "s3-buckets", new ValueFormat<IReadOnlyList<DeclaredBucket>?>(DeclaredBucket.Expected, DeclaredBucket.TryParseList), "none",
+        "buckets that are created at the start if they are missing, each with optional settings");
     public static readonly TypedOption<TimeSpan> S3Day = Add(
         "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
     public static readonly TypedOption<string?> S3AccessKey = Optional(

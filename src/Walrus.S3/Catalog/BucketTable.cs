@@ -70,6 +70,17 @@ internal static class BucketTable
             db.Execute("UPDATE bucket_setting SET used = used + $2 WHERE bucket = $1", bucket.Id, bytes);
     }
 
+    /// <summary>Counts the current objects, and the old versions with delete markers. It reads every row of the bucket.</summary>
+    public static async Task<((long Count, long Bytes) Current, (long Count, long Bytes) Old)> MeasureAsync(
+        this SqlSession db, Bucket bucket)
+    {
+        return (await SumAsync("object"), await SumAsync("object_version"));
+
+        async Task<(long, long)> SumAsync(string table) => (await db.QueryAsync(
+            $"SELECT count(*), CAST(coalesce(sum(size), 0) AS bigint) FROM {table} WHERE bucket = $1",
+            static row => (row.GetInt64(0), row.GetInt64(1)), bucket.Id))[0];
+    }
+
     /// <summary>Deletes an empty bucket, and aborts its multipart uploads.</summary>
     public static async Task DeleteBucketAsync(this SqlSession db, Bucket bucket)
     {

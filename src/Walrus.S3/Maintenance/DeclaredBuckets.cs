@@ -27,6 +27,25 @@ internal sealed class DeclaredBuckets(
         await base.StartAsync(cancellationToken);
     }
 
+    /// <summary>Creates the bucket if it is missing, and gives it the declared settings.</summary>
+    public async Task ApplyAsync(DeclaredBucket declared, CancellationToken cancellationToken)
+    {
+        // A database that was lost must stay empty, so that it can be restored.
+        await snapshots.RequireCurrentAsync(cancellationToken);
+        await catalog.WriteAsync(
+            async db =>
+            {
+                Bucket? found = await db.FindBucketAsync(declared.Name);
+                Bucket bucket = found ?? new(Id: 0, declared.Name, S3Options.RootUser, IsPublic: false, clock.Underlying.GetUtcNow());
+                BucketSettings settings = declared.ApplyTo(bucket.Settings);
+                if (found is null)
+                    await db.InsertBucketAsync(bucket with { Settings = settings });
+                else if (settings.Encode() != found.Settings.Encode())
+                    await db.SaveSettingsAsync(found, settings);
+            },
+            cancellationToken);
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using PeriodicTimer timer = new(RetryPeriod, clock.Underlying);
@@ -38,24 +57,14 @@ internal sealed class DeclaredBuckets(
     {
         try
         {
-            // A database that was lost must stay empty, so that it can be restored.
-            await snapshots.RequireCurrentAsync(cancellationToken);
-            await catalog.WriteAsync(InsertMissingAsync, cancellationToken);
+            foreach (DeclaredBucket bucket in options.Settings.Buckets)
+                await ApplyAsync(bucket, cancellationToken);
             _exist = true;
             health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             health.NoteTask(TaskName, BlobTable.NoBucket, failure.Message);
-        }
-    }
-
-    private async Task InsertMissingAsync(SqlSession db)
-    {
-        foreach (string name in options.Settings.Buckets)
-        {
-            if (await db.FindBucketAsync(name) is null)
-                await db.InsertBucketAsync(new Bucket(Id: 0, name, S3Options.RootUser, IsPublic: false, clock.Underlying.GetUtcNow()));
         }
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -7,7 +8,7 @@ namespace Walrus.S3.Protocol;
 
 /// <summary>
 /// CORS. A bucket's rules decide if it has any. Otherwise every page may use presigned links and forms, which carry their own
-/// credentials, and may read what is public anyway.
+/// credentials, and may read what is public anyway. A link that is signed for one origin works there whatever the rules say.
 /// </summary>
 internal sealed class CrossOrigin(CatalogDatabase catalog)
 {
@@ -16,7 +17,11 @@ internal sealed class CrossOrigin(CatalogDatabase catalog)
     {
         IHeaderDictionary headers = request.Response.Headers;
         string method = request.Http.Request.Method;
-        if (request.Found.Bucket?.Settings.Cors is { } rules)
+        if (FindSignedOrigin(request) is { } signed)
+        {
+            (headers.AccessControlAllowOrigin, headers.AccessControlExposeHeaders, headers.Vary) = (signed, "*", "Origin");
+        }
+        else if (request.Found.Bucket?.Settings.Cors is { } rules)
         {
             // A cache must not give a page the answer that it got for a request without an origin.
             headers.Vary = "Origin";
@@ -40,7 +45,7 @@ internal sealed class CrossOrigin(CatalogDatabase catalog)
         string[] wanted = request.Header("Access-Control-Request-Headers")
             ?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
         CorsRule[]? rules = (await catalog.QueryAsync(db => db.FindBucketAsync(request.BucketName)))?.Settings.Cors;
-        if (rules is null && IsOpenByDefault(request, method))
+        if (FindSignedOrigin(request) is not null || (rules is null && IsOpenByDefault(request, method)))
         {
             // The wildcard does not cover Authorization.
             (headers.AccessControlAllowOrigin, headers.AccessControlAllowHeaders) = ("*", "*");
@@ -54,6 +59,13 @@ internal sealed class CrossOrigin(CatalogDatabase catalog)
         headers.AccessControlAllowHeaders = wanted.Length > 0 ? string.Join(", ", wanted) : null;
         headers.Vary = "Origin, Access-Control-Request-Headers, Access-Control-Request-Method";
     }
+
+    /// <summary>Only a version 4 link to an object counts: its signature covers the whole query, so nobody else can add an origin.</summary>
+    private static string? FindSignedOrigin(S3Request request) =>
+        request.Parameter(S3Extensions.OriginParameter) is { } origin && origin == request.Header("Origin")
+        && request.Parameter("X-Amz-Algorithm") == SignatureV4.Algorithm && request.Key.Length > 0
+            ? origin
+            : null;
 
     private static bool IsOpenByDefault(S3Request request, string method) => request.IsPresigned
         || (request.BucketName is [not '_', ..] && (method is "GET" or "HEAD" || (method == "POST" && request.IsForm)));

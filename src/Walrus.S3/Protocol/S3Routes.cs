@@ -44,6 +44,7 @@ internal sealed class S3Routes(
         ("DELETE", "") => Route("DeleteBucket", S3Action.DeleteBucket, buckets.DeleteAsync),
         ("GET", "") => Route("ListObjects", S3Action.ListBucket, lists.ListObjectsAsync),
         ("GET", "versions") => Route("ListObjectVersions", S3Action.ListBucketVersions, lists.ListVersionsAsync),
+        ("GET", "walrus") => Route("GetBucketSize", S3Action.ListBucketVersions, buckets.GetSizeAsync),
         ("GET", "uploads") => Route("ListMultipartUploads", S3Action.ListBucketMultipartUploads, lists.ListUploadsAsync),
         ("POST", "delete") => Route("DeleteObjects", S3Action.DeleteObject, deletes.DeleteManyAsync) with { AsksPolicyItself = true },
 

@@ -10,6 +10,7 @@ public sealed class AccessTests(Networks networks)
     private static readonly string[] ObjectReads = ["GET key", "HEAD key", "GET key?attributes", "GET key?walrus"];
     private static readonly string[] ObjectDetails = ["GET key?acl", "GET key?tagging", "GET key?retention", "GET key?legal-hold"];
     private static readonly string[] Listings = ["GET ", "HEAD ", "GET ?list-type=2"];
+    private static readonly string[] OfVersions = ["GET ?versions", "GET ?walrus"];
 
     private static readonly string[] Settings =
         ["acl", "policy", "ownershipControls", "publicAccessBlock", "versioning", "object-lock", "cors", "lifecycle", "tagging",
@@ -29,7 +30,7 @@ public sealed class AccessTests(Networks networks)
         [.. Settings.Select(static name => $"PUT ?{name}"), "DELETE ?cors", "DELETE ?lifecycle", "DELETE ?tagging", "DELETE ?encryption",
             "DELETE "];
 
-    private static readonly string[] Reads = [.. ObjectReads, .. ObjectDetails, .. Listings, .. SettingReads, "GET ?versions"];
+    private static readonly string[] Reads = [.. ObjectReads, .. ObjectDetails, .. Listings, .. SettingReads, .. OfVersions];
     private static readonly string[] OfObjects = [.. Reads, "GET ?uploads", .. Stores, .. Deletes, .. ObjectChanges];
     private static readonly string[] All = [.. OfObjects, .. BucketChanges];
 
@@ -51,7 +52,7 @@ public sealed class AccessTests(Networks networks)
         Callers callers = await CreateAsync(Database.Sqlite, "x-amz-acl: public-read");
         await callers.Owner.PutAsync("secret", [1], "x-amz-acl: private");
 
-        string[] open = [.. Reads.Except(["GET ?versions"])];
+        string[] open = [.. Reads.Except(OfVersions)];
         await AssertAllowedAsync(callers.Stranger, open);
         await AssertAllowedAsync(callers.Anonymous, open);
         (await callers.Anonymous.SendAsync("GET secret")).Is("403 AccessDenied");
@@ -67,7 +68,7 @@ public sealed class AccessTests(Networks networks)
         Callers callers = await CreateAsync(Database.Sqlite, "x-amz-acl: public-read-write");
         await callers.Owner.PutAsync("key?acl", [], "x-amz-grant-read: id=stranger|x-amz-grant-read-acp: id=stranger");
         string[] ofBucket =
-            [.. Listings, "GET ?versions", "GET ?uploads", .. Stores, .. Deletes], ofObject = [.. ObjectReads, "GET key?acl"];
+            [.. Listings, .. OfVersions, "GET ?uploads", .. Stores, .. Deletes], ofObject = [.. ObjectReads, "GET key?acl"];
 
         await AssertAllowedAsync(callers.Anonymous, ofBucket);
         await AssertAllowedAsync(callers.Stranger, [.. ofBucket, .. ofObject]);

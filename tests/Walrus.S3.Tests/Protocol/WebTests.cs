@@ -87,6 +87,44 @@ public sealed class WebTests(Networks networks)
     }
 
     [Fact]
+    public async Task A_link_that_is_signed_for_an_origin_works_there_whatever_the_rules_say()
+    {
+        const string Dashboard = "https://dashboard.example", Claim = "walrus-origin=https%3A%2F%2Fdashboard.example";
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.Network.S3.CreateBucketAsync(bucket.Name, publicReads: true, corsOrigins: ["https://app.example"]);
+        S3Signer signer = new(new Uri(bucket.Network.S3.Url), bucket.Key!.AccessKey, bucket.Key.SecretKey, TimeProvider.System);
+        string plain = Presign([]), signed = Presign(new() { [S3Extensions.OriginParameter] = Dashboard });
+
+        (await SendAsync(HttpMethod.Options, signed, Dashboard)).Is("200");
+        Assert.Equal(Dashboard, (await SendAsync(HttpMethod.Put, signed, Dashboard)).Is("200").Headers[AllowOrigin]);
+
+        (await SendAsync(HttpMethod.Options, signed, "https://other.example")).Is("403 AccessForbidden");
+        (await SendAsync(HttpMethod.Options, plain, Dashboard)).Is("403 AccessForbidden");
+        (await SendAsync(HttpMethod.Put, $"{plain}&{Claim}", Dashboard)).Is("403 SignatureDoesNotMatch");
+        Reply anonymous = await SendAsync(HttpMethod.Get, $"{plain.Split('?')[0]}?{Claim}", Dashboard);
+        Assert.False(anonymous.Is("200").Headers.ContainsKey(AllowOrigin));
+
+        string Presign(Dictionary<string, string> query) =>
+            signer.Presign(HttpMethod.Put, $"/{bucket.Name}/key", TimeSpan.FromMinutes(5), query).OriginalString;
+
+        Task<Reply> SendAsync(HttpMethod method, string link, string origin) => bucket.SendAsync(
+            new HttpRequestMessage(method, link) { Headers = { { "Origin", origin }, { "Access-Control-Request-Method", "PUT" } } });
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_bucket_tells_its_size(Database database)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(database);
+        Assert.Equal(new S3SizeBody(0, 0, 0, 0), (await bucket.GetAsync("?walrus")).Json(S3Json.Default.S3SizeBody));
+        await bucket.Network.S3.CreateBucketAsync(bucket.Name, versioning: true);
+        foreach ((string key, int size) in new[] { ("a", 1), ("a", 20), ("b", 300), ("c", 4000) })
+            await bucket.PutAsync(key, new byte[size]);
+        await bucket.DeleteAsync("c");
+
+        Assert.Equal(new S3SizeBody(2, 320, 3, 4001), (await bucket.GetAsync("?walrus")).Json(S3Json.Default.S3SizeBody));
+    }
+
+    [Fact]
     public async Task A_listing_and_a_read_give_the_same_time_and_storage_class()
     {
         TestBucket bucket = await networks.CreateBucketAsync();

@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using Walrus.Client.S3;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
@@ -74,6 +75,7 @@ internal static class AclDocument
     {
         Bucket bucket = request.Bucket;
         (acl, owner) = bucket.HasAcls ? (acl, owner) : (null, bucket.Owner);
+        request.Response.Headers[S3Extensions.DefaultAclHeader] = acl is null ? "true" : null;
         IEnumerable<Grant> grants = acl ?? Expand(bucket.Settings.IsOpen ? "public-read" : "private", owner, bucket.Owner);
         IEnumerable<XElement> groupsFirst = grants.OrderBy(static grant => grant.User is not null).Select(Describe);
         return request.AnswerAsync("AccessControlPolicy", User("Owner", owner), Element("AccessControlList", groupsFirst));

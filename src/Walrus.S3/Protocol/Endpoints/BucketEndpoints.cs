@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
@@ -62,6 +63,12 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Options options
     {
         request.Response.Headers["x-amz-bucket-region"] = Region;
         return Task.CompletedTask;
+    }
+
+    public async Task GetSizeAsync(S3Request request)
+    {
+        ((long objects, long bytes), (long versions, long versionBytes)) = await catalog.ReadAsync(db => db.MeasureAsync(request.Bucket));
+        await request.Response.WriteAsJsonAsync(new S3SizeBody(objects, bytes, versions, versionBytes), S3Json.Default.S3SizeBody);
     }
 
     public async Task DeleteAsync(S3Request request)

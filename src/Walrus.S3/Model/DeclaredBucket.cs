@@ -1,0 +1,80 @@
+using System.Text.Json.Nodes;
+
+namespace Walrus.S3.Model;
+
+/// <summary>
+/// A bucket of <c>--s3-buckets</c>. Public reads are one statement of its policy and the origins one of its CORS rules, both under a name
+/// of their own. So they follow the declaration, and whatever else users have set stays.
+/// </summary>
+internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool HasVersioning, string[] Origins)
+{
+    public const string Expected = "different bucket names such as backups,photos+public+versioning+cors=https://app.example";
+
+    private const int MaxPolicyBytes = 20 << 10;
+    private const string Label = "DeclaredAtStart", CorsPrefix = "cors=";
+
+    /// <summary>Returns null if any entry is invalid.</summary>
+    public static DeclaredBucket[]? TryParseList(string text)
+    {
+        // The same entry twice is harmless, but two different ones for a bucket would undo each other.
+        string[] entries = [.. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Distinct()];
+        DeclaredBucket[] buckets = [.. entries.Select(TryParse).OfType<DeclaredBucket>().DistinctBy(static bucket => bucket.Name)];
+        return buckets.Length == entries.Length ? buckets : null;
+    }
+
+    /// <summary>Browsers send an origin without a slash at its end.</summary>
+    public static string? TryParseOrigin(string text)
+    {
+        string origin = text.TrimEnd('/');
+        bool isOrigin = origin == "*" || origin.Split('/') is [[_, .., ':'], "", [_, ..]];
+        return isOrigin && origin.AsSpan().Count('*') <= 1 && !origin.Any(char.IsWhiteSpace) ? origin : null;
+    }
+
+    public BucketSettings ApplyTo(BucketSettings settings)
+    {
+        // A page needs the ETag of each part to complete a multipart upload.
+        CorsRule[] own = Origins is [] ? [] : [new(Label, Origins, ["GET", "HEAD", "PUT", "POST", "DELETE"], ["*"], ["ETag"], null)];
+        CorsRule[] rules = [.. (settings.Cors ?? []).Where(static rule => rule.Id != Label), .. own];
+        return settings with
+        {
+            Policy = ApplyToPolicy(settings),
+            Cors = rules is [] ? null : rules,
+            Versioning = HasVersioning ? Versioning.Enabled : settings.Versioning,
+        };
+    }
+
+    private static DeclaredBucket? TryParse(string entry)
+    {
+        string[] words = entry.Split('+'), others = [.. words.Skip(1).Where(static word => word is not ("public" or "versioning"))];
+        string[] origins = [.. others.Where(static word => word.StartsWith(CorsPrefix, StringComparison.Ordinal))
+            .Select(static word => TryParseOrigin(word[CorsPrefix.Length..])).OfType<string>()];
+        return Bucket.IsValidName(words[0]) && origins.Length == others.Length
+            ? new DeclaredBucket(words[0], words[1..].Contains("public"), words[1..].Contains("versioning"), origins)
+            : null;
+    }
+
+    private string? ApplyToPolicy(BucketSettings settings)
+    {
+        JsonNode policy = settings.Policy is { } text ? JsonNode.Parse(text)! : new JsonObject { ["Version"] = "2012-10-17" };
+        JsonArray statements = policy["Statement"]?.DeepClone() switch { JsonArray many => many, { } one => [one], null => [] };
+        bool hadStatement = statements.RemoveAll(static statement => $"{statement!["Sid"]}" == Label) > 0;
+
+        // A bucket that was created public needs no statement.
+        if (hadStatement == (HasPublicReads && !settings.IsOpen))
+            return settings.Policy;
+        if (!hadStatement)
+        {
+            if (settings.PublicAccess is { BlockPublicPolicy: true })
+                throw S3Exception.AccessDenied($"The bucket '{Name}' is declared public, but it blocks public policies.");
+            statements.Add(JsonNode.Parse($$"""
+                {"Sid": "{{Label}}", "Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::{{Name}}/*"}
+                """));
+        }
+
+        policy["Statement"] = statements;
+        string? changed = statements.Count > 0 ? policy.ToJsonString() : null;
+        return changed is { Length: > MaxPolicyBytes }
+            ? throw S3Exception.InvalidRequest($"The policy of the bucket '{Name}' is too long for its declared settings.")
+            : changed;
+    }
+}

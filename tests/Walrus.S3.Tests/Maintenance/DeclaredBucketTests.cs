@@ -1,0 +1,69 @@
+using Walrus.S3.Model;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+public sealed class DeclaredBucketTests(Networks networks)
+{
+    private const string Page = "Origin: https://app.example", AllowOrigin = "Access-Control-Allow-Origin";
+
+    [Fact]
+    public async Task A_network_starts_with_its_buckets_and_their_settings()
+    {
+        DeclaredBucket[] declared = DeclaredBucket.TryParseList("public, photos+versioning+cors=https://app.example/+public, public")!;
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, S3 = new() { Buckets = declared } });
+        TestBucket photos = new(network, "photos", new(network.S3.AccessKey, network.S3.SecretKey)), other = photos with { Name = "public" };
+
+        Assert.Contains("x-amz-version-id", (await photos.PutAsync("key", [1])).Headers);
+        Reply read = await (photos with { Key = null }).GetAsync("key", Page);
+        Assert.Equal("https://app.example", read.Headers[AllowOrigin]);
+        (await (photos with { Key = null }).SendAsync("GET ")).Is("403 AccessDenied");
+        (await (photos with { Key = null }).SendAsync("PUT key")).Is("403 AccessDenied");
+
+        Assert.DoesNotContain("x-amz-version-id", (await other.PutAsync("key", [1])).Headers);
+        (await (other with { Key = null }).SendAsync("GET key")).Is("403 AccessDenied");
+    }
+
+    [Fact]
+    public async Task Settings_follow_the_declaration_and_leave_those_of_users_alone()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync(), anonymous = bucket with { Key = null };
+        await bucket.PutAsync("key", [1]);
+        await bucket.SetPolicyAsync("""{"Effect": "Deny", "Principal": "*", "Action": "s3:DeleteObject", "Resource": "ARN/*"}""");
+        await bucket.SetAsync("?cors", "CORSConfiguration", """
+            <CORSRule><AllowedOrigin>https://own.example</AllowedOrigin><AllowedMethod>GET</AllowedMethod></CORSRule>
+            """);
+
+        await bucket.Network.S3.CreateBucketAsync(bucket.Name, publicReads: true, corsOrigins: ["https://app.example"]);
+        Assert.Contains(AllowOrigin, (await anonymous.GetAsync("key", Page)).Headers);
+        (await bucket.SendAsync("DELETE key")).Is("403 AccessDenied");
+
+        await bucket.Network.S3.CreateBucketAsync(bucket.Name);
+        (await anonymous.SendAsync("GET key")).Is("403 AccessDenied");
+        (await bucket.SendAsync("DELETE key")).Is("403 AccessDenied");
+        Assert.Equal(["https://own.example"], (await bucket.GetAsync("?cors")).All("AllowedOrigin"));
+    }
+
+    [Fact]
+    public async Task A_block_of_public_policies_wins()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.SetAsync("?publicAccessBlock", "PublicAccessBlockConfiguration", "<BlockPublicPolicy>true</BlockPublicPolicy>");
+
+        Exception refusal = await Assert.ThrowsAsync<S3Exception>(() => bucket.Network.S3.CreateBucketAsync(bucket.Name, publicReads: true));
+
+        Assert.Contains("blocks public policies", refusal.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<ArgumentException>("name", () => bucket.Network.S3.CreateBucketAsync("A"));
+        await Assert.ThrowsAsync<ArgumentException>("corsOrigins", () => bucket.Network.S3.CreateBucketAsync("abc", corsOrigins: ["a.b"]));
+    }
+
+    [Theory]
+    [InlineData("Photos")]
+    [InlineData("photos+")]
+    [InlineData("photos+pubic")]
+    [InlineData("photos+cors=app.example")]
+    [InlineData("photos+cors=https://app.example/page")]
+    [InlineData("photos+cors=https://*.*.example")]
+    [InlineData("photos,photos+public")]
+    public void An_invalid_declaration_is_refused(string text) => Assert.Null(DeclaredBucket.TryParseList(text));
+}
