@@ -20,6 +20,22 @@ internal sealed record S3ListedObject(string Key, ulong Size, DateTimeOffset Mod
 /// <summary>One page of a folder. <c>Next</c> is the token of the following page, if there is one.</summary>
 internal sealed record S3FolderPage(string[] Folders, S3ListedObject[] Objects, string? Next);
 
+/// <summary>Any request about a bucket, or about one of its objects.</summary>
+internal sealed record S3Call(HttpMethod Method, string Bucket, string? Key = null)
+{
+    public Dictionary<string, string> Query { get; init; } = [];
+
+    public Dictionary<string, string> Headers { get; init; } = [];
+
+    public byte[]? Body { get; init; }
+
+    /// <summary>The longest silence of the server.</summary>
+    public TimeSpan Timeout { get; init; } = S3Client.RequestTimeout;
+}
+
+/// <summary>The answer to a call that has succeeded. The names of its headers are in lower case.</summary>
+internal sealed record S3Answer(byte[] Body, Dictionary<string, string> Headers);
+
 /// <summary>The calls that <c>walrus s3</c> and the dashboard make with one key. Each throws <see cref="S3ClientException"/> if it fails.</summary>
 internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string accessKey, string secretKey, TimeProvider time)
 {
@@ -64,7 +80,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 
         // Base64 adds a third.
         byte[] body = await ExchangeAsync(
-            request, PageTimeout, static (content, _, stop) => ReadAllAsync(content, 2 * S3ExtentBody.MaxBytes, stop), cancellationToken);
+            request, PageTimeout, static (answer, _, stop) => ReadAllAsync(answer, 2 * S3ExtentBody.MaxBytes, stop), cancellationToken);
         return ReadJson(body, S3Json.Default.S3ExtentBodyArray, static _ => true);
     }
 
@@ -75,9 +91,9 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, "/_walrus/verify", query);
         await ExchangeAsync(request, PageTimeout, ReadPagesAsync, cancellationToken);
 
-        async Task<bool> ReadPagesAsync(HttpContent content, Action arrived, CancellationToken stop)
+        async Task<bool> ReadPagesAsync(HttpResponseMessage answer, Action arrived, CancellationToken stop)
         {
-            using StreamReader lines = new(await content.ReadAsStreamAsync(stop));
+            using StreamReader lines = new(await answer.Content.ReadAsStreamAsync(stop));
             while (await lines.ReadLineAsync(stop) is { } line)
             {
                 arrived();
@@ -117,8 +133,40 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     public async Task DeleteObjectAsync(string bucket, string key, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Delete, PathOf(bucket, key), [], cancellationToken));
 
-    public async Task<S3PlacementBody> GetPlacementAsync(string bucket, string key, CancellationToken cancellationToken) => ReadJson(
-        await SendAsync(HttpMethod.Get, PathOf(bucket, key), [("walrus", "")], cancellationToken), S3Json.Default.S3PlacementBody, static found => found.BlobIds is not null);
+    public async Task<S3SizeBody> GetSizeAsync(string bucket, CancellationToken cancellationToken) => ReadJson(
+        await SendAsync(HttpMethod.Get, PathOf(bucket), [("walrus", "")], cancellationToken), S3Json.Default.S3SizeBody, static _ => true);
+
+    public Task<S3PlacementBody> GetPlacementAsync(string bucket, string key, CancellationToken cancellationToken) =>
+        GetPlacementAsync(bucket, key, version: null, cancellationToken);
+
+    public async Task<S3PlacementBody> GetPlacementAsync(string bucket, string key, string? version, CancellationToken cancellationToken) =>
+        ReadJson(
+            await SendAsync(HttpMethod.Get, PathOf(bucket, key), [("walrus", ""), ("versionId", version)], cancellationToken),
+            S3Json.Default.S3PlacementBody, static found => found.BlobIds is not null);
+
+    public Task<S3Answer> CallAsync(S3Call call, CancellationToken cancellationToken) => CallAsync(
+        call,
+        static async (answer, _, stop) => new S3Answer(
+            await ReadAllAsync(answer, MaxAnswerBytes, stop),
+            answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated)
+                .ToDictionary(static header => header.Key.ToLowerInvariant(), static header => header.Value.ToString())),
+        cancellationToken);
+
+    /// <summary><paramref name="read"/> gets the answer of a success, and an action that restarts the timeout.</summary>
+    public async Task<T> CallAsync<T>(
+        S3Call call, Func<HttpResponseMessage, Action, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
+    {
+        string path = call.Key is null ? PathOf(call.Bucket) : PathOf(call.Bucket, call.Key);
+        using HttpRequestMessage request = _signer.CreateRequest(call.Method, path, call.Query, call.Headers, call.Body);
+        return await ExchangeAsync(request, call.Timeout, read, cancellationToken);
+    }
+
+    /// <summary>A call that answers with a document. A long copy starts its answer early, and may still end in an error.</summary>
+    public async Task<XElement> CallAsync(S3Call call, string root, CancellationToken cancellationToken)
+    {
+        byte[] body = (await CallAsync(call, cancellationToken)).Body;
+        return ReadXml(body, root) ?? throw ReadError(body) ?? Foreign($"no {root}");
+    }
 
     /// <summary>Names travel URL-encoded, because XML cannot carry every character of a key.</summary>
     public async Task<S3FolderPage> ListFolderAsync(string bucket, string prefix, string? token, int count, CancellationToken cancellationToken)
@@ -186,17 +234,19 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     }
 
     private Task<byte[]> SendAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellationToken) =>
-        ExchangeAsync(request, timeout, static (content, _, stop) => ReadAllAsync(content, MaxAnswerBytes, stop), cancellationToken);
+        ExchangeAsync(request, timeout, static (answer, _, stop) => ReadAllAsync(answer, MaxAnswerBytes, stop), cancellationToken);
 
-    private static async Task<byte[]> ReadAllAsync(HttpContent content, int maxBytes, CancellationToken cancellationToken)
+    private static async Task<byte[]> ReadAllAsync(HttpResponseMessage answer, int maxBytes, CancellationToken cancellationToken)
     {
-        await content.LoadIntoBufferAsync(maxBytes, cancellationToken);
-        return await content.ReadAsByteArrayAsync(cancellationToken);
+        // The length in the answer to a HEAD is that of the object.
+        if (answer.RequestMessage?.Method == HttpMethod.Head)
+            return [];
+        await answer.Content.LoadIntoBufferAsync(maxBytes, cancellationToken);
+        return await answer.Content.ReadAsByteArrayAsync(cancellationToken);
     }
 
-    /// <summary><paramref name="read"/> gets the body of a success, and an action that restarts the timeout.</summary>
     private async Task<T> ExchangeAsync<T>(
-        HttpRequestMessage request, TimeSpan timeout, Func<HttpContent, Action, CancellationToken, Task<T>> read,
+        HttpRequestMessage request, TimeSpan timeout, Func<HttpResponseMessage, Action, CancellationToken, Task<T>> read,
         CancellationToken cancellationToken)
     {
         RequireKeyId(accessKey);
@@ -207,11 +257,10 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         {
             using HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             if (answer.IsSuccessStatusCode)
-                return await read(answer.Content, () => limit.CancelAfter(timeout), either.Token);
-            byte[] body = await ReadAllAsync(answer.Content, MaxAnswerBytes, either.Token);
-            throw ReadXml(body, "Error") is { } error && error.Element("Code") is { } code
-                ? new S3ClientException(code.Value, error.Element("Message")?.Value ?? "The request was refused.")
-                : Foreign($"HTTP {(int)answer.StatusCode}");
+                return await read(answer, () => limit.CancelAfter(timeout), either.Token);
+            if (request.Method == HttpMethod.Head)
+                throw new S3ClientException($"{answer.StatusCode}", "S3 did not describe the object.");
+            throw ReadError(await ReadAllAsync(answer, MaxAnswerBytes, either.Token)) ?? Foreign($"HTTP {(int)answer.StatusCode}");
         }
         catch (OperationCanceledException silence) when (!cancellationToken.IsCancellationRequested)
         {
@@ -241,6 +290,10 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             throw Foreign("unexpected content");
         }
     }
+
+    private static S3ClientException? ReadError(byte[] body) => ReadXml(body, "Error") is { } error && error.Element("Code") is { } code
+        ? new S3ClientException(code.Value, error.Element("Message")?.Value ?? "The request was refused.")
+        : null;
 
     private static XElement? ReadXml(byte[] body, string root)
     {

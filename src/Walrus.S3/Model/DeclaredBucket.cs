@@ -49,7 +49,7 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
         string[] origins = [.. others.Where(static word => word.StartsWith(CorsPrefix, StringComparison.Ordinal))
             .Select(static word => TryParseOrigin(word[CorsPrefix.Length..])).OfType<string>()];
         return Bucket.IsValidName(words[0]) && origins.Length == others.Length
-            ? new DeclaredBucket(words[0], words[1..].Contains("public"), words[1..].Contains("versioning"), origins)
+            ? new DeclaredBucket(words[0], words.Skip(1).Contains("public"), words.Skip(1).Contains("versioning"), origins)
             : null;
     }
 
