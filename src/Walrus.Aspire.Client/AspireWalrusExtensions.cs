@@ -28,6 +28,29 @@ public static class AspireWalrusExtensions
         Add(builder, name, name, configureSettings);
     }
 
+    /// <summary>Reads the connection string of a bucket, and registers its settings as a singleton.</summary>
+    /// <returns>The settings, from which to create the client of any S3 SDK.</returns>
+    /// <exception cref="InvalidOperationException">The connection string is missing or invalid.</exception>
+    public static WalrusBucketSettings AddWalrusBucket(this IHostApplicationBuilder builder, string connectionName)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(connectionName);
+        WalrusBucketSettings bucket = WalrusBucketSettings.Read(builder.Configuration, connectionName);
+        builder.Services.AddSingleton(bucket);
+        return bucket;
+    }
+
+    /// <summary>Registers the settings of a further bucket; <paramref name="name"/> is their key and names the connection string.</summary>
+    /// <inheritdoc cref="AddWalrusBucket"/>
+    public static WalrusBucketSettings AddKeyedWalrusBucket(this IHostApplicationBuilder builder, string name)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        WalrusBucketSettings bucket = WalrusBucketSettings.Read(builder.Configuration, name);
+        builder.Services.AddKeyedSingleton(name, bucket);
+        return bucket;
+    }
+
     private static void Add(IHostApplicationBuilder builder, string name, string? serviceKey, Action<WalrusClientSettings>? configureSettings)
     {
         ArgumentNullException.ThrowIfNull(builder);

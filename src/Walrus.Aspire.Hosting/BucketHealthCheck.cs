@@ -5,7 +5,7 @@ using Walrus.Client.S3;
 
 namespace Aspire.Hosting;
 
-/// <summary>Healthy once the bucket exists. It creates a missing one, because a network in memory loses its buckets at every restart.</summary>
+/// <summary>Healthy once the bucket exists. The server creates it when it starts; this creates it again if it was deleted.</summary>
 internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCheck
 {
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false });
@@ -19,6 +19,11 @@ internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCh
         S3Signer signer = new(new Uri(bucket.Parent.S3Endpoint.Url), accessKey, secretKey, TimeProvider.System);
         if (await SendAsync(HttpMethod.Head) is (HttpStatusCode.OK, _))
             return HealthCheckResult.Healthy();
+        if (bucket.Parent.Buckets.Any(other => other.BucketName == bucket.BucketName && other.Settings.Count > 0))
+        {
+            return HealthCheckResult.Unhealthy(
+                $"The bucket '{bucket.BucketName}' is not available. '{bucket.Parent.Name}' creates it, with its settings, when it starts.");
+        }
 
         (HttpStatusCode status, string error) = await SendAsync(HttpMethod.Put);
         return status == HttpStatusCode.OK ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy($"The bucket '{bucket.BucketName}' cannot be created: {error}");

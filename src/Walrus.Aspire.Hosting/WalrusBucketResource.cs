@@ -22,4 +22,7 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
     internal ParameterResource AccessKey { get; }
 
     internal ParameterResource SecretKey { get; }
+
+    /// <summary>Its settings as the server's option <c>--s3-buckets</c> takes them, such as <c>+public</c>.</summary>
+    internal List<ReferenceExpression> Settings { get; } = [];
 }

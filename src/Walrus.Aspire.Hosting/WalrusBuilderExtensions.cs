@@ -2,9 +2,7 @@ using System.Globalization;
 using System.Net.Http.Json;
 using System.Net.NetworkInformation;
 using System.Reflection;
-using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Aspire.Hosting;
 
@@ -62,33 +60,6 @@ public static partial class WalrusBuilderExtensions
     public static IResourceBuilder<WalrusResource> AddWalrus(this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port) =>
         builder.AddWalrus(name, accessKey: null, secretKey: null, port);
 
-    /// <summary>Adds a private S3 bucket. It is created whenever it is missing, and <c>WaitFor</c> waits for that.</summary>
-    /// <param name="builder">The network.</param>
-    /// <param name="name">The name of the resource and of its connection string.</param>
-    /// <param name="bucketName">The name in S3; null: that of the resource, in lower case.</param>
-    /// <example><code>
-    /// var photos = builder.AddWalrus("storage").AddBucket("photos");
-    /// builder.AddProject&lt;Projects.Gallery&gt;("gallery").WithReference(photos).WaitFor(photos);
-    /// </code></example>
-    public static IResourceBuilder<WalrusBucketResource> AddBucket(this IResourceBuilder<WalrusResource> builder, [ResourceName] string name, string? bucketName = null)
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        bucketName ??= name.ToLowerInvariant();
-        if (bucketName.Length is < 3 or > 63 || !BucketName().IsMatch(bucketName))
-        {
-            throw new ArgumentException(
-                $"Invalid bucket name '{bucketName}'. Use a host name of 3 to 63 lower-case letters, digits, hyphens and dots.", nameof(bucketName));
-        }
-
-        IResourceBuilder<WalrusBucketResource> bucket = builder.ApplicationBuilder.AddResource(new WalrusBucketResource(name, bucketName, builder.Resource));
-        builder.Resource.Buckets.Add(bucketName);
-        if (builder.Resource.IsPublishedAsConnectionString)
-            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(bucket);
-        builder.ApplicationBuilder.Services.AddHealthChecks().AddCheck($"{name}_bucket", new BucketHealthCheck(bucket.Resource));
-        return bucket.WithHealthCheck($"{name}_bucket").OnInitializeResource(FollowNetworkAsync);
-    }
-
     /// <summary>Keeps the network between runs in a folder, relative to the AppHost's.</summary>
     public static IResourceBuilder<WalrusResource> WithDataFolder(this IResourceBuilder<WalrusResource> builder, string path)
     {
@@ -121,16 +92,6 @@ public static partial class WalrusBuilderExtensions
         return builder;
     }
 
-    // Aspire passes a container's state on to its children, but not an executable's. Health checks run only in the state Running.
-    private static async Task FollowNetworkAsync(WalrusBucketResource bucket, InitializeResourceEvent initialized, CancellationToken cancellationToken)
-    {
-        await foreach (ResourceEvent changed in initialized.Notifications.WatchAsync(cancellationToken))
-        {
-            if (changed.Resource == bucket.Parent)
-                await initialized.Notifications.PublishUpdateAsync(bucket, snapshot => snapshot with { State = changed.Snapshot.State });
-        }
-    }
-
     private static string FindServer(IDistributedApplicationBuilder builder)
     {
         string path = builder.AppHostAssembly?.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(static item => item.Key == "WalrusServerPath")?.Value
@@ -146,7 +107,7 @@ public static partial class WalrusBuilderExtensions
         variables["Walrus__Shards"] = Text(resource.Shards);
         (variables["Walrus__S3AccessKey"], variables["Walrus__S3SecretKey"]) = resource.RootKey!.Value;
         if (resource.Buckets.Count > 0)
-            variables["Walrus__S3Buckets"] = string.Join(',', resource.Buckets);
+            variables["Walrus__S3Buckets"] = DeclareBuckets(resource.Buckets);
         if (context.ExecutionContext.IsPublishMode)
             (variables["Walrus__Data"], variables["Walrus__Bind"], variables["Walrus__Dev"]) = (ContainerData, "0.0.0.0", "false");
         else
@@ -211,10 +172,6 @@ public static partial class WalrusBuilderExtensions
     }
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
-
-    // The labels of a host name, but not an IP address.
-    [GeneratedRegex(@"^(?!([0-9]+\.){3}[0-9]+\z)[a-z0-9]+((-+|\.)[a-z0-9]+)*\z")]
-    private static partial Regex BucketName();
 
     private sealed record NodeList(ListedNode[] Nodes);
 

@@ -19,7 +19,7 @@ public sealed class WalrusResource([ResourceName] string name, string workingDir
 
     internal bool IsPublishedAsConnectionString { get; set; }
 
-    internal List<string> Buckets { get; } = [];
+    internal List<WalrusBucketResource> Buckets { get; } = [];
 
     internal int Nodes { get; set; } = 10;
 

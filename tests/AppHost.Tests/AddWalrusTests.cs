@@ -16,7 +16,8 @@ public sealed class AddWalrusTests : IDisposable
     [Trait("Category", "Cluster")]
     public async Task Published_it_is_a_container_that_keeps_its_blobs_in_a_volume()
     {
-        JsonNode resources = await PublishAsync(storage => storage.WithNodes(1, shards: 10).WithDataFolder("local").AddBucket("Photos"));
+        JsonNode resources = await PublishAsync(
+            storage => storage.WithNodes(1, shards: 10).WithDataFolder("local").AddBucket("Photos").WithPublicReads());
         JsonNode container = resources["storage"]!;
         Assert.Equal("container.v1", (string?)container["type"]);
         Assert.EndsWith("Dockerfile", (string?)container["build"]!["dockerfile"], StringComparison.Ordinal);
@@ -47,6 +48,24 @@ public sealed class AddWalrusTests : IDisposable
         Assert.Equal("generated", s3.Variables["AWS_SECRET_ACCESS_KEY"]);
         // The bucket exists, and S3 can pay for a blob.
         await s3.SendAsync(HttpMethod.Put, "/photos/large", new byte[70_000]);
+        using HttpClient anonymous = new();
+        Assert.Equal(70_000, (await anonymous.GetByteArrayAsync($"{s3.Variables["AWS_ENDPOINT_URL"]}/photos/large")).Length);
+    }
+
+    [Fact]
+    public async Task The_settings_of_buckets_reach_the_server()
+    {
+        JsonNode resources = await PublishAsync(storage =>
+        {
+            EndpointReference web = storage.ApplicationBuilder.AddContainer("web", "web").WithHttpEndpoint(targetPort: 80).GetEndpoint("http");
+            storage.AddBucket("photos").WithPublicReads().WithCors("https://*.example").WithCors(web);
+            storage.AddBucket("backups");
+            storage.AddBucket("again", "photos").WithVersioning();
+        });
+
+        Assert.Equal(
+            "photos+public+cors=https://*.example+cors={web.bindings.http.url}+versioning,backups",
+            (string?)resources["storage"]!["env"]!["Walrus__S3Buckets"]);
     }
 
     [Fact]
@@ -107,6 +126,10 @@ public sealed class AddWalrusTests : IDisposable
         Assert.All(
             ["ab", "Photos", "a..b", "a-.b", "a;b=c", "abc\n", "10.0.0.1", new string('a', 64)],
             name => Assert.Throws<ArgumentException>("bucketName", () => storage.AddBucket("photos", name)));
+        IResourceBuilder<WalrusBucketResource> bucket = storage.AddBucket("photos");
+        Assert.All(
+            ["", "app.example", "https://app.example/page", "https://a,b", "https://a+public", "https://*.*"],
+            origin => Assert.Throws<ArgumentException>("origin", () => bucket.WithCors(origin)));
     }
 
     private async Task<JsonNode> PublishAsync(Action<IResourceBuilder<WalrusResource>> configure)

@@ -6,7 +6,8 @@ var photos = storage.AddBucket("photos");
 
 builder.AddProject<Projects.Gallery>("gallery")
     .WithReference(photos).WaitFor(photos)
-    .WithReference(storage).WithEnvironment("Gallery__Dashboard", storage.GetEndpoint("dashboard"))
+    .WithEnvironment("Gallery__Gateway", storage.GetEndpoint("http"))
+    .WithEnvironment("Gallery__Dashboard", storage.GetEndpoint("dashboard"))
     .WithEnvironment("Gallery__Examples", "examples")
     .WithHttpEndpoint().WithHttpHealthCheck("/")
     .OnResourceReady((gallery, _, _) => Console.Out.WriteLineAsync($"Open the gallery: {gallery.GetEndpoint("http").Url}"));

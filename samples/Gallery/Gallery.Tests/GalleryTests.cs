@@ -28,7 +28,7 @@ public sealed class GalleryTests : IAsyncLifetime
         WalrusTestBuckets buckets = _network.S3;
         AmazonS3Client s3 = new(
             buckets.AccessKey, buckets.SecretKey, new AmazonS3Config { ServiceURL = buckets.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(buckets) });
-        await s3.PutBucketAsync("photos");
+        await buckets.CreateBucketAsync("photos");
         _album = new Album(s3, "photos", new HttpClient(buckets.CreateHandler()));
 
         WebApplicationBuilder builder = WebApplication.CreateBuilder();

@@ -34,6 +34,39 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
     }
 
     [Fact]
+    public void A_service_gets_the_settings_of_its_buckets()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["ConnectionStrings:photos"] = "Endpoint=http://s3.test:7/;AccessKey=id;SecretKey=a=b+c;Bucket=our.photos";
+        builder.Configuration["ConnectionStrings:notes"] = "endpoint=https://s3.test;accesskey=id;secretkey=secret;bucket=notes";
+        WalrusBucketSettings photos = builder.AddWalrusBucket("photos");
+        builder.AddKeyedWalrusBucket("notes");
+        using IHost host = builder.Build();
+
+        Assert.Equal(("http://s3.test:7", "id", "a=b+c", "our.photos"), (photos.ServiceUrl, photos.AccessKey, photos.SecretKey, photos.Name));
+        Assert.Same(photos, host.Services.GetRequiredService<WalrusBucketSettings>());
+        Assert.Equal("notes", host.Services.GetRequiredKeyedService<WalrusBucketSettings>("notes").Name);
+        Assert.Equal("http://s3.test:7/our.photos/a/b%20%23%3F%2B.jpg", photos.GetObjectUrl("a/b #?+.jpg").AbsoluteUri);
+        Assert.Equal("http://s3.test:7/our.photos/..%2Fnotes%2Fa", photos.GetObjectUrl("../notes/a").AbsoluteUri);
+    }
+
+    [Theory]
+    [InlineData(null, "WithReference")]
+    [InlineData("Endpoint=http://gateway.test", "has no Bucket")]
+    [InlineData("Endpoint=s3.test;AccessKey=id;SecretKey=hidden;Bucket=photos", "invalid Endpoint")]
+    [InlineData("SecretKey=\"hidden", "is malformed")]
+    public void A_bucket_with_an_invalid_connection_string_is_named_without_its_secret(string? connection, string words)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["ConnectionStrings:photos"] = connection;
+
+        string message = Assert.Throws<InvalidOperationException>(() => builder.AddWalrusBucket("photos")).Message;
+
+        Assert.All([words, "ConnectionStrings:photos"], part => Assert.Contains(part, message, StringComparison.Ordinal));
+        Assert.DoesNotContain("hidden", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_timeouts_of_service_defaults_do_not_apply()
     {
         ServiceCollection services = new();

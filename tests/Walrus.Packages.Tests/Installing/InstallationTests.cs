@@ -13,7 +13,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
     // Replaces the last line of the AppHost's example: does what a person would do with the running application.
     private const string AppHostDriver = """
         var api = builder.CreateResourceBuilder<ProjectResource>("api").WithHttpEndpoint();
-        gallery.WithReference(storage).WithHttpEndpoint().WithHttpHealthCheck("/");
+        gallery.WithEnvironment("Gallery__Gateway", storage.GetEndpoint("http")).WithHttpEndpoint().WithHttpHealthCheck("/");
         await using var app = builder.Build();
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
         await app.StartAsync(limit.Token);
@@ -32,6 +32,10 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
             if (await app.ResourceCommands.ExecuteCommandAsync("storage", command) is { Success: false } failed)
                 throw new Exception($"{command}: {failed.Message}");
         }
+        string origin = gallery.GetEndpoint("http").Url;
+        HttpRequestMessage missing = new(HttpMethod.Get, storage.GetEndpoint("s3").Url + "/photos/a") { Headers = { { "Origin", origin } } };
+        if ((await http.SendAsync(missing)).Headers.GetValues("Access-Control-Allow-Origin").Single() != origin)
+            throw new Exception("The bucket has no CORS rule for the gallery.");
         string[] pages = [$"{files}/{id}", $"{gateway}/dev/v1/nodes", $"{gateway}/v1/ledger/info", gallery.GetEndpoint("http").Url + "/photos", storage.GetEndpoint("dashboard").Url];
         File.WriteAllLines("answers.txt", await Task.WhenAll(pages.Select(page => http.GetStringAsync(page))));
         await app.StopAsync();

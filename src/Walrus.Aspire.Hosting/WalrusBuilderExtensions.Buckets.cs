@@ -1,0 +1,107 @@
+using System.Text.RegularExpressions;
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Aspire.Hosting;
+
+// The buckets of a network, and their settings.
+public static partial class WalrusBuilderExtensions
+{
+    /// <summary>Adds a private S3 bucket. It is created whenever it is missing, and <c>WaitFor</c> waits for that.</summary>
+    /// <param name="builder">The network.</param>
+    /// <param name="name">The name of the resource and of its connection string.</param>
+    /// <param name="bucketName">The name in S3; null: that of the resource, in lower case.</param>
+    /// <example><code>
+    /// var photos = builder.AddWalrus("storage").AddBucket("photos");
+    /// builder.AddProject&lt;Projects.Gallery&gt;("gallery").WithReference(photos).WaitFor(photos);
+    /// </code></example>
+    public static IResourceBuilder<WalrusBucketResource> AddBucket(
+        this IResourceBuilder<WalrusResource> builder, [ResourceName] string name, string? bucketName = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        bucketName ??= name.ToLowerInvariant();
+        if (bucketName.Length is < 3 or > 63 || !BucketName().IsMatch(bucketName))
+        {
+            throw new ArgumentException(
+                $"Invalid bucket name '{bucketName}'. Use a host name of 3 to 63 lower-case letters, digits, hyphens and dots.",
+                nameof(bucketName));
+        }
+
+        IResourceBuilder<WalrusBucketResource> bucket =
+            builder.ApplicationBuilder.AddResource(new WalrusBucketResource(name, bucketName, builder.Resource));
+        builder.Resource.Buckets.Add(bucket.Resource);
+        if (builder.Resource.IsPublishedAsConnectionString)
+            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(bucket);
+        builder.ApplicationBuilder.Services.AddHealthChecks().AddCheck($"{name}_bucket", new BucketHealthCheck(bucket.Resource));
+        return bucket.WithHealthCheck($"{name}_bucket").OnInitializeResource(FollowNetworkAsync);
+    }
+
+    /// <summary>Lets anyone read the bucket's objects by their URL. Listing and writing still need a key.</summary>
+    public static IResourceBuilder<WalrusBucketResource> WithPublicReads(this IResourceBuilder<WalrusBucketResource> builder) =>
+        WithSetting(builder, ReferenceExpression.Create($"+public"));
+
+    /// <summary>Keeps overwritten and deleted objects as versions.</summary>
+    public static IResourceBuilder<WalrusBucketResource> WithVersioning(this IResourceBuilder<WalrusBucketResource> builder) =>
+        WithSetting(builder, ReferenceExpression.Create($"+versioning"));
+
+    /// <summary>Lets the pages of an origin call the bucket. Call it once for each origin; all others are then refused.</summary>
+    /// <param name="builder">The bucket.</param>
+    /// <param name="origin">An origin such as <c>https://app.example</c> or <c>https://*.example</c>, or <c>*</c> for all.</param>
+    public static IResourceBuilder<WalrusBucketResource> WithCors(this IResourceBuilder<WalrusBucketResource> builder, string origin)
+    {
+        ArgumentNullException.ThrowIfNull(origin);
+        return Origin().IsMatch(origin) && origin.AsSpan().Count('*') <= 1
+            ? WithSetting(builder, ReferenceExpression.Create($"+cors={origin}"))
+            : throw new ArgumentException($"Invalid origin '{origin}': expected one such as https://app.example.", nameof(origin));
+    }
+
+    /// <summary>Lets the pages of another resource call the bucket.</summary>
+    /// <example><code>photos.WithCors(web.GetEndpoint("http"));</code></example>
+    public static IResourceBuilder<WalrusBucketResource> WithCors(
+        this IResourceBuilder<WalrusBucketResource> builder, EndpointReference endpoint)
+    {
+        ArgumentNullException.ThrowIfNull(endpoint);
+        return WithSetting(builder, ReferenceExpression.Create($"+cors={endpoint.Property(EndpointProperty.Url)}"));
+    }
+
+    private static IResourceBuilder<WalrusBucketResource> WithSetting(
+        IResourceBuilder<WalrusBucketResource> builder, ReferenceExpression setting)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Resource.Settings.Add(setting);
+        return builder;
+    }
+
+    /// <summary>The value of <c>--s3-buckets</c>. Several resources may name the same bucket.</summary>
+    private static ReferenceExpression DeclareBuckets(List<WalrusBucketResource> buckets)
+    {
+        ReferenceExpressionBuilder text = new();
+        foreach (IGrouping<string, WalrusBucketResource> bucket in buckets.GroupBy(static bucket => bucket.BucketName))
+        {
+            text.AppendLiteral(text.IsEmpty ? bucket.Key : $",{bucket.Key}");
+            foreach (ReferenceExpression setting in bucket.SelectMany(static resource => resource.Settings))
+                text.Append($"{setting}");
+        }
+
+        return text.Build();
+    }
+
+    // Aspire passes a container's state on to its children, but not an executable's. Health checks run only in the state Running.
+    private static async Task FollowNetworkAsync(
+        WalrusBucketResource bucket, InitializeResourceEvent initialized, CancellationToken cancellationToken)
+    {
+        await foreach (ResourceEvent changed in initialized.Notifications.WatchAsync(cancellationToken))
+        {
+            if (changed.Resource == bucket.Parent)
+                await initialized.Notifications.PublishUpdateAsync(bucket, snapshot => snapshot with { State = changed.Snapshot.State });
+        }
+    }
+
+    // The labels of a host name, but not an IP address.
+    [GeneratedRegex(@"^(?!([0-9]+\.){3}[0-9]+\z)[a-z0-9]+((-+|\.)[a-z0-9]+)*\z")]
+    private static partial Regex BucketName();
+
+    [GeneratedRegex(@"^(\*|[a-z][a-z0-9-]*://[\w.*:\[\]-]+/?)\z")]
+    private static partial Regex Origin();
+}
