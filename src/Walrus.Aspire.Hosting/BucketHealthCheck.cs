@@ -22,7 +22,7 @@ internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCh
         if (bucket.Parent.Buckets.Any(other => other.BucketName == bucket.BucketName && other.Settings.Count > 0))
         {
             return HealthCheckResult.Unhealthy(
-                $"The bucket '{bucket.BucketName}' is not available. '{bucket.Parent.Name}' creates it, with its settings, when it starts.");
+                $"The bucket '{bucket.BucketName}' is not available. '{bucket.Parent.Name}' creates it with its settings when it starts.");
         }
 
         (HttpStatusCode status, string error) = await SendAsync(HttpMethod.Put);

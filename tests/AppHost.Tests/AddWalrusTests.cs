@@ -57,7 +57,8 @@ public sealed class AddWalrusTests : IDisposable
     {
         JsonNode resources = await PublishAsync(storage =>
         {
-            EndpointReference web = storage.ApplicationBuilder.AddContainer("web", "web").WithHttpEndpoint(targetPort: 80).GetEndpoint("http");
+            EndpointReference web =
+                storage.ApplicationBuilder.AddContainer("web", "web").WithHttpEndpoint(targetPort: 80).GetEndpoint("http");
             storage.AddBucket("photos").WithPublicReads().WithCors("https://*.example").WithCors(web);
             storage.AddBucket("backups");
             storage.AddBucket("again", "photos").WithVersioning();
@@ -129,7 +130,7 @@ public sealed class AddWalrusTests : IDisposable
         IResourceBuilder<WalrusBucketResource> bucket = storage.AddBucket("photos");
         Assert.All(
             ["", "app.example", "https://app.example/page", "https://a,b", "https://a+public", "https://*.*"],
-            origin => Assert.Throws<ArgumentException>("origin", () => bucket.WithCors(origin)));
+            text => Assert.Throws<ArgumentException>("origin", () => bucket.WithCors(text)));
     }
 
     private async Task<JsonNode> PublishAsync(Action<IResourceBuilder<WalrusResource>> configure)

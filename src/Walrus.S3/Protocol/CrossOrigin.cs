@@ -60,7 +60,7 @@ internal sealed class CrossOrigin(CatalogDatabase catalog)
         headers.Vary = "Origin, Access-Control-Request-Headers, Access-Control-Request-Method";
     }
 
-    /// <summary>Only a version 4 link to an object counts: its signature covers the query, so nobody else can add an origin.</summary>
+    /// <summary>Only a version 4 link to an object counts: its signature covers the query, so only its signer names an origin.</summary>
     private static string? FindSignedOrigin(S3Request request) =>
         request.Parameter(S3Extensions.OriginParameter) is { } origin && origin == request.Header("Origin")
         && request.Parameter("X-Amz-Algorithm") == SignatureV4.Algorithm && request.Key.Length > 0

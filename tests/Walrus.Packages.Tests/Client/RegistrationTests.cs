@@ -43,7 +43,8 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
         builder.AddKeyedWalrusBucket("notes");
         using IHost host = builder.Build();
 
-        Assert.Equal(("http://s3.test:7", "id", "a=b+c", "our.photos"), (photos.ServiceUrl, photos.AccessKey, photos.SecretKey, photos.Name));
+        Assert.Equal(
+            ("http://s3.test:7", "id", "a=b+c", "our.photos"), (photos.ServiceUrl, photos.AccessKey, photos.SecretKey, photos.Name));
         Assert.Same(photos, host.Services.GetRequiredService<WalrusBucketSettings>());
         Assert.Equal("notes", host.Services.GetRequiredKeyedService<WalrusBucketSettings>("notes").Name);
         Assert.Equal("http://s3.test:7/our.photos/a/b%20%23%3F%2B.jpg", photos.GetObjectUrl("a/b #?+.jpg").AbsoluteUri);

@@ -33,7 +33,8 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
                 throw new Exception($"{command}: {failed.Message}");
         }
         string origin = gallery.GetEndpoint("http").Url;
-        HttpRequestMessage missing = new(HttpMethod.Get, storage.GetEndpoint("s3").Url + "/photos/a") { Headers = { { "Origin", origin } } };
+        HttpRequestMessage missing = new(HttpMethod.Get, storage.GetEndpoint("s3").Url + "/photos/a");
+        missing.Headers.Add("Origin", origin);
         if ((await http.SendAsync(missing)).Headers.GetValues("Access-Control-Allow-Origin").Single() != origin)
             throw new Exception("The bucket has no CORS rule for the gallery.");
         string[] pages = [$"{files}/{id}", $"{gateway}/dev/v1/nodes", $"{gateway}/v1/ledger/info", gallery.GetEndpoint("http").Url + "/photos", storage.GetEndpoint("dashboard").Url];
