@@ -29,7 +29,7 @@ internal sealed class PinnedTls(ReadOnlyMemory<byte> networkKey, Action<string>?
             AllowTlsResume = false,
             RemoteCertificateValidationCallback = (_, certificate, _, _) => IsPinned((shown = NetworkKey.PublicKeyOf(certificate)).Value),
         };
-        SslStream secured = new(connection);
+        BatchingSslStream secured = new(connection);
         try
         {
             await secured.AuthenticateAsClientAsync(options, cancellationToken).ConfigureAwait(false);

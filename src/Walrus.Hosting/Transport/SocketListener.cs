@@ -20,7 +20,10 @@ internal static class SocketListener
         {
             listener.Protocols = tls is null ? HttpProtocols.Http1 : HttpProtocols.Http1AndHttp2;
             listener.Use(ConnectionRoom.OfProcess.Guard);
-            tls?.Invoke(listener);
+            if (tls is null)
+                return;
+            listener.Use(RecordBatcher.Use);
+            tls(listener);
         });
     }
 }
