@@ -149,6 +149,7 @@ public static class WalrusServer
                     gateway.SpoolFolder, new IPEndPoint(options.Bind, options.GatewayPort), tls?.Internal.Fingerprint)
                 : null);
         });
+        PostgresConnections.AddTo(builder.Services, options);
         if (options.Roles.HasFlag(ServerRoles.Gateway))
             builder.Services.AddSingleton<IGatewayListener>(
                 new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = tls });

@@ -21,7 +21,8 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
     public static Task<HostedServer> StartAsync(ServerPorts ports, string data, params string[] more) =>
         StartAsync(ServerProcessHandle.Arguments(ports, data, more), environment: null);
 
-    public static async Task<HostedServer> StartAsync(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment)
+    public static async Task<HostedServer> StartAsync(
+        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment, Action<IServiceCollection>? replace = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
@@ -34,6 +35,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         ServerOptions options = ServerOptions.From(builder.Configuration);
         ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, CancellationToken.None);
         WalrusServer.Configure(builder, options, process);
+        replace?.Invoke(builder.Services);
         IHost host = builder.Build();
         await host.StartAsync();
         return new HostedServer(options, process, host);

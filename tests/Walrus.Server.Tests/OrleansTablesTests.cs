@@ -37,6 +37,28 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
         Assert.Equal("public", await ReadAsync(database, "SELECT string_agg(schemaname, ',') FROM pg_tables WHERE tablename = 'orleans_schema'"));
     }
 
+    [Fact]
+    public async Task A_single_server_reaches_them_through_its_one_pool()
+    {
+        using DataFolder data = new();
+        string database = await postgres.CreateDatabaseAsync($"single{Guid.NewGuid():N}");
+        Dictionary<string, string> settings = new() { ["ConnectionStrings__walrusdb"] = database };
+        foreach (string section in (string[])["Orleans__GrainStorage__Default", "Orleans__Reminders"])
+        {
+            settings[$"{section}__ProviderType"] = "AdoNet";
+            settings[$"{section}__Invariant"] = "Npgsql";
+            settings[$"{section}__ConnectionName"] = "walrusdb";
+        }
+
+        string[] options = ["--nodes", "4", "--shards", "10", "--roles", "node,gateway", "--journal", "postgres"];
+        await using HostedServer server =
+            await HostedServer.StartAsync(ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, options), settings);
+        Assert.Equal(true, await ReadAsync(database, """
+            SELECT bool_and(application_name LIKE 'walrus max=10 %') FROM pg_stat_activity
+            WHERE datname = current_database() AND backend_type = 'client backend' AND pid <> pg_backend_pid()
+            """));
+    }
+
     private static async Task<object?> ReadAsync(string connection, string sql)
     {
         await using var source = NpgsqlDataSource.Create(connection);

@@ -40,6 +40,9 @@ internal sealed partial class ReadSettler(
         {
             foreach (UnsettledVoucher[] batch in accounts.Unsettled(whileReading).Chunk(options.BatchVouchers))
                 await settlement.RunAsync(batch, cancellationToken);
+            // A voucher that was settled but not saved is in no batch.
+            if (Failure is not null)
+                await accounts.SaveAllAsync();
             Failure = null;
         }
         finally

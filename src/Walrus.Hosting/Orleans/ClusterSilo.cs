@@ -56,7 +56,6 @@ internal static class ClusterSilo
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(CreateJoinGate);
         silo.Services.AddSingleton(CreateJournalProbe);
         BlobGrains.ShareDirectoryCache(silo.Services);
-        PostgresConnections.AddTo(silo.Services, options);
         return silo.Configure<ClusterMembershipOptions>(static membership =>
         {
             membership.ProbeTimeout = ProbeTimeout;

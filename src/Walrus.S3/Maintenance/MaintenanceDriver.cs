@@ -14,11 +14,12 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class MaintenanceDriver(
     IServiceProvider services, S3Options options, ISqlEngine engine, BlobAccount account, IGrainFactory grains, LedgerReplica replica,
-    NetworkClock clock, ILogger<MaintenanceDriver> logger) : BackgroundService
+    NetworkClock clock, ILogger<MaintenanceDriver> logger) : BackgroundService, IHostedLifecycleService
 {
     private const string TaskName = "start";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
 
     // A server on which S3 is never used creates neither the database nor the services below.
     private bool IsInUse => engine.MayExist || account.WasUsed;
@@ -55,6 +56,19 @@ internal sealed partial class MaintenanceDriver(
         return base.StartAsync(cancellationToken);
     }
 
+    /// <summary>
+    /// A lost database shows in /health before the process says that it is ready. The check reports its own failures, and a silent
+    /// database or ledger delays the start only briefly.
+    /// </summary>
+    public async Task StartedAsync(CancellationToken cancellationToken) => await CheckDatabaseAsync(cancellationToken)
+        .WaitAsync(CheckTimeout, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>S3's listener has closed by now, and the nodes of this process are still up.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -75,13 +89,16 @@ internal sealed partial class MaintenanceDriver(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await replica.WaitForPositionAsync(1, stoppingToken);
-
-        // A lost database shows in /health at once, although maintenance leaves the start of the process alone.
-        if (account.WasUsed)
-            await Snapshots.RequireCurrentAsync(stoppingToken).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         using PeriodicTimer timer = new(account.EpochDuration < Period ? account.EpochDuration : Period, clock.Underlying);
         while (await timer.WaitForNextTickAsync(stoppingToken))
             await SettleAsync(stoppingToken).WaitAsync(stoppingToken);
+    }
+
+    private async Task CheckDatabaseAsync(CancellationToken cancellationToken)
+    {
+        await replica.WaitForPositionAsync(1, cancellationToken);
+        if (account.WasUsed)
+            await Snapshots.RequireCurrentAsync(cancellationToken);
     }
 
     /// <summary>The snapshot comes last, so that it has the work of the others.</summary>

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 using Walrus.Testing;
@@ -27,6 +29,39 @@ public sealed class NetworkWatchTests
         await signal.WaitAsync(static view => view.Health.Sentence.StartsWith("1 of 10 nodes away", StringComparison.Ordinal));
         await network.Clock.AdvanceEpochsAsync(1);
         await signal.WaitAsync(static view => view.Clock.Epoch == 2 && view.Moment.History.Find(1) is { Rewards.Bucket: > 0 });
+    }
+
+    [Fact]
+    public async Task A_page_that_cannot_be_updated_says_so_and_shows_in_the_health()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });
+        BreakableProbe probe = new(network.Services(0));
+        ServiceCollection parts = [];
+        parts.AddParts(probe, new DashboardOptions(GatewayPort: null));
+        await using ServiceProvider dashboard = parts.BuildServiceProvider();
+        using Signal signal = new(dashboard.GetRequiredService<NetworkWatch>());
+        await signal.WaitAsync(static view => view.Moment.Trouble is null);
+
+        probe.IsBroken = true;
+        await signal.WaitAsync(static view => view.Moment.Trouble is not null);
+        Assert.Matches("\ndashboard_failing: .* The probe is broken.", await AskAsync());
+        probe.IsBroken = false;
+        await signal.WaitAsync(static view => view.Moment.Trouble is null);
+        Assert.DoesNotContain("dashboard_failing", await AskAsync(), StringComparison.Ordinal);
+
+        Task<string> AskAsync() => network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative));
+    }
+
+    /// <summary>The services of a process, with itself as the probe.</summary>
+    private sealed class BreakableProbe(IServiceProvider process) : INodeProbe, IServiceProvider
+    {
+        public bool IsBroken { get; set; }
+
+        public object? GetService(Type serviceType) => serviceType == typeof(INodeProbe) ? this : process.GetService(serviceType);
+
+        public Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation) => IsBroken
+            ? throw new IOException("The probe is broken.")
+            : ActivatorUtilities.CreateInstance<NodeProbe>(process).AskAsync(cancellation);
     }
 
     /// <summary>A viewer who waits for something to show.</summary>

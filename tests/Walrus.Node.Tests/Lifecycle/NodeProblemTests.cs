@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Committees;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -95,7 +96,32 @@ public sealed class NodeProblemTests : IAsyncLifetime
         for (int epochs = 0; epochs < 12 && _log.IsEmpty; epochs++)
             await _network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Matches("^Node node-3 was not paid for 3 of its shards in epoch .* it sent no answers in time", _log.FirstOrDefault() ?? "");
+
+        // The problem shows between the end of a round and the end of its epoch.
+        for (int steps = 0; steps < 240 && !Has(board, "node_unproven"); steps++)
+            await _network.Clock.AdvanceAsync(TimeSpan.FromSeconds(3), Cancel);
+        Assert.StartsWith("Node node-3 has not proven 3 of its shards", await UntilAsync(board, "node_unproven"), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_node_reports_its_repairs_until_they_are_done()
+    {
+        HealthBoard board = CreateBoard();
+        using NodeProblems problems = await WatchAsync(board, Local(3));
+        await _network.Nodes[3].StopAsync();
+        await UntilAsync(board, "node_stopped");
+        Assert.False(Has(board, "node_repairs"));
+        Services.GetRequiredService<NodeHealers>().For(Local(3)).Add(new BlobId(new byte[32]));
+        Assert.Contains("lacked parts of blobs for an hour (1 now)", await UntilAsync(board, "node_repairs"), StringComparison.Ordinal);
+
+        await _network.Nodes[3].StartAsync();
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
+        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(10));
+        while (Has(board, "node_repairs"))
+            await look.WaitForNextTickAsync(limit.Token);
+    }
+
+    private static bool Has(HealthBoard board, string name) => board.Check().Any(active => active.Problem.Name == name);
 
     private static Task<Walrus.Ledger.Transactions.TransactionEffects> MoveAsync(WalrusTestNode node, string url) =>
         node.SubmitAsync(new ChangeNodeProfile(node.Id, new NodeProfile(node.Name, url, default, NodeMetadata.Empty)));

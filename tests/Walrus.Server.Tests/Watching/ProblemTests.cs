@@ -1,14 +1,20 @@
 using System.Diagnostics.Metrics;
+using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Core.Messages;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Health;
+using Walrus.Hosting.Nodes;
+using Walrus.Hosting.Process;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
+using Walrus.Storage.Events;
+using Walrus.Storage.Journals;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
@@ -98,18 +104,63 @@ public sealed class ProblemTests : IAsyncLifetime
         Assert.DoesNotContain("gateway_funds", await AskAsync(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_journal_that_rots_while_the_ledger_runs_is_found_by_the_scrub()
+    {
+        using DataFolder folder = new();
+        await using LocalLedgerJournal journal = new(folder.Path);
+        await journal.AppendAsync(await journal.AcquireWriterAsync(Cancel), [new byte[5000], new byte[10]], Cancel);
+        string segment = Assert.Single(Directory.GetFiles(folder.Path, "*.journal"));
+        using (var file = File.OpenHandle(segment, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+            RandomAccess.Write(file, [1], fileOffset: 2500);
+
+        HealthBoard board = CreateBoard();
+        using LedgerScrub scrub = new(
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, board, NullLogger<LedgerScrub>.Instance);
+        await scrub.StartAsync(Cancel);
+        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(NamesOn(board) == "journal_damaged"), () => NamesOn(board));
+        Assert.Contains(segment, Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_process_that_cannot_write_its_events_says_so_and_still_follows_the_ledger()
+    {
+        NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow());
+        LedgerFounding founding = new(_network.Genesis, new BlsAggregateVerifier());
+        using LedgerReplica replica = new(_network.Journal, founding, clock, events: DispatchProxy.Create<ILedgerEventLog, FullDisk>());
+        HealthBoard board = CreateBoard();
+        using NetworkProblems problems = ActivatorUtilities.CreateInstance<NetworkProblems>(Services, board, replica);
+        await Task.WhenAll(replica.StartAsync(Cancel), problems.StartAsync(Cancel));
+        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(NamesOn(board) == "ledger_history"), () => NamesOn(board));
+        Assert.Contains(board.Check(), static active => active.Reason.Contains("written: No space left.", StringComparison.Ordinal));
+
+        await _network.Holder.PayAsync(_network.Holder.Address, 1);
+        await replica.WaitForPositionAsync(_network.Ledger.Position, Cancel).WaitAsync(TimeSpan.FromMinutes(1), Cancel);
+        await Task.WhenAll(problems.StopAsync(Cancel), replica.StopAsync(Cancel));
+    }
+
     private static string NamesOn(HealthBoard board) =>
         string.Join(' ', board.Check().Select(static active => active.Problem.Name).Order());
 
     private Task<string> AskAsync() => _network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
 
+    private HealthBoard CreateBoard() =>
+        new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+
     /// <summary>Watches the network as a process with this role and no nodes of its own.</summary>
     private (HealthBoard, NetworkProblems) Observe(string role, NetworkClock? clock = null)
     {
-        HealthBoard board = new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
+        HealthBoard board = CreateBoard();
         ProcessIdentity identity = Services.GetRequiredService<ProcessIdentity>() with { Roles = [role] };
         return (board, ActivatorUtilities.CreateInstance<NetworkProblems>(
             Services, board, identity, new LocalNodes([]), clock ?? Services.GetRequiredService<NetworkClock>()));
+    }
+
+    /// <summary>A store whose every call fails.</summary>
+    public class FullDisk : DispatchProxy
+    {
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            targetMethod?.Name == "get_Next" ? 0UL : throw new IOException("No space left.");
     }
 
     /// <summary>Every grace is over at once.</summary>

@@ -1,0 +1,82 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Founding;
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Payments;
+using Walrus.Server.Tests.Backups;
+using Walrus.Storage.Spooling;
+using Walrus.Testing;
+
+namespace Walrus.Server.Tests.Watching;
+
+/// <summary>A server whose files fail says so in <c>/health</c>, for as long as they do.</summary>
+public sealed class DiskProblemTests
+{
+    private static readonly string[] SmallNetwork = ["--nodes", "4", "--shards", "10", "--roles", "node,gateway", "--dev", "true"];
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_full_spool_is_named()
+    {
+        using DataFolder data = new();
+        long free = 0;
+        SpoolSpace spool = new(Path.Combine(data.Path, "spool"), freeBytes: _ => Volatile.Read(ref free));
+        await using HostedServer server = await StartAsync(data, spool);
+        Assert.Contains($"\nspool_full: The disk of {spool.Folder} is full", await AskAsync(server.Gateway), StringComparison.Ordinal);
+        Volatile.Write(ref free, 1 << 30);
+        Assert.DoesNotContain("spool_full", await AskAsync(server.Gateway), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Vouchers_that_cannot_be_saved_are_reported_until_they_are()
+    {
+        using DataFolder data = new();
+        (string keys, string vouchers) = (Path.Combine(data.Path, "keys"), Path.Combine(data.Path, "vouchers"));
+        // Then only a new epoch makes the gateway settle.
+        await using HostedServer server = await StartAsync(data, new SettlementOptions { Interval = TimeSpan.FromDays(40) });
+        BlobId blob = (await new WalrusTestClient(server.Gateway).StoreAsync(new byte[500], epochs: 20)).BlobId;
+        await DevelopmentControls.SetReadPriceAsync(server.Gateway, new KeyRing(keys, seed: null), price: 1000);
+        CommandRun read = await CommandRun.OfAsync(
+            "read", $"{blob}", "--out", Path.Combine(data.Path, "read.bin"), "--pay-up-to", "0.000001",
+            "--url", $"{server.Gateway.BaseAddress}", "--wallet", Path.Combine(keys, "development.account.key"));
+        Assert.True(read.ExitCode == 0, read.Error);
+
+        // A folder is in the way of the next save.
+        string obstacle = Assert.Single(Directory.GetFiles(vouchers, "*.voucher")) + ".new";
+        Directory.CreateDirectory(obstacle);
+        await WaitAsync(isReported: true);
+        for (int epochs = 0; epochs < 2; epochs++)
+            Assert.Contains("\nreads_unsettled: The gateway cannot settle", await AskLaterAsync(), StringComparison.Ordinal);
+        Directory.Delete(obstacle);
+        await WaitAsync(isReported: false);
+
+        Task WaitAsync(bool isReported) => WatchedNetwork.EventuallyAsync(
+            async () => (await AskLaterAsync()).Contains("reads_unsettled", StringComparison.Ordinal) == isReported,
+            () => $"reads_unsettled did not {(isReported ? "begin" : "end")}.");
+
+        async Task<string> AskLaterAsync()
+        {
+            await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 1);
+            return await AskAsync(server.Gateway);
+        }
+    }
+
+    [Fact]
+    public async Task Lost_names_show_as_soon_as_the_server_has_started()
+    {
+        await using BackupNetwork network = new();
+        await network.StartAsync();
+        await network.CreateBucketsAsync();
+        await network.PutAsync("/private/file", new byte[10]);
+        await network.StopAsync();
+        Directory.Delete(Path.Combine(network.Data, "s3"), recursive: true);
+
+        await network.StartAsync();
+        Assert.Contains("\ns3_database_outdated: ", await AskAsync(network.Gateway), StringComparison.Ordinal);
+    }
+
+    private static Task<HostedServer> StartAsync<T>(DataFolder data, T replacement) where T : class => HostedServer.StartAsync(
+        ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, SmallNetwork), null, services => services.AddSingleton(replacement));
+
+    private static Task<string> AskAsync(HttpClient gateway) => gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
+}
