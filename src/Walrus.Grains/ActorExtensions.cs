@@ -43,6 +43,9 @@ public sealed record ActorParts
     /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
     public LedgerClient? RemoteLedger { get; init; }
 
+    /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
+    internal FollowSettings? Following { get; init; }
+
     /// <summary>Where this process keeps the committee's signatures. The caller closes it.</summary>
     public required ICheckpointStore Checkpoints { get; init; }
 
@@ -94,11 +97,13 @@ public static class ActorExtensions
         services.AddSingleton(new LedgerSequencerOptions());
         if (parts.Snapshots is { } snapshots)
             services.AddSingleton(snapshots);
-        if (parts.RemoteLedger is { } remote)
+        if (parts.Following is { } following)
+            services.AddFollowing(following);
+        else if (parts.RemoteLedger is { } remote)
             services.AddSingleton<ILedgerOrderer>(new RemoteOrderer(remote));
         else
             services.AddSingleton<ILedgerOrderer, ClusterOrderer>();
-        if (parts is { ReplayBeforeSigning: true, RemoteLedger: null, Nodes.Count: > 0 })
+        if (parts is { ReplayBeforeSigning: true, RemoteLedger: null, Following: null, Nodes.Count: > 0 })
         {
             services.AddSingleton<LedgerReplay>();
             services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplay>());
@@ -117,6 +122,8 @@ public static class ActorExtensions
         services.AddChallenges();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReplicaBeforeActors>();
         services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplica>());
+        if (parts.Following is not null)
+            services.AddHostedService(static provider => provider.GetRequiredService<LedgerCopier>());
         services.AddHostedService<LedgerGauges>();
         services.AddSingleton<ClockWatch>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
@@ -127,6 +134,15 @@ public static class ActorExtensions
         services.AddHostedService(static provider => provider.GetRequiredService<CheckpointKeeper>());
         services.AddHostedService(static provider => provider.GetRequiredService<AvailabilityProver>());
         return services;
+    }
+
+    private static void AddFollowing(this IServiceCollection services, FollowSettings settings)
+    {
+        services.AddSingleton(settings);
+        services.AddSingleton<LedgerSources>();
+        services.AddSingleton<BlockDates>();
+        services.AddSingleton<LedgerCopier>();
+        services.AddSingleton<ILedgerOrderer, FollowedOrderer>();
     }
 
     private static void AddHealth(this IServiceCollection services, ActorParts parts)
@@ -197,7 +213,11 @@ public static class ActorExtensions
     private static void AddCheckpoints(this IServiceCollection services, ActorParts parts)
     {
         services.AddSingleton(parts.Checkpoints);
-        if (parts.RemoteLedger is { } remote)
+        if (parts.Following is not null)
+        {
+            services.AddSingleton<ICheckpointSource, FollowedCheckpoints>();
+        }
+        else if (parts.RemoteLedger is { } remote)
         {
             services.AddSingleton<ICheckpointSource>(provider => ActivatorUtilities.CreateInstance<RemoteCheckpoints>(provider, remote));
             services.AddSingleton(provider => new RemoteProofs(remote, provider.GetRequiredService<CheckpointKeeper>()));

@@ -45,6 +45,7 @@ public static class WalrusHostingExtensions
             Founding = parts.Founding,
             Journal = parts.Journal,
             RemoteLedger = parts.RemoteLedger,
+            Following = parts.Following,
             Snapshots = parts.Snapshots,
             Events = parts.Events,
             Checkpoints = parts.Checkpoints,

@@ -84,7 +84,7 @@ public sealed class TwoClustersTests : IDisposable
     private Task<ServerProcessHandle> StartFarAsync() => ServerProcessHandle.StartAsync(
         [
             "--roles", "node", "--node-name", Far, "--public-url", FarUrl.ToString().TrimEnd('/'), "--node-base-port", $"{_farPort - NearNodes}",
-            "--ledger", $"http://127.0.0.1:{_ports.Gateway}", "--genesis", GenesisFile, "--data", _far.Path,
+            "--ledger", $"http://127.0.0.1:{_ports.Gateway}", "--genesis", GenesisFile, "--data", _far.Path, "--dev", "true",
         ],
         environment: null);
 

@@ -135,7 +135,7 @@ public sealed class LedgerClient(HttpClient http)
         }, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<T> GetBcsAsync<T>(string path, CancellationToken cancellationToken) where T : IBcs<T>
+    internal async Task<T> GetBcsAsync<T>(string path, CancellationToken cancellationToken) where T : IBcs<T>
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(path, UriKind.Relative));
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(WalrusJson.BcsMediaType));

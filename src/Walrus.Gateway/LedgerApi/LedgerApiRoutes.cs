@@ -33,6 +33,19 @@ internal static class LedgerApiRoutes
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
         new StatusEndpoints(reads, services.GetRequiredService<NetworkSurvey>(), clock).Map(routes);
         new SimulateEndpoint(reads, replica, clock).Map(routes);
+        new SourceEndpoints(reads, services).Map(routes);
+    }
+
+    /// <summary>The part that storage nodes serve too, so that followers and verifying clients need no gateway. Answers are BCS.</summary>
+    public static void MapNodeLedgerApi(this IEndpointRouteBuilder routes, IServiceProvider services)
+    {
+        LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
+        NetworkClock clock = services.GetRequiredService<NetworkClock>();
+        LedgerReads reads = new(replica, clock) { IsNode = true };
+        AvailabilityProver prover = services.GetRequiredService<AvailabilityProver>();
+        new ProofEndpoints(reads, prover, services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
+        new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
+        new SourceEndpoints(reads, services).Map(routes);
     }
 }
 
@@ -49,6 +62,9 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
     private static readonly TimeSpan HeightTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether a storage node serves the routes.</summary>
+    public bool IsNode { get; init; }
+
     /// <summary>Maps a read. Its handler gets the query once the replica is at the height that it asks for.</summary>
     public void Map(IEndpointRouteBuilder routes, string path, Func<HttpContext, QueryReader, Task> handler) => routes.MapMethods(path, Reading, Guard(async http =>
     {
@@ -61,6 +77,8 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     /// <summary>A handler whose refusals become envelopes.</summary>
     public RequestDelegate Guard(RequestDelegate handler) => async http =>
     {
+        if (IsNode)
+            http.Request.Headers.Accept = WalrusJson.BcsMediaType;
         try
         {
             await handler(http);

@@ -30,6 +30,9 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
 
     private async Task SubmitAsync(HttpContext http)
     {
+        // Followers send to any member, so passing it on could go round in circles.
+        if (reads.IsNode && replica.Copier is not null)
+            throw Refusals.Ledger(ErrorStatus.Unavailable, "LEDGER_ELSEWHERE", "another operator orders the ledger; send it to that one");
         using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
             ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are on their way; try again later");
         byte[] bytes = await TransactionBody.ReadAsync(http);

@@ -16,6 +16,8 @@ public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replic
     private readonly Lock _lock = new();
     private Task? _check;
 
+    private ulong Height => replica.Read(static machine => machine.Head.Height);
+
     /// <summary>
     /// Completes when the journal agrees with the newest checkpoint of earlier runs. Checked once; again only when the check
     /// could not be made.
@@ -38,11 +40,13 @@ public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replic
             return;
         BlockHeader signed = BcsFormat.FromBytes<Checkpoint>(bytes).Header;
         await replica.CatchUpAsync();
-        ulong head = replica.Read(static machine => machine.Head.Height);
+        // A follower's journal is filled again after it was lost, and at the first start of a release that keeps one.
+        for (Task moved = replica.NextMove(); replica.Copier is not null && Height < signed.Height; moved = replica.NextMove())
+            await moved;
+        ulong head = Height;
         if (head < signed.Height)
             throw new LedgerDivergedException(signed.Height, $"the committee signed it, but the journal ends at height {head}; restore the journal");
-        BlockHeader? found = replica.Headers.Find(signed.Height) ?? (await archive.FindAsync(signed.Height))?.Header;
-        if (found != signed)
+        if (await archive.FindHeaderAsync(signed.Height) != signed && !await archive.IsSkippedAsync(signed.Height))
             throw new LedgerDivergedException(signed.Height, "the committee signed another block at this height; restore the journal");
     }
 }

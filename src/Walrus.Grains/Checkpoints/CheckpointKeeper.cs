@@ -86,7 +86,7 @@ public sealed partial class CheckpointKeeper(
         {
             try
             {
-                await guard.RequireAsync();
+                await guard.RequireAsync().WaitAsync(stopping);
                 return;
             }
             catch (IOException unreachable)
@@ -95,7 +95,7 @@ public sealed partial class CheckpointKeeper(
                 Log.NotGathered(logger, unreachable);
                 await Task.Delay(CheckpointGrain.Interval, clock.Underlying, stopping);
             }
-            catch (Exception failure)
+            catch (Exception failure) when (!stopping.IsCancellationRequested)
             {
                 HasFailed = true;
                 Log.Refused(logger, failure);

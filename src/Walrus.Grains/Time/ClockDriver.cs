@@ -65,6 +65,8 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
         await _turn.WaitAsync(cancellation);
         try
         {
+            if (replica.Copier is { } copier)
+                return copier.Dates.Consent();
             TimeSpan ahead = clock.BehindLedger(replica);
             if (ahead <= GuardedClock.Tolerance)
                 return TimeSpan.Zero;

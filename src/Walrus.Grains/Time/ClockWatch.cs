@@ -111,7 +111,7 @@ public sealed partial class ClockWatch(
             : (Fault.None, null);
     }
 
-    private static string Describe(TimeSpan off)
+    internal static string Describe(TimeSpan off)
     {
         TimeSpan by = off.Duration();
         string length = by switch

@@ -12,6 +12,9 @@ public sealed class NetworkClock : TimeProvider
     /// <summary>Key under which the network's clock is registered as a <see cref="TimeProvider"/>.</summary>
     public const string ServiceKey = "walrus-network";
 
+    /// <summary>A date in the year 8307, beyond which no clock is moved.</summary>
+    internal const ulong LatestMs = 200_000_000_000_000;
+
     private readonly GuardedClock _machine;
     private readonly GuardedClock _confirmed;
     private readonly Lock _lock = new();
@@ -41,8 +44,18 @@ public sealed class NetworkClock : TimeProvider
     internal GuardedClock Confirmed => _confirmed;
 
     /// <summary>How far the machine's clock is behind the ledger's last block; negative if it is ahead, as it should be.</summary>
-    internal TimeSpan BehindLedger(LedgerReplica replica) =>
-        DateTimeOffset.FromUnixTimeMilliseconds((long)replica.Read(static machine => machine.Head.Header.TimestampMs)) - ((_frozenAt ?? _machine.GetUtcNow()) + Offset);
+    internal TimeSpan BehindLedger(LedgerReplica replica) => Behind(replica.Read(static machine => machine.Head.Header.TimestampMs));
+
+    /// <summary>How far the machine's clock, with the offset, is behind the date of a block, in whole milliseconds.</summary>
+    internal TimeSpan Behind(ulong timestampMs) => TimeSpan.FromMilliseconds(
+        (long)Math.Min(timestampMs, LatestMs) - ((_frozenAt ?? _machine.GetUtcNow()) + Offset).ToUnixTimeMilliseconds());
+
+    /// <summary>Another operator's block confirms that this much time has passed, which ends the wait after a start.</summary>
+    internal void KeepUpWith(ulong timestampMs)
+    {
+        if (_confirmed.Leap > TimeSpan.Zero && timestampMs > GetUnixMilliseconds())
+            _confirmed.Set(DateTimeOffset.FromUnixTimeMilliseconds((long)timestampMs) - Offset);
+    }
 
     /// <inheritdoc/>
     public override TimeZoneInfo LocalTimeZone => _machine.LocalTimeZone;

@@ -23,6 +23,7 @@ internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, 
     // A gateway's account should pay for storing 100 GiB of encoded bytes for one epoch.
     private const ulong ReserveMiB = 100 << 10;
     private const double NearlySold = 0.9;
+    private static readonly TimeSpan ContactGrace = TimeSpan.FromSeconds(10);
 
     /// <summary>Registers everything that reports problems by watching other parts.</summary>
     public static void Register(IServiceCollection services, ProcessParts parts)
@@ -40,6 +41,12 @@ internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, 
         board.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
         board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.Trouble);
         board.Watch(new Problem("clock_wrong") { IsLogged = false }, () => clock.Trouble);
+        if (services.GetService<LedgerSources>() is { } sources)
+        {
+            board.Watch(new Problem("ledger_ahead"), () => replica.Copier?.Dates.Trouble);
+            board.Watch(new Problem("ledger_contact") { Grace = ContactGrace }, () => replica.Copier is null ? null : sources.PartialFailure);
+        }
+
         if (parts.Gateway is not null)
             WatchGateway();
         return Task.CompletedTask;

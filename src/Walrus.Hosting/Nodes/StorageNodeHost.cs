@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Http;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
+using Walrus.Gateway.LedgerApi;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Health;
@@ -133,6 +134,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         application.MapStorageNodeApi(CreateService());
         application.MapCheckpointApi(services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name));
         application.MapChallengeApi(CreateDesk());
+        application.MapNodeLedgerApi(services);
         application.MapApiPage(NodeDocument.Create);
         return application;
     }

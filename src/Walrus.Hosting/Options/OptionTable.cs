@@ -75,8 +75,10 @@ internal static class OptionTable
         "epoch", Duration(TimeSpan.FromMilliseconds(500)), ShowDuration(ServerOptions.DefaultEpoch), "epoch duration, fixed at genesis");
     public static readonly TypedOption<string?> Genesis = Optional(
         "genesis", FilePath, "made from these options", "genesis file, the same for every process of a network");
-    public static readonly TypedOption<Uri?> Ledger = Optional(
-        "ledger", Url, "none", "URL of a gateway of the cluster that orders the ledger, if that is another one");
+    public static readonly TypedOption<Uri[]?> Ledger = Optional(
+        "ledger", Urls, "none", "gateways or nodes of the operator that orders the ledger, if that is another one");
+    public static readonly TypedOption<bool> ClockCatchUp = Add(
+        "clock-catch-up", Flag, false, "for one start with --ledger: accept a ledger whose time is ahead of this machine's clock");
     public static readonly TypedOption<StorageKind?> Journal = Optional(
         "journal", OneOf(StorageKind.Local, StorageKind.Postgres, StorageKind.Azure, StorageKind.Memory),
         "local; postgres with a cluster secret",

@@ -130,6 +130,17 @@ public sealed record ServerOptions
     /// <summary>A gateway of the cluster that orders the ledger, if that is another one (interfaces 7.5).</summary>
     public required Uri? Ledger { get; init; }
 
+    /// <summary>All URLs of <c>--ledger</c>; <see cref="Ledger"/> is the first.</summary>
+    internal IReadOnlyList<Uri> LedgerUrls => Ledger is null ? [] : [Ledger, .. MoreLedgerUrls];
+
+    internal IReadOnlyList<Uri> MoreLedgerUrls { get; init; } = [];
+
+    /// <summary>Whether <c>--dev true</c> was given. Its default is no consent to another operator's clock.</summary>
+    internal bool FollowsAnyClock { get; init; }
+
+    /// <summary>Whether a follower accepts the ledger's time as it is at this start.</summary>
+    internal bool ClockCatchUp { get; init; }
+
     /// <summary>URL of that node as others reach it; null: bind address and port.</summary>
     public required Uri? PublicUrl { get; init; }
 
@@ -313,6 +324,8 @@ public sealed record ServerOptions
             throw new OptionException("--ledger-folder: only a local journal has a folder; see --journal.");
         if (IsCluster && Ledger is null && (Journal == StorageKind.Memory || (Journal == StorageKind.Local && LedgerFolder is null)))
             throw new OptionException("--journal: the processes of a cluster share the ledger's journal: postgres, azure, or on one machine local with the same --ledger-folder.");
+        if (Ledger is null && ClockCatchUp)
+            throw new OptionException("--clock-catch-up: this is for a process with --ledger. Use POST /admin/v1/clock/catch-up.");
         if (Ledger is not null && GenesisFile is null)
             throw new OptionException("--ledger: a ledger that another cluster orders is verified from its genesis file: --genesis.");
         if (HostsOneNode && Roles.HasFlag(ServerRoles.Node) && GenesisFile is null && IsCluster && ClusterSecret is null)

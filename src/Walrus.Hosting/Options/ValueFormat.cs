@@ -50,6 +50,12 @@ internal static class ValueFormats
         "an http or https URL",
         static text => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null);
 
+    public static ValueFormat<Uri[]?> Urls { get; } = new(
+        "an http or https URL, or several in a comma list",
+        static text => text.Split(',', StringSplitOptions.TrimEntries).Select(Url.TryParse).ToList() is var urls && !urls.Contains(null)
+            ? [.. urls.OfType<Uri>().Distinct()]
+            : null);
+
     public static ValueFormat<IReadOnlyList<string>?> CommaList { get; } = new(
         "a comma list",
         static text => text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),

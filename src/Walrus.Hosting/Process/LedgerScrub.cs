@@ -27,7 +27,7 @@ internal sealed partial class LedgerScrub(
     {
         while (!stoppingToken.IsCancellationRequested)
         {
-            bool isOrdering = replica.IsLed;
+            bool isOrdering = replica.IsLed || replica.Copier is not null;
             if (isOrdering)
                 await ScrubAsync(stoppingToken);
             await Task.Delay(isOrdering ? Pause : PauseWhereNothingIsOrdered, time, stoppingToken);

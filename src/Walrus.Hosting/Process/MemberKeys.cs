@@ -13,6 +13,9 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 internal sealed class MemberKeys(KeyRing keys, Genesis genesis)
 {
+    /// <summary>Whether another operator founded the network.</summary>
+    public bool IsFollower { get; init; }
+
     /// <summary>The account of a node or gateway.</summary>
     public Ed25519Account Account(string name, bool joins) => joins ? keys.Account(name) : keys.ExistingAccount(name, IsFounder);
 
@@ -34,9 +37,10 @@ internal sealed class MemberKeys(KeyRing keys, Genesis genesis)
         }
     }
 
-    /// <summary>The development account. A network that was founded without one gets one that has no money.</summary>
-    public Ed25519Account Development() =>
-        Account(NetworkFounder.DevelopmentAccount, joins: genesis.Accounts.All(static account => account.Balance != GenesisDefaults.DevelopmentBalance));
+    /// <summary>The development account. A follower, or a network that was founded without one, gets one that has no money.</summary>
+    public Ed25519Account Development() => Account(
+        NetworkFounder.DevelopmentAccount,
+        joins: IsFollower || genesis.Accounts.All(static account => account.Balance != GenesisDefaults.DevelopmentBalance));
 
     private bool IsFounder(Address address) => genesis.Accounts.Any(account => account.Address == address);
 }

@@ -34,6 +34,9 @@ public sealed record ProcessParts
     /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
     public LedgerClient? RemoteLedger { get; init; }
 
+    /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
+    internal FollowSettings? Following { get; init; }
+
     /// <summary>Where states of the ledger are kept, so that a start need not execute all history; null to keep none.</summary>
     public ILedgerSnapshots? Snapshots { get; init; }
 

@@ -1,5 +1,4 @@
 using Walrus.Client.Founding;
-using Walrus.Client.Ledger;
 using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -23,22 +22,21 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 public sealed class ServerProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan RemoteTimeout = TimeSpan.FromSeconds(20);
-
     private readonly ServerOptions _options;
     private readonly KeyRing _keys;
     private readonly ILedgerJournal _journal;
     private readonly Genesis? _given;
-    private readonly HttpClient? _remote;
+    private readonly FollowerStart? _follower;
     private readonly ICheckpointStore _checkpoints;
     private readonly SocketTransport _transport = new();
     private ProcessNodes? _nodes;
     private IAsyncDisposable? _inUse;
     private ILedgerEventLog _events = new MemoryEventLog();
 
-    private ServerProcess(ServerOptions options, KeyRing keys, ILedgerJournal journal, Genesis? given, HttpClient? remote)
+    private ServerProcess(ServerOptions options, KeyRing keys, ILedgerJournal journal, Genesis? given)
     {
-        (_options, _keys, _journal, _given, _remote) = (options, keys, journal, given, remote);
+        (_options, _keys, _journal, _given) = (options, keys, journal, given);
+        _follower = options.Ledger is null ? null : new FollowerStart(options);
         _checkpoints = options.DataFolder is { } folder && options.Journal != StorageKind.Memory
             ? new LocalCheckpointStore(Path.Combine(folder, "checkpoints"))
             : new MemoryCheckpointStore();
@@ -74,11 +72,7 @@ public sealed class ServerProcess : IAsyncDisposable
             (keys, given) = (founding.Keys, founding.Genesis);
         }
 
-        HttpClient? remote = options.Ledger is { } url ? new HttpClient { BaseAddress = url, Timeout = RemoteTimeout } : null;
-        ILedgerJournal journal = remote is null
-            ? new StorageFactory(options).CreateJournal()
-            : new RemoteLedgerJournal(new LedgerClient(remote), given!, time);
-        ServerProcess process = new(options, keys, journal, given, remote);
+        ServerProcess process = new(options, keys, new StorageFactory(options).CreateJournal(), given);
         try
         {
             await process.OpenAsync(time, restored, cancellation);
@@ -101,7 +95,7 @@ public sealed class ServerProcess : IAsyncDisposable
         await _journal.DisposeAsync();
         if (_inUse is not null)
             await _inUse.DisposeAsync();
-        _remote?.Dispose();
+        _follower?.Dispose();
         _transport.Dispose();
         if (Parts?.S3 is { IsTemporary: true, Options.Folder: string names } && Directory.Exists(names))
             Directory.Delete(names, recursive: true);
@@ -109,12 +103,12 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private async Task OpenAsync(TimeProvider time, bool ledgerWasRestored, CancellationToken cancellationToken)
     {
-        Genesis genesis = _remote is null
-            ? await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken)
-            : _given!;
+        Genesis genesis = await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken);
+        if (_follower is not null)
+            await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);
         if (LedgerStore.Of(_options) is AzureLedgerStore azure)
             _inUse = await azure.MarkInUseAsync(time);
-        MemberKeys members = new(_keys, genesis);
+        MemberKeys members = new(_keys, genesis) { IsFollower = _follower is not null };
         ProcessGateway gateway = new(_options, members);
         _nodes = new ProcessNodes(_options, genesis, members, ledgerWasRestored);
         IReadOnlyList<PlannedNode> planned = _nodes.Plan();
@@ -129,7 +123,7 @@ public sealed class ServerProcess : IAsyncDisposable
         {
             Founding = await FoundAsync(genesis, cancellationToken),
             Journal = _journal,
-            RemoteLedger = _remote is null ? null : new LedgerClient(_remote),
+            Following = _follower?.Settings,
             Snapshots = LedgerFolder is null ? null : new LocalLedgerSnapshots(Path.Combine(LedgerFolder, "snapshots")),
             Events = _events,
             Checkpoints = _checkpoints,

@@ -20,6 +20,7 @@ public static class NodeDocument
         [
             new ApiSection("blobs", "Storing, confirming and reading what belongs to a blob.", BlobCalls.All),
             new ApiSection("recovery", "What other nodes need to restore their slivers, and to show that a blob was encoded wrongly.", RecoveryCalls.All),
+            new ApiSection("ledger", "Blocks, checkpoints and proofs, for other operators and verifying clients.", LedgerCalls.All),
             new ApiSection("service", "The node itself, and what it says in storage challenges and about the ledger.", [.. ServiceCalls.All, ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body")]),
         ],
         new BodySchemas(ApiJson.Writing, typeof(BlobStatusBody), typeof(HealthInfoBody)).AddTo(ApiDocument.ReadSchemas(typeof(NodeDocument).Assembly)));

@@ -6,8 +6,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Finds blocks in a journal. Beside blocks it holds the genesis and moves of a development network's clock, so a block lies at its height
-/// or behind it by the number of moves before it: a few looks find it.
+/// Finds blocks in a journal. A block lies at its height, or behind it by the number of clock moves before it. In a journal that began with
+/// a snapshot it lies earlier, by the number of blocks that were skipped.
 /// </summary>
 public static class JournalBlocks
 {
@@ -15,22 +15,35 @@ public static class JournalBlocks
     public static async Task<Block?> FindAsync(ILedgerJournal journal, ulong height, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(journal);
-        long low = (long)height;
-        long high = await journal.GetHeadAsync(cancellation) - 1;
-        // Most journals have no moves: the first look is at the first place that it can have.
-        for (long place = low; low <= high; place = low + (high - low) / 2)
+        return (await LocateAsync(journal, height, cancellation))?.Block;
+    }
+
+    /// <summary>The block at a height above 0 and its position; null when the journal does not have it.</summary>
+    internal static async Task<(long Position, Block Block)?> LocateAsync(
+        ILedgerJournal journal, ulong height, CancellationToken cancellationToken)
+    {
+        (long low, long high) = (1, await journal.GetHeadAsync(cancellationToken) - 1);
+        long place = (long)Math.Min(height, (ulong)Math.Max(high, 0));
+        for (bool isFirst = true; low <= place && place <= high; isFirst = false)
         {
-            (long Position, Block Block)? found = await FindFromAsync(journal, place, high, cancellation);
+            (long Position, Block Block)? found = await FindFromAsync(journal, place, high, cancellationToken);
             if (found?.Block.Header.Height == height)
-                return found.Value.Block;
-            if (found?.Block.Header.Height < height)
-                low = found.Value.Position + 1;
+                return found;
+            // Every block between the two takes a position. Most journals have no moves, so the second look is at that bound.
+            bool isBefore = found?.Block.Header.Height < height;
+            if (isBefore)
+                low = found!.Value.Position + (long)Math.Min(height - found.Value.Block.Header.Height, (ulong)high);
             else
-                high = place - 1;
+                high = found is { } later ? Math.Min(place - 1, later.Position - (long)(later.Block.Header.Height - height)) : place - 1;
+            place = !isFirst ? low + (high - low) / 2 : isBefore ? low : high;
         }
 
         return null;
     }
+
+    /// <summary>The height of the first block: 1, unless the journal began with a snapshot.</summary>
+    internal static async Task<ulong> FindFirstHeightAsync(ILedgerJournal journal, CancellationToken cancellationToken) =>
+        (await FindFromAsync(journal, 1, await journal.GetHeadAsync(cancellationToken) - 1, cancellationToken))?.Block.Header.Height ?? 1;
 
     /// <summary>The last block; null when there is none but the genesis.</summary>
     public static async Task<Block?> FindLastAsync(ILedgerJournal journal, CancellationToken cancellation = default)

@@ -1,4 +1,6 @@
+using Walrus.Core.Bcs;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Journals;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;
@@ -6,6 +8,8 @@ namespace Walrus.Grains.Ledger;
 /// <summary>Blocks of any age, from the journal.</summary>
 public sealed class LedgerArchive(ILedgerJournal journal, LedgerReplica replica)
 {
+    private const int RangeBytes = 4 << 20;
+
     /// <summary>The block at a height that the replica has reached, or null if it has not. Block 0 is computed, not stored.</summary>
     public async Task<Block?> FindAsync(ulong height, CancellationToken cancellation = default)
     {
@@ -13,5 +17,33 @@ public sealed class LedgerArchive(ILedgerJournal journal, LedgerReplica replica)
         if (height > head)
             return null;
         return height == 0 ? genesis : await JournalBlocks.FindAsync(journal, height, cancellation);
+    }
+
+    /// <summary>The header at a height that the replica has reached; null if it has not, or the block is not kept.</summary>
+    internal async Task<BlockHeader?> FindHeaderAsync(ulong height, CancellationToken cancellationToken = default) =>
+        replica.Headers.Find(height) ?? (await FindAsync(height, cancellationToken))?.Header;
+
+    /// <summary>Whether a block lies before the snapshot with which this journal began.</summary>
+    internal async Task<bool> IsSkippedAsync(ulong height, CancellationToken cancellationToken = default) =>
+        height > 0 && height < await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
+
+    /// <summary>The blocks from one height above 0 to another, cut off after a few megabytes; null if the first is not kept.</summary>
+    internal async Task<List<Block>?> ReadAsync(ulong from, ulong to, CancellationToken cancellationToken)
+    {
+        if (await JournalBlocks.LocateAsync(journal, from, cancellationToken) is not (long position, Block first))
+            return null;
+        List<Block> blocks = [first];
+        if (from == to)
+            return blocks;
+        long bytes = 0;
+        await foreach (JournalRecord record in journal.ReadAsync(position + 1, cancellationToken))
+        {
+            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended appended)
+                blocks.Add(appended.Block);
+            if (blocks[^1].Header.Height == to || (bytes += record.Bytes.Length) > RangeBytes)
+                break;
+        }
+
+        return blocks;
     }
 }

@@ -19,10 +19,9 @@ namespace Walrus.Grains.Ledger;
 /// (interfaces 7.3). Where the orderer runs in this process, its blocks are made on this copy, and taken up once they are durable
 /// (<see cref="LedgerLead"/>). Queries run under a lock, so they are short and copy what they return.
 /// </summary>
-public sealed class LedgerReplica : BackgroundService
+public sealed partial class LedgerReplica : BackgroundService
 {
     private static readonly TimeSpan PauseWhenUnreachable = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1);
 
     private readonly ILedgerJournal _journal;
     private readonly TimeProvider _time;
@@ -66,6 +65,7 @@ public sealed class LedgerReplica : BackgroundService
         Following = new LedgerCondition("This process's copy of the ledger", troubles);
         Ordering = new LedgerCondition("The ledger's orderer", troubles);
         Answering = new LedgerCondition("The ledger", troubles);
+        Copying = new LedgerCondition("This process's journal", troubles);
         Blocks = meters is null ? null : new BlockMetrics(meters);
         _events = events is null ? null : new EventKeeper(events, logger);
         if (snapshots is not null)
@@ -83,7 +83,7 @@ public sealed class LedgerReplica : BackgroundService
     {
         (_journal, _time) = (journal, clock.Underlying);
         // What fails here fails the first ledger of the process too, which says so.
-        Following = Ordering = Answering = new LedgerCondition("", new TroubleLog(NullLogger<LedgerReplica>.Instance));
+        Following = Ordering = Answering = Copying = new LedgerCondition("", new TroubleLog(NullLogger<LedgerReplica>.Instance));
         // The first ledger of the process says what cannot be used.
         _loader = snapshots is null ? null : new SnapshotLoader(snapshots, journal, founding, checkpoints: null, NullLogger<LedgerReplica>.Instance);
         _follower = new LedgerFollower(founding, clock, Headers, signatures);
@@ -106,10 +106,10 @@ public sealed class LedgerReplica : BackgroundService
     public bool HasFailed => _failure is not null;
 
     /// <summary>Whether this process orders the ledger.</summary>
-    public bool IsLed => _isLed;
+    public bool IsLed => _isLed && Copier is null;
 
     /// <summary>One sentence that says why the ledger is stalled in this process; null if it is not.</summary>
-    public string? Trouble => Ordering.Trouble ?? Following.Trouble ?? Answering.Trouble;
+    public string? Trouble => Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble ?? Answering.Trouble;
 
     /// <summary>Why events or snapshots cannot be written; null if they can.</summary>
     internal string? HistoryFailure => _events?.Failure ?? _keeper?.Failure;
@@ -154,48 +154,6 @@ public sealed class LedgerReplica : BackgroundService
     {
         lock (_waiters)
             return _moved.Task;
-    }
-
-    /// <summary>Applies what is durable now, however long that takes. Request handlers use <see cref="RequireCaughtUpAsync"/>.</summary>
-    /// <exception cref="IOException">The journal cannot be read now.</exception>
-    public async Task CatchUpAsync(CancellationToken cancellation = default) =>
-        await WaitForPositionAsync(await _journal.GetHeadAsync(cancellation), cancellation);
-
-    /// <summary>
-    /// Call this before answering "not found". If it fails, the answer is "not known yet", which callers answer with 503 and
-    /// <c>Retry-After</c> (interfaces 7.3).
-    /// </summary>
-    /// <exception cref="LedgerBehindException">It has not caught up within a second.</exception>
-    public async Task RequireCaughtUpAsync(CancellationToken cancellation = default)
-    {
-        using CancellationTokenSource limit = new(CatchUpLimit, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
-        try
-        {
-            await CatchUpAsync(either.Token);
-        }
-        catch (Exception behind) when (behind is OperationCanceledException or IOException && !cancellation.IsCancellationRequested)
-        {
-            throw new LedgerBehindException(behind);
-        }
-    }
-
-    /// <summary>Completes when the replica has applied what was durable at some moment since the call, however often the journal fails.</summary>
-    public async Task WaitUntilCaughtUpAsync(CancellationToken cancellation)
-    {
-        while (true)
-        {
-            try
-            {
-                await CatchUpAsync(cancellation);
-                return;
-            }
-            catch (IOException)
-            {
-                // The loop that follows the journal says so.
-                await Task.Delay(PauseWhenUnreachable, _time, cancellation);
-            }
-        }
     }
 
     private void Announce()
@@ -257,7 +215,7 @@ public sealed class LedgerReplica : BackgroundService
     /// <summary>The orderer gives no answer, or makes no blocks. A trouble that this process knows of explains it.</summary>
     internal void NoteSilence(Exception cause)
     {
-        if ((Ordering.Trouble ?? Following.Trouble) is null)
+        if ((Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble ?? Copier?.Dates.Trouble) is null)
             Answering.Fail(cause);
     }
 

@@ -6,7 +6,8 @@ namespace Walrus.Grains.Ledger;
 /// Has a process execute the ledger before it takes actors in. Others see a silo as one of them as soon as it is active, and place actors on
 /// it, which would wait, and callers with them, for a replica that is still executing what it missed.
 /// </summary>
-internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger<ReplicaBeforeActors> logger) : ILifecycleParticipant<ISiloLifecycle>
+internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger<ReplicaBeforeActors> logger, LedgerCopier? copier = null)
+    : ILifecycleParticipant<ISiloLifecycle>
 {
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(ReplicaBeforeActors), ServiceLifecycleStage.ApplicationServices, CatchUpAsync);
@@ -15,6 +16,8 @@ internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger
     {
         // It follows for as long as the process lives, not only while the silo starts.
         await replica.StartAsync(CancellationToken.None);
+        if (copier is not null)
+            await copier.StartAsync(CancellationToken.None);
         try
         {
             await replica.CatchUpAsync(cancellationToken);

@@ -1,0 +1,67 @@
+using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Proofs;
+
+namespace Walrus.Grains.Checkpoints;
+
+/// <summary>
+/// The signatures of a follower. It asks a contact first, which spares the nodes one signature for every operator. If that gives nothing
+/// valid, it gathers them from the nodes itself.
+/// </summary>
+internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica replica, LedgerFounding founding, IGrainFactory grains)
+    : ICheckpointSource
+{
+    private const int MembersPerAttempt = 2;
+
+    private readonly ClusterCheckpoints _own = new(grains);
+
+    public Task<Checkpoint?> CertifyAsync(ulong height) => _own.CertifyAsync(height);
+
+    public async Task<Checkpoint?> LatestAsync()
+    {
+        (ulong height, CommitteeRoster? signers) =
+            replica.Read(static machine => (machine.Head.Height, CheckpointGatherer.RosterOf(machine, machine.Head.Header)));
+        Checkpoint? relayed = await AskAsync(sources.Working.Take(1), async ledger =>
+        {
+            Checkpoint checkpoint = await ledger.GetCheckpointAsync();
+            bool isExecuted = replica.Copier is { } copier && await copier.ReachAsync(checkpoint.Header.Height, CancellationToken.None);
+            if (!isExecuted || signers is null || checkpoint.Header.Height < height)
+                return null;
+            checkpoint.Verify(signers, founding.Certificates);
+            return checkpoint;
+        });
+        return relayed ?? await _own.LatestAsync();
+    }
+
+    public async Task<CommitteeHandover?> FindHandoverAsync(Epoch epoch)
+    {
+        if (replica.Headers.FindOpenTurn(epoch) is not { } turn)
+            return null;
+        return await AskAsync(sources.Working.Concat(sources.Members(MembersPerAttempt)), async ledger =>
+        {
+            CommitteeHandover handover = await ledger.GetHandoverAsync(epoch);
+            handover.Verify(turn.Outgoing, founding.Certificates);
+            return handover.Checkpoint.Header == turn.Header ? handover : null;
+        });
+    }
+
+    private static async Task<T?> AskAsync<T>(IEnumerable<LedgerSource> candidates, Func<LedgerClient, Task<T?>> ask) where T : class
+    {
+        foreach (LedgerSource source in candidates)
+        {
+            try
+            {
+                if (await ask(source.Ledger) is { } found)
+                    return found;
+            }
+            catch (Exception useless) when (useless is LedgerApiException or InvalidProofException)
+            {
+                // The next source, or the nodes themselves, have the same signatures.
+            }
+        }
+
+        return null;
+    }
+}

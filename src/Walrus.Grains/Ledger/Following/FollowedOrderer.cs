@@ -1,0 +1,66 @@
+using Walrus.Client.Http;
+using Walrus.Client.Ledger;
+using Walrus.Core.Bcs;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>Sends transactions to another operator's orderer: through a contact or, if none works, through a member.</summary>
+internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier, LedgerReplica replica) : ILedgerOrderer
+{
+    private const int MembersPerAttempt = 4;
+
+    public Task StartAsync(CancellationToken cancellation) => Task.CompletedTask;
+
+    public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
+    {
+        SignedTransaction transaction = SignedTransaction.FromBytes(submission.SignedTransaction);
+        if (FindOwn(transaction) is { } known)
+            return known;
+        // It would be applied on a ledger that this process does not follow.
+        if (!sources.Working.Any() && sources.Contacts.Any(static contact => contact.Failure is LedgerForkedException))
+            throw new IOException(replica.Trouble);
+
+        Exception? last = null;
+        IEnumerable<(LedgerSource, bool)> contacts = sources.Working.Select(static source => (source, true));
+        IEnumerable<(LedgerSource, bool)> members = sources.Members(MembersPerAttempt).Select(static source => (source, false));
+        foreach ((LedgerSource source, bool isContact) in contacts.Concat(members))
+        {
+            try
+            {
+                return await SendAsync(source, isContact, transaction);
+            }
+            // A refused transaction is signed again. A member that lied about that could have it paid twice.
+            catch (LedgerApiException refused)
+                when (isContact && refused is { Status: ErrorStatus.FailedPrecondition or ErrorStatus.InvalidArgument, Reason: { } reason })
+            {
+                return new SubmissionReply(reason, null, 0);
+            }
+            catch (LedgerApiException failure)
+            {
+                last = failure;
+            }
+        }
+
+        throw new IOException($"No gateway or node takes transactions. {last?.Message}", last);
+    }
+
+    public Task<long> AdvanceClockAsync(TimeSpan by) =>
+        throw new NotSupportedException("The clock of this network is that of the cluster that orders its ledger.");
+
+    private async Task<SubmissionReply> SendAsync(LedgerSource source, bool isContact, SignedTransaction transaction)
+    {
+        TransactionEffects effects = await source.Ledger.SubmitAsync(transaction);
+        bool arrived = await copier.ReachAsync(effects.Height, CancellationToken.None);
+        // The replica forgets a transaction at once if its block also began the epoch in which it expires.
+        return FindOwn(transaction) ?? (arrived && isContact
+            ? new SubmissionReply(null, BcsFormat.ToBytes(effects), replica.Position)
+            : throw new IOException($"Block {effects.Height} has not reached this process. {replica.Trouble}"));
+    }
+
+    private SubmissionReply? FindOwn(SignedTransaction transaction) =>
+        replica.Read(machine => machine.FindEffectsBytes(transaction.Digest).ToArray()) is { Length: > 0 } effects
+            ? new SubmissionReply(null, effects, replica.Position)
+            : null;
+}

@@ -1,0 +1,205 @@
+using Microsoft.Extensions.Hosting;
+using Walrus.Client.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Errors;
+using Walrus.Storage;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// Copies a ledger that another operator orders into this process's journal. It takes the place of the orderer: it is the journal's writer
+/// and leads the replica. It waits for blocks at every contact, and turns to the committee's members when none of them delivers.
+/// </summary>
+internal sealed class LedgerCopier : BackgroundService
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan BlockWait = TimeSpan.FromSeconds(5);
+
+    // Longer than an idle orderer pauses between two blocks.
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(45);
+
+    private readonly ILedgerJournal _journal;
+    private readonly LedgerFounding _founding;
+    private readonly LedgerReplica _replica;
+    private readonly LedgerArchive _archive;
+    private readonly LedgerSources _sources;
+    private readonly TimeProvider _time;
+    private readonly Lock _lock = new();
+    private Task? _started;
+
+    public LedgerCopier(
+        ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, LedgerArchive archive, LedgerSources sources,
+        BlockDates dates, NetworkClock clock)
+    {
+        (_journal, _founding, _replica, _archive, _sources) = (journal, founding, replica, archive, sources);
+        (Dates, _time) = (dates, clock.Underlying);
+        replica.Copier = this;
+    }
+
+    /// <summary>Holds back blocks that are dated ahead.</summary>
+    public BlockDates Dates { get; }
+
+    /// <summary>Copying ends for good at the first state for which this holds. The journal and the replica are then free.</summary>
+    public Func<LedgerMachine, bool> Until { get; init; } = static _ => false;
+
+    private ulong Height => _replica.Read(static machine => machine.Head.Height);
+
+    /// <summary>Starts once, however often it is called.</summary>
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+            return _started ??= base.StartAsync(CancellationToken.None);
+    }
+
+    /// <summary>Waits for the blocks that a contact has now. Returns false if no contact answers, or its blocks cannot be taken.</summary>
+    public async Task<bool> CatchUpAsync(CancellationToken cancellationToken)
+    {
+        await _replica.WaitForPositionAsync(1, cancellationToken);
+        foreach (LedgerSource contact in _sources.Working)
+        {
+            try
+            {
+                return await ReachAsync((await contact.GetHeadAsync(cancellationToken)).Height, cancellationToken);
+            }
+            catch (LedgerApiException)
+            {
+                // The loop that follows this contact reports it.
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Waits for a height for as long as blocks keep coming.</summary>
+    public async Task<bool> ReachAsync(ulong height, CancellationToken cancellationToken)
+    {
+        for (Task moved = _replica.NextMove(); Height < height; moved = _replica.NextMove())
+        {
+            if (Dates.Trouble is not null || _replica.Copying.Trouble is not null || _replica.Copier is null)
+                return false;
+            await moved.WaitAsync(BlockWait, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!moved.IsCompleted)
+                return false;
+        }
+
+        return true;
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await _replica.WaitForPositionAsync(1, stoppingToken);
+        while (!_replica.Read(Until))
+        {
+            try
+            {
+                await CopyAsync(stoppingToken);
+                continue;
+            }
+            catch (JournalLockedException)
+            {
+                // Another process of this operator writes the shared journal, and the replica follows it.
+            }
+            catch (Exception failure) when (failure is IOException or StorageException && !_replica.HasFailed)
+            {
+                _replica.Copying.Fail(failure);
+            }
+
+            await Task.Delay(Pause, _time, stoppingToken);
+        }
+
+        _replica.Copying.Leave();
+        _replica.Copier = null;
+    }
+
+    /// <summary>Copies until the journal fails, the process stops, or <see cref="Until"/> holds.</summary>
+    private async Task CopyAsync(CancellationToken stopping)
+    {
+        using LedgerLead lead = await _replica.LeadAsync(_founding, stopping);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, lead.Ending);
+        using BlockWriter writer = new(_journal, lead, Dates, Until);
+        Task[] loops =
+        [
+            .. _sources.Contacts.Select(contact => FollowContactAsync(contact, writer, ending.Token)),
+            FollowMembersAsync(writer, ending.Token),
+        ];
+        Task first = await Task.WhenAny(loops);
+        await ending.CancelAsync();
+        await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _journal.ReleaseWriterAsync();
+        await first;
+    }
+
+    private async Task FollowContactAsync(LedgerSources.Contact contact, BlockWriter writer, CancellationToken ending)
+    {
+        while (!_replica.Read(Until))
+        {
+            long asked = _time.GetTimestamp();
+            ulong before = Height;
+            try
+            {
+                // A contact that failed answers at once, so that its return shows at once.
+                TimeSpan wait = contact.Failure is null ? BlockWait : TimeSpan.Zero;
+                LedgerSource source = _sources.Reach(contact);
+                BlockRange range = await source.GetBlocksAsync(before + 1, BlockRange.MaxBlocks, wait, ending);
+                await RequireSameHistoryAsync(source.Url, range, before, ending);
+                Dates.Observe(range.Head);
+                await writer.WriteAsync(range.Blocks, ending);
+                Report(contact, failure: null);
+            }
+            catch (LedgerForkedException forked)
+            {
+                Report(contact, forked);
+            }
+            catch (Exception failure) when (failure is LedgerApiException or LedgerDivergedException or InvalidDataException)
+            {
+                Report(contact, new IOException($"The ledger at {contact.Source.Url} cannot be followed. {failure.Message}", failure));
+            }
+
+            if (Height == before && _time.GetElapsedTime(asked) < Pause)
+                await Task.Delay(Pause, _time, ending);
+        }
+    }
+
+    private async Task RequireSameHistoryAsync(Uri source, BlockRange range, ulong ours, CancellationToken cancellationToken)
+    {
+        ulong height = range.Blocks.IsEmpty ? Math.Min(range.Head.Height, ours) : ours;
+        BlockHeader? own = await _archive.FindHeaderAsync(height, cancellationToken);
+        if (own is not null && (range.Blocks is [Block next, ..] ? next.Header.Previous : range.Head.ComputeHash()) != own.ComputeHash())
+            throw new LedgerForkedException(source, height);
+        // A source that is only behind catches up while it waits.
+        if (range.Blocks.IsEmpty && height < ours)
+            throw new InvalidDataException($"It ends at block {height}, but this process has followed the ledger to block {ours}.");
+    }
+
+    private void Report(LedgerSources.Contact contact, Exception? failure)
+    {
+        lock (_lock)
+        {
+            contact.Failure = failure;
+            Exception?[] failures = [.. _sources.Contacts.Select(static each => each.Failure)];
+            if (failures.Contains(null))
+                _replica.Copying.Clear();
+            else
+                _replica.Copying.Fail(failures.OfType<LedgerForkedException>().FirstOrDefault() ?? failures[0]!);
+        }
+    }
+
+    private async Task FollowMembersAsync(BlockWriter writer, CancellationToken ending)
+    {
+        SignedBlocks signed = new(_replica, _founding, writer);
+        while (!_replica.Read(Until))
+        {
+            await Task.Delay(Pause, _time, ending);
+            if (_sources.Working.Any() && _time.GetElapsedTime(writer.LastWrite) < Silence)
+                continue;
+            // One member serves for as long as it has news.
+            LedgerSource member = _sources.Members(1).Single();
+            while (await signed.TryCopyAsync(member, BlockWait, ending))
+                ending.ThrowIfCancellationRequested();
+        }
+    }
+}

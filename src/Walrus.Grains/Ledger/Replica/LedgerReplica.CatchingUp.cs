@@ -1,0 +1,64 @@
+namespace Walrus.Grains.Ledger;
+
+/// <content>Catching up with the journal and, if another operator orders the ledger, with that operator.</content>
+public sealed partial class LedgerReplica
+{
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1);
+
+    /// <summary>Copies another operator's blocks into the journal; null if this operator writes its own.</summary>
+    internal LedgerCopier? Copier { get; set; }
+
+    /// <summary>How copying goes.</summary>
+    internal LedgerCondition Copying { get; }
+
+    /// <summary>
+    /// Applies what is durable now, however long that takes. A follower also takes what its contacts have, if it can reach them.
+    /// Request handlers use <see cref="RequireCaughtUpAsync"/>.
+    /// </summary>
+    /// <exception cref="IOException">The journal cannot be read now.</exception>
+    public Task CatchUpAsync(CancellationToken cancellation = default) => TryCatchUpAsync(cancellation);
+
+    /// <summary>
+    /// Call this before answering "not found". If it fails, the answer is "not known yet", which callers answer with 503 and
+    /// <c>Retry-After</c> (interfaces 7.3).
+    /// </summary>
+    /// <exception cref="LedgerBehindException">It has not caught up within a second.</exception>
+    public async Task RequireCaughtUpAsync(CancellationToken cancellation = default)
+    {
+        using CancellationTokenSource limit = new(CatchUpLimit, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        try
+        {
+            if (!await TryCatchUpAsync(either.Token))
+                throw new IOException(Trouble);
+        }
+        catch (Exception behind) when (behind is OperationCanceledException or IOException && !cancellation.IsCancellationRequested)
+        {
+            throw new LedgerBehindException(behind);
+        }
+    }
+
+    /// <summary>Completes when the replica has applied what was durable at some moment since the call, however often the journal fails.</summary>
+    public async Task WaitUntilCaughtUpAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                await CatchUpAsync(cancellation);
+                return;
+            }
+            catch (IOException)
+            {
+                // The loop that follows the journal says so.
+                await Task.Delay(PauseWhenUnreachable, _time, cancellation);
+            }
+        }
+    }
+
+    private async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
+    {
+        await WaitForPositionAsync(await _journal.GetHeadAsync(cancellationToken), cancellationToken);
+        return Copier is not { } copier || await copier.CatchUpAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,42 @@
+using Walrus.Client.Ledger;
+using Walrus.Core.Messages;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Options;
+using Walrus.Ledger.Networks;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>Prepares the journal of a process that follows another operator's ledger, and holds its connections to the contacts.</summary>
+internal sealed class FollowerStart : IDisposable
+{
+    private readonly SocketsHttpHandler _sockets = new() { ConnectTimeout = TimeSpan.FromSeconds(5) };
+
+    public FollowerStart(ServerOptions options) => Settings = new([.. options.LedgerUrls.Select(Connect)])
+    {
+        FollowsAnyClock = options.FollowsAnyClock,
+        CatchesUp = options.ClockCatchUp,
+    };
+
+    public FollowSettings Settings { get; }
+
+    /// <summary>Writes the genesis into an empty journal.</summary>
+    public static async Task FoundAsync(ILedgerJournal journal, Genesis genesis, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await journal.GetHeadAsync(cancellationToken) == 0)
+                await new LedgerFounding(genesis, new BlsAggregateVerifier()).FoundAsync(journal, cancellationToken);
+            await journal.ReleaseWriterAsync();
+        }
+        catch (JournalLockedException)
+        {
+            // Another process of this operator shares the journal, and writes the same.
+        }
+    }
+
+    public void Dispose() => _sockets.Dispose();
+
+    private LedgerSource Connect(Uri url) =>
+        new(new HttpClient(_sockets, disposeHandler: false) { BaseAddress = url, Timeout = LedgerSource.Timeout });
+}

@@ -1,0 +1,40 @@
+using System.Collections.Immutable;
+using Walrus.OpenApi;
+using static Walrus.Node.Documents.Calls;
+
+namespace Walrus.Node.Documents;
+
+/// <summary>The part of a gateway's ledger API that a node serves too.</summary>
+internal static class LedgerCalls
+{
+    private static readonly Parameter MinHeight = Number("minHeight", "The lowest height for the answer; waits for it a few seconds.");
+    private static readonly Answer Malformed = Refused(400, "The path or the query does not parse.");
+    private static readonly Answer Busy = Refused(429, "Too many such requests are running.");
+
+    public static ImmutableArray<Operation> All { get; } =
+    [
+        .. Ledger("blocks", "getBlocks", "Get a range of blocks",
+            [
+                Number("from", "Height of the first block."),
+                Number("limit", "The most blocks to send, up to 1,000."),
+                Number("wait", "Seconds to wait for the first block, up to 15."),
+            ],
+            Bytes("The header of the last block, and a vector of blocks."), Refused(404, "The node joined from a later snapshot."), Busy),
+        .. Ledger("members", "getMembers", "Get the committee and the addresses of its nodes",
+            [], new Answer(200, "The same as a gateway's /v1/ledger/info.", Content.Json(new Schema("""{"type":"object"}""")))),
+        .. Ledger("genesis", "getGenesis", "Get the genesis", [], Bytes("The genesis.")),
+        .. Ledger("checkpoint", "getCheckpoint", "Get the newest block that the committee signed",
+            [], Bytes("Header and certificate."), Refused(404, "No block has been signed yet.")),
+        .. Ledger("handovers/{epoch}", "getHandover", "Get the hand-over of an epoch's committee",
+            [Parameter.InPath("epoch", "The epoch.", 5, Schema.Number)], Bytes("The hand-over."), Refused(404, "It is not signed yet.")),
+        .. Ledger("proofs/blobs/{blobId}", "proveBlob", "Get a proof that a blob is available",
+            [Blob with { Name = "blobId" }, Number("fromEpoch", "The epoch whose committee the verifier knows.")], Bytes("The proof.")),
+        Send("POST", "/v1/ledger/transactions", "submitTransaction", "Submit a signed transaction, if this node's operator orders",
+            [], Bytes("The effects."), Refused(400, "The ledger refuses it."), Refused(403, "It is too large."), Busy),
+    ];
+
+    private static Parameter Number(string name, string description) => Parameter.Query(name, description, Schema.Number);
+
+    private static Operation[] Ledger(string path, string id, string summary, Parameter[] parameters, params Answer[] own) =>
+        Read($"/v1/ledger/{path}", id, summary, [.. parameters, MinHeight], [Malformed, .. own]);
+}

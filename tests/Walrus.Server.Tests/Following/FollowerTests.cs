@@ -1,0 +1,60 @@
+using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blocks;
+using Walrus.Testing;
+using static Walrus.Server.Tests.Following.TwoOperators;
+
+namespace Walrus.Server.Tests.Following;
+
+/// <summary>A process with <c>--ledger</c> keeps its own journal, and trusts neither the time nor the history that it is given.</summary>
+public sealed class FollowerTests
+{
+    [Fact]
+    public async Task A_follower_takes_signed_blocks_from_members_and_starts_from_its_own_disk()
+    {
+        await using TwoOperators operators = await TwoOperators.StartAsync();
+        BlobId blob = await operators.StoreAsync([1, 2, 3]);
+        await operators.AdvanceAsync(epochs: 1);
+        string nobody = $"http://127.0.0.1:{ServerPorts.FindRow(1)}";
+
+        HostedServer follower = await operators.StartFollowerAsync(nobody, "--dev", "true");
+        ulong height = await operators.ReachedAsync(follower);
+        Assert.Equal([1, 2, 3], await new WalrusTestClient(follower.Gateway).ReadAsync(blob));
+        Block last = await new LedgerClient(operators.Founder.Gateway).GetBlockAsync(height);
+        await operators.Founder.StopAsync();
+        await follower.StopAsync();
+
+        follower = await operators.StartFollowerAsync(operators.GatewayUrl);
+        Assert.Equal(last.Header, (await new LedgerClient(follower.Gateway).GetBlockAsync(height)).Header);
+        await UntilAsync(async () => (await HealthAsync(follower)).Contains("ledger_stalled", StringComparison.Ordinal));
+        await follower.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_follower_waits_for_blocks_that_are_dated_ahead_until_its_operator_consents()
+    {
+        await using TwoOperators operators = await TwoOperators.StartAsync();
+        string contacts = $"http://127.0.0.1:{ServerPorts.FindRow(1)},{operators.NodeUrl(0)}";
+        HostedServer follower = await operators.StartFollowerAsync(contacts);
+        await operators.StoreAsync([1]);
+        await operators.ReachedAsync(follower);
+
+        await operators.AdvanceAsync(epochs: 1);
+        await UntilAsync(async () => (await HealthAsync(follower)).Contains("ledger_ahead", StringComparison.Ordinal));
+        Assert.Equal(new Epoch(1), (await new LedgerClient(follower.Gateway).GetInfoAsync()).Epoch);
+        await follower.StopAsync();
+
+        follower = await operators.StartFollowerAsync(contacts, "--clock-catch-up", "true");
+        await operators.ReachedAsync(follower);
+        await follower.StopAsync();
+
+        // The consent lasts, but does not cover another leap.
+        follower = await operators.StartFollowerAsync(contacts);
+        await operators.StoreAsync([2]);
+        await operators.ReachedAsync(follower);
+        await operators.AdvanceAsync(epochs: 1);
+        await UntilAsync(async () => (await HealthAsync(follower)).Contains("ledger_ahead", StringComparison.Ordinal));
+        Assert.Equal(new Epoch(2), (await new LedgerClient(follower.Gateway).GetInfoAsync()).Epoch);
+        await follower.StopAsync();
+    }
+}
