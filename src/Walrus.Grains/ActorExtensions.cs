@@ -18,6 +18,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
+using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
@@ -42,6 +43,12 @@ public sealed record ActorParts
 
     /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
     public LedgerClient? RemoteLedger { get; init; }
+
+    /// <summary>Keeps the highest header that a node of this process has signed.</summary>
+    internal ILedgerBookmark SignedNote { get; init; } = new MemoryLedgerBookmark();
+
+    /// <summary>Keeps the time of this process's last confirmation in each epoch.</summary>
+    internal ILedgerBookmark ConfirmedNote { get; init; } = new MemoryLedgerBookmark();
 
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get; init; }
@@ -227,7 +234,15 @@ public static class ActorExtensions
             services.AddSingleton<ICheckpointSource, ClusterCheckpoints>();
         }
 
-        services.AddSingleton<CheckpointGuard>();
+        services.AddSingleton(provider => new CheckpointGuard(
+            parts.Checkpoints, provider.GetRequiredService<LedgerReplica>(), provider.GetRequiredService<LedgerArchive>())
+        {
+            Signed = parts.SignedNote,
+        });
+        services.AddSingleton(_ => new LedgerRetention(parts.ConfirmedNote, parts.Founding.Genesis, parts.Clock.Underlying)
+        {
+            FollowsAnyClock = parts.Following?.FollowsAnyClock == true,
+        });
         services.AddSingleton<CheckpointSigner>();
         services.AddSingleton<CheckpointGatherer>();
         services.AddSingleton<CheckpointKeeper>();

@@ -46,6 +46,8 @@ public static class WalrusHostingExtensions
             Journal = parts.Journal,
             RemoteLedger = parts.RemoteLedger,
             Following = parts.Following,
+            SignedNote = parts.SignedNote,
+            ConfirmedNote = parts.ConfirmedNote,
             Snapshots = parts.Snapshots,
             Events = parts.Events,
             Checkpoints = parts.Checkpoints,

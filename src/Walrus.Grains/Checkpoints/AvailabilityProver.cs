@@ -80,7 +80,8 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
         {
             (BlockHeader header, List<AvailabilityEvidence> evidence) = replica.Read(machine =>
                 (machine.Head.Header, batch.ConvertAll(request => machine.ProveAvailability(request.Blob))));
-            Checkpoint checkpoint = await keeper.CertifyAsync(header) ?? throw new ProofUnavailableException("too few storage nodes signed in time");
+            Checkpoint checkpoint = await keeper.CertifyAsync(header) ?? FindEquivalent(header)
+                ?? throw new ProofUnavailableException("too few storage nodes signed in time");
             for (int i = 0; i < batch.Count; i++)
                 batch[i].Done.TrySetResult((checkpoint, evidence[i]));
         }
@@ -90,6 +91,14 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
                 request.Done.TrySetException(failure as ProofUnavailableException ?? new ProofUnavailableException(failure.Message));
         }
     }
+
+    /// <summary>
+    /// The orderer may have vanished before its last blocks were signed. If those changed no blob, the last checkpoint proves the same.
+    /// </summary>
+    private Checkpoint? FindEquivalent(BlockHeader head) =>
+        replica.Retention is not null && (keeper.Newest ?? keeper.Earlier) is { } last && last.Header.AvailabilityRoot == head.AvailabilityRoot
+            ? last
+            : null;
 
     private async Task<ImmutableArray<CommitteeHandover>> HandoversAsync(Epoch from, Epoch to, CancellationToken cancellationToken)
     {

@@ -27,6 +27,9 @@ public sealed partial class CheckpointKeeper(
     /// <summary>The newest checkpoint of this run; null before the first.</summary>
     public Checkpoint? Newest => _newest;
 
+    /// <summary>The newest checkpoint of earlier runs.</summary>
+    internal Checkpoint? Earlier { get; private set; }
+
     /// <summary>Whether the journal is not the one that the committee signed, or is damaged where it is held against it.</summary>
     public bool HasFailed { get; private set; }
 
@@ -87,6 +90,8 @@ public sealed partial class CheckpointKeeper(
             try
             {
                 await guard.RequireAsync().WaitAsync(stopping);
+                if (await store.FindNewestAsync(stopping) is { } kept)
+                    Earlier = BcsFormat.FromBytes<Checkpoint>(kept);
                 return;
             }
             catch (IOException unreachable)
@@ -173,6 +178,7 @@ public sealed partial class CheckpointKeeper(
         {
             _newest = checkpoint;
             await store.PutCheckpointAsync(own.Height, BcsFormat.ToBytes(checkpoint));
+            replica.NoteSigned(own.Height);
         }
 
         return checkpoint;

@@ -27,6 +27,7 @@ public sealed class CheckpointSigner(
             return null;
         if (replay is not null && replica.Headers.IsMadeHere(height) && await replay.FindAsync(height, HeaderTimeout) != header)
             return null;
+        await guard.RecordAsync(header);
         ProtocolMessage message = Checkpoint.MessageOf(header);
         return BcsFormat.ToBytes(SignedMessage.Sign(node.ProtocolKey, message.Epoch, message.Body));
     }

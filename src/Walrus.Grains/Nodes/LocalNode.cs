@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Ledger.Accounts;
@@ -47,6 +49,9 @@ public sealed class LocalNode
 
     /// <summary>The state of its shards, as their grains have written it.</summary>
     internal ShardTable Shards { get; }
+
+    /// <summary>Blobs that have ended but may not be deleted yet, with the block and the epoch in which the node saw that.</summary>
+    internal ConcurrentDictionary<BlobId, (ulong Height, Epoch Epoch)> Ended { get; } = new();
 
     /// <summary>Why it does not follow the ledger; null while it does.</summary>
     internal string? FollowingFailure { get; set; }

@@ -21,7 +21,10 @@ internal abstract class LedgerStore(ServerOptions options)
     public abstract string Place { get; }
 
     /// <summary>Returns null if the ledger is in memory, or belongs to another cluster.</summary>
-    public static LedgerStore? Of(ServerOptions options) => options.Ledger is not null ? null : options.Journal switch
+    public static LedgerStore? Of(ServerOptions options) => options.Ledger is null ? OfJournal(options) : null;
+
+    /// <summary>The journal, also if it is a copy of another operator's. Returns null if it is in memory.</summary>
+    public static LedgerStore? OfJournal(ServerOptions options) => options.Journal switch
     {
         StorageKind.Local => new LocalLedgerStore(options),
         StorageKind.Postgres => new PostgresLedgerStore(options),

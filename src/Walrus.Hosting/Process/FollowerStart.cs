@@ -1,4 +1,5 @@
 using Walrus.Client.Ledger;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
@@ -34,6 +35,12 @@ internal sealed class FollowerStart : IDisposable
             // Another process of this operator shares the journal, and writes the same.
         }
     }
+
+    /// <summary>The contacts, for use before the ledger is open. One that is a node of the genesis is reached with its network key.</summary>
+    public IEnumerable<LedgerSource> Reach(Genesis genesis, IStorageNodeConnector nodes) => Settings.Contacts.Select(contact =>
+        genesis.Nodes.FirstOrDefault(node => !node.NetworkKey.IsEmpty && new Uri(node.Url) == contact.Url) is { } pinned
+            ? LedgerSource.OfNode(nodes, contact.Url, pinned.NetworkKey)
+            : contact);
 
     public void Dispose() => _sockets.Dispose();
 

@@ -63,9 +63,11 @@ internal sealed class LedgerComparison(ServerOptions options)
         }
 
         List<LedgerTrace> ahead = [];
+        ulong first = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
         foreach (LedgerTrace trace in traces)
         {
-            if (trace.Last is { Height: > 0 } last && (await JournalBlocks.FindAsync(journal, last.Height, cancellationToken))?.Header != last)
+            if (trace.Last is { } last && last.Height >= first
+                && (await JournalBlocks.FindAsync(journal, last.Height, cancellationToken))?.Header != last)
                 ahead.Add(trace);
         }
 

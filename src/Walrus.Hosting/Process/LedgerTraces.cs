@@ -21,6 +21,9 @@ internal sealed class LedgerTraces(ServerOptions options)
         List<LedgerTrace> traces = options.Slivers == StorageKind.Azure ? await OfAzureAsync(cancellationToken) : await OfFoldersAsync(cancellationToken);
         if (await OfCheckpointsAsync(cancellationToken) is { } signed)
             traces.Add(signed);
+        ILedgerBookmark note = new StorageFactory(options).CreateSignedNote();
+        if (await TraceAsync($"the signatures in {options.DataFolder}", note, static () => false, cancellationToken) is { } own)
+            traces.Add(own);
         return traces;
     }
 

@@ -12,6 +12,7 @@ using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Node;
 using Walrus.Node.Pending;
+using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
@@ -33,6 +34,12 @@ public sealed record ProcessParts
 
     /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
     public LedgerClient? RemoteLedger { get; init; }
+
+    /// <summary>Keeps the highest header that a node of this process has signed.</summary>
+    internal ILedgerBookmark SignedNote { get; init; } = new MemoryLedgerBookmark();
+
+    /// <summary>Keeps the time of this process's last confirmation in each epoch.</summary>
+    internal ILedgerBookmark ConfirmedNote { get; init; } = new MemoryLedgerBookmark();
 
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get; init; }

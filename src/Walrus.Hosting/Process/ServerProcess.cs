@@ -62,8 +62,9 @@ public sealed class ServerProcess : IAsyncDisposable
             OptionFiles.PrepareDataFolder(folder);
         if (options.ClusterSecret is not null)
             options = ClusterEntry.RecallName(options);
-        // A ledger of another cluster may not answer now: its followers compare when it does.
-        bool restored = options.Ledger is null && await new LedgerComparison(options).RunAsync(cancellation);
+        // A follower's journal may be empty or behind. Its nodes compare once it has been filled.
+        bool compares = options.Ledger is null || (options.LedgerWasRestored && await FollowerRewind.RunAsync(options, time, cancellation));
+        bool restored = compares && await new LedgerComparison(options).RunAsync(cancellation);
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
         if (options.ClusterSecret is not null)
@@ -124,6 +125,8 @@ public sealed class ServerProcess : IAsyncDisposable
             Founding = await FoundAsync(genesis, cancellationToken),
             Journal = _journal,
             Following = _follower?.Settings,
+            SignedNote = new StorageFactory(_options).CreateSignedNote(),
+            ConfirmedNote = new StorageFactory(_options).CreateConfirmedNote(),
             Snapshots = LedgerFolder is null ? null : new LocalLedgerSnapshots(Path.Combine(LedgerFolder, "snapshots")),
             Events = _events,
             Checkpoints = _checkpoints,

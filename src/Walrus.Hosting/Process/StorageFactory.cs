@@ -44,6 +44,16 @@ internal sealed class StorageFactory(ServerOptions options)
         _ => new MemoryLedgerBookmark(),
     };
 
+    /// <summary>The highest header that a node of this process has signed.</summary>
+    public ILedgerBookmark CreateSignedNote() => CreateNote("signed");
+
+    /// <summary>The time of this process's last confirmation in each epoch.</summary>
+    public ILedgerBookmark CreateConfirmedNote() => CreateNote("confirmed");
+
+    private ILedgerBookmark CreateNote(string name) => options.DataFolder is { } data && options.Journal != StorageKind.Memory
+        ? new LocalLedgerBookmark(Path.Combine(data, "checkpoints")) { FileName = name, IsSynced = true }
+        : new MemoryLedgerBookmark();
+
     /// <summary>Where a local journal is.</summary>
     public static string JournalFolder(ServerOptions options) => options.LedgerFolder ?? Path.Combine(options.DataFolder!, "ledger");
 

@@ -58,7 +58,7 @@ internal sealed class ClosedBlobs(LocalNode node, LedgerReplica replica)
         foreach (BlobId blob in _shown.Where(blob => node.Store.FindEnd(blob) > now))
             await node.Store.SetEndAsync(blob, now);
         foreach (BlobId blob in closed)
-            await node.Store.DeleteBlobAsync(blob);
+            await node.DropAsync(replica, blob);
         if (closed.Count > 0)
             await node.Store.FlushAsync();
     }

@@ -16,12 +16,13 @@ public static class LateWrites
         ArgumentNullException.ThrowIfNull(replica);
         if (replica.Read(machine => machine.FindEnd(blob)) is { } end)
         {
+            node.Ended.TryRemove(blob, out _);
             if (node.Store.FindEnd(blob) != end)
                 await node.Store.SetEndAsync(blob, end);
             return false;
         }
 
-        await node.Store.DeleteBlobAsync(blob);
+        await node.DropAsync(replica, blob);
         await node.Store.FlushAsync();
         return true;
     }

@@ -25,8 +25,10 @@ internal sealed class StoreSweeper(LocalNode node, LedgerReplica replica)
             {
                 if (verdict.IsUnknown)
                     unknown++;
+                else if (verdict.Ends is not null)
+                    node.Ended.TryRemove(blob, out _);
                 if (verdict.Ends is not { } end)
-                    await node.Store.DeleteBlobAsync(blob);
+                    await node.DropAsync(replica, blob);
                 else if (node.Store.FindEnd(blob) != end)
                     await node.Store.SetEndAsync(blob, end);
             }

@@ -38,6 +38,9 @@ internal sealed partial class NodeFollower(
     private bool _walkedAfterSync;
     // The event position from which the node has been following without a break; null after one.
     private ulong? _presentSince;
+    // The block at which the node entered the epoch, while its old shards wait to be released.
+    private ulong? _releaseAt;
+    private ulong _signedHeight;
 
     /// <summary>Where the node stands, in the words of HTTP API 7.7.</summary>
     public string Status => _standing.Text;
@@ -79,6 +82,7 @@ internal sealed partial class NodeFollower(
         await FollowClosedAsync();
         if (_epoch.Epoch < replica.Read(static machine => machine.Epoch) || _lostStore || _isEntering)
             await EnterAsync();
+        await FollowRetentionAsync();
         await FollowSyncAsync();
         await WalkAsync();
         if (IsHere() && _standing.Recover())
@@ -99,7 +103,10 @@ internal sealed partial class NodeFollower(
         _syncsFormer = !isFirst && (_isEntering || !IsHere());
         _isEntering = true;
         _epoch = replica.Read(machine => NodeEpoch.Of(machine, node.Name, held));
-        await ReleaseOldShardsAsync();
+        if (replica.Retention is null)
+            await ReleaseOldShardsAsync();
+        else
+            _releaseAt = replica.Read(static machine => machine.Head.Height);
         _standing.Enter(_epoch, _lostStore);
         await memory.WriteStateAsync();
         bool recovers = _standing.Status.Kind == NodeStatusKind.RecoveryInProgress;
@@ -110,6 +117,24 @@ internal sealed partial class NodeFollower(
         (_lostStore, _walkedAfterSync, _presentSince) = (false, false, null);
         await StartFetchingAsync(recovers ? [] : _epoch.Plan.Gained);
         _isEntering = false;
+    }
+
+    /// <summary>Deletes the blobs and shards that had to wait for a checkpoint, or for the node's own clock.</summary>
+    private async Task FollowRetentionAsync()
+    {
+        if (replica.Retention is not { } retention || retention.SignedHeight == _signedHeight)
+            return;
+        ulong signed = retention.SignedHeight;
+        await retention.LoadAsync();
+        await node.DropDueAsync(replica, retention);
+        if (_releaseAt is { } height && retention.Allows(height, replica.Read(static machine => machine.Epoch)))
+        {
+            await ReleaseOldShardsAsync();
+            await memory.WriteStateAsync();
+            _releaseAt = null;
+        }
+
+        _signedHeight = signed;
     }
 
     /// <summary>Old shards are those that the node holds, but owns in neither this committee nor the previous one.</summary>

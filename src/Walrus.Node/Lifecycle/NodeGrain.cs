@@ -69,6 +69,12 @@ internal sealed class NodeGrain : Grain, INodeGrain
         }
         // The check covers the shards of one epoch, so it cannot be signed for another.
         while (_replica.Read(static machine => machine.Epoch) != epoch);
+        if (_replica.Retention is { } retention)
+        {
+            _node.Ended.TryRemove(blob, out _);
+            await retention.RecordConfirmationAsync(epoch);
+        }
+
         _healer.NoteHeld(blob);
         StorageConfirmation confirmation = new(blob, new BlobPersistence(deletableObject));
         SignedMessage signed = await Task.Run(() => SignedMessage.Sign(_node.ProtocolKey, epoch, confirmation));

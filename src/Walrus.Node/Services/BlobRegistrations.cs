@@ -2,12 +2,13 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Node.Pending;
 
 namespace Walrus.Node.Services;
 
 /// <summary>Tells a node's writers and readers whether the ledger lets it hold a blob.</summary>
-internal sealed class BlobRegistrations(LedgerReplica replica, PendingUploads pending, TimeProvider time)
+internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, PendingUploads pending, TimeProvider time)
 {
     /// <exception cref="StorageNodeRefusalException">NotRegistered, InvalidBlob.</exception>
     public async ValueTask RequireRegisteredAsync(BlobId blob, CancellationToken cancellationToken)
@@ -23,12 +24,15 @@ internal sealed class BlobRegistrations(LedgerReplica replica, PendingUploads pe
     /// <exception cref="StorageNodeRefusalException">ForbiddenBlob: it was denied network-wide.</exception>
     public async ValueTask<bool> IsServedAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        if (await IsRegisteredAsync(blob, cancellationToken) || replica.Read(machine => machine.IsShown(blob)))
+        if (IsOwed(blob) || await IsRegisteredAsync(blob, cancellationToken) || replica.Read(machine => machine.IsShown(blob)))
             return true;
         return replica.Read(machine => machine.FindBlob(blob)?.Denied is null)
             ? false
             : throw new StorageNodeRefusalException(StorageNodeReason.ForbiddenBlob, $"blob {blob} is blocked");
     }
+
+    private bool IsOwed(BlobId blob) => replica.Retention is not null && !replica.Read(machine => machine.IsRegistered(blob))
+        && node.IsOwed(replica, blob) && node.Store.ContainsMetadata(blob);
 
     /// <summary>Whether the blob is live on the ledger; before "no" the replica catches up once (interfaces 7.3).</summary>
     public async ValueTask<bool> IsRegisteredAsync(BlobId blob, CancellationToken cancellationToken)

@@ -36,7 +36,7 @@ internal sealed partial class SliverIntake
         (_node, _replica, _committees, _metadata, _work, _logger) = (node, replica, committees, metadata, work, logger);
         _parameters = committees.Current.Parameters;
         Pending = new PendingUploads(pending, StorePendingAsync);
-        Registrations = new BlobRegistrations(replica, Pending, time);
+        Registrations = new BlobRegistrations(node, replica, Pending, time);
     }
 
     /// <summary>Uploads that came before the registration of their blob.</summary>

@@ -160,7 +160,9 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
     /// <inheritdoc/>
     public async ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation)
     {
-        await BlobRegistrations.CatchUpAsync(_replica, cancellation);
+        // With the orderer gone, a follower still says what it knows.
+        if (_replica.Copying.Trouble is null || !_replica.Read(machine => machine.IsRegistered(blob)))
+            await BlobRegistrations.CatchUpAsync(_replica, cancellation);
         return _replica.Read(machine => BlobStatusView.Of(machine, blob));
     }
 

@@ -30,6 +30,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromMinutes(5);
 
     private readonly GatewayConnection _gateway;
+    private readonly LedgerRelays _relays;
     private readonly LightClient _light;
     private readonly SocketNodeConnector _sockets = new();
     private readonly BoundedWork _work = new();
@@ -41,6 +42,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     {
         (_gateway, _light, Id) = (gateway, LightClient.FromGenesis(genesis), NetworkId.Of(genesis));
         Limits = new NetworkLimits(new RedStuffParameters(genesis.Shards), TimeSpan.FromMilliseconds(genesis.EpochDurationMs), genesis.MaxEpochsAhead);
+        _relays = new LedgerRelays(gateway, this, genesis);
         TimeProvider time = TimeProvider.System;
         StorageNodeClients nodes = new(this, Limits.Encoding, time);
         MemoryBudget memory = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2, time);
@@ -58,10 +60,13 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     public ulong Height => Math.Max(_light.Height, _gateway.Options.MinHeight);
 
     /// <summary>Fetches a proof of a blob's state, and checks that it is genuine, recent, and not older than any seen before.</summary>
-    public async Task<AvailabilityProof> ProveAsync(BlobId blob, CancellationToken cancellationToken)
+    public Task<AvailabilityProof> ProveAsync(BlobId blob, CancellationToken cancellationToken) =>
+        _relays.AskAsync((relay, limit) => ProveAsync(relay, blob, limit), cancellationToken);
+
+    private async Task<AvailabilityProof> ProveAsync(GatewayConnection relay, BlobId blob, CancellationToken cancellationToken)
     {
         (ulong height, Epoch epoch) = (Height, _light.Trusted.Epoch);
-        AvailabilityProof proof = await _gateway.Ledger.GetProofAsync(blob, epoch, height, cancellationToken).ConfigureAwait(false);
+        AvailabilityProof proof = await relay.Ledger.GetProofAsync(blob, epoch, height, cancellationToken).ConfigureAwait(false);
         AvailabilityStatement claim = proof.Statement;
         if (claim.Height < height)
             throw new WalrusException(WalrusError.StaleState, $"The gateway shows the ledger at height {claim.Height}, but it has reached {height}.");
@@ -72,7 +77,7 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         catch (InvalidProofException) when (_light.Trusted.Epoch != epoch)
         {
             // A concurrent call has moved the trust to a later committee.
-            return await ProveAsync(blob, cancellationToken).ConfigureAwait(false);
+            return await ProveAsync(relay, blob, cancellationToken).ConfigureAwait(false);
         }
 
         TimeSpan maxAge = _gateway.Options.MaxProofAge ?? Limits.EpochDuration + ClockTolerance;
@@ -103,8 +108,15 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     /// <summary>The committee of the latest proof. Its keys and weights are proven; addresses and shard numbers are hints.</summary>
     public async Task<CommitteeSnapshot> GetCommitteeAsync(CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, "/v1/ledger/info");
-        using HttpResponseMessage answer = await _gateway.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        CommitteeSnapshot committee = await _relays.AskAsync(GetCommitteeAsync, cancellationToken).ConfigureAwait(false);
+        _relays.Learn(committee.Members.Select(static member => (member.Url, member.NetworkKey)));
+        return committee;
+    }
+
+    private async Task<CommitteeSnapshot> GetCommitteeAsync(GatewayConnection relay, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, relay == _gateway ? "/v1/ledger/info" : "/v1/ledger/members");
+        using HttpResponseMessage answer = await relay.SendAsync(request, cancellationToken).ConfigureAwait(false);
         await answer.Content.LoadIntoBufferAsync(MaxInfoBytes, cancellationToken).ConfigureAwait(false);
         using JsonDocument info = JsonDocument.Parse(await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false));
         try

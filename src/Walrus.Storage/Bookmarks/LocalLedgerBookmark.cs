@@ -7,10 +7,14 @@ namespace Walrus.Storage.Bookmarks;
 /// <param name="folder">The store's folder. It is not created before the first write.</param>
 public sealed class LocalLedgerBookmark(string folder) : ILedgerBookmark
 {
-    private const string FileName = "ledger";
-
     private EvidenceSlots? _slots;
     private ulong? _next;
+
+    /// <summary>The stem of its two file names.</summary>
+    public string FileName { get; init; } = "ledger";
+
+    /// <summary>Whether every write waits until it is on the disk.</summary>
+    public bool IsSynced { get; init; }
 
     /// <inheritdoc/>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellationToken = default)
@@ -24,7 +28,7 @@ public sealed class LocalLedgerBookmark(string folder) : ILedgerBookmark
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> place, CancellationToken cancellationToken = default)
     {
         ulong number = _next ?? (await Slots().FindNewestAsync(cancellationToken) is { } newest ? newest.Number + 1 : 0);
-        await Slots().PutAsync(number, place);
+        await Slots().PutAsync(number, place, IsSynced);
         _next = number + 1;
     }
 

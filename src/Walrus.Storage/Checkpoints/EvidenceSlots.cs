@@ -33,14 +33,14 @@ internal sealed class EvidenceSlots(IStorageDevice device, string name)
     }
 
     /// <summary>Keeps a piece of evidence, unless one with a number as great is there.</summary>
-    public async ValueTask PutAsync(ulong number, ReadOnlyMemory<byte> bytes)
+    public async ValueTask PutAsync(ulong number, ReadOnlyMemory<byte> bytes, bool durable = false)
     {
         if (!_looked)
             await FindNewestAsync(CancellationToken.None);
         if (_newest?.Number >= number)
             return;
         int slot = _newest is { } before ? 1 - before.Slot : 0;
-        await EvidenceFile.WriteAsync(device, _names[slot], number, bytes, durable: _newest is null);
+        await EvidenceFile.WriteAsync(device, _names[slot], number, bytes, durable || _newest is null);
         _newest = new Place(number, slot);
     }
 

@@ -32,11 +32,11 @@ internal sealed class LedgerCopier : BackgroundService
 
     public LedgerCopier(
         ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, LedgerArchive archive, LedgerSources sources,
-        BlockDates dates, NetworkClock clock)
+        BlockDates dates, LedgerRetention retention, NetworkClock clock)
     {
         (_journal, _founding, _replica, _archive, _sources) = (journal, founding, replica, archive, sources);
         (Dates, _time) = (dates, clock.Underlying);
-        replica.Copier = this;
+        (replica.Copier, replica.Retention) = (this, retention);
     }
 
     /// <summary>Holds back blocks that are dated ahead.</summary>

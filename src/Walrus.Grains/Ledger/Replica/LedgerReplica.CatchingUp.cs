@@ -11,6 +11,18 @@ public sealed partial class LedgerReplica
     /// <summary>How copying goes.</summary>
     internal LedgerCondition Copying { get; }
 
+    /// <summary>Delays what nodes delete by a ledger that others order; null if this operator orders alone.</summary>
+    internal LedgerRetention? Retention { get; set; }
+
+    /// <summary>Records a verified checkpoint, and wakes the nodes that wait for one.</summary>
+    internal void NoteSigned(ulong height)
+    {
+        if (Retention is not { } retention || height <= retention.SignedHeight)
+            return;
+        retention.SignedHeight = height;
+        Announce();
+    }
+
     /// <summary>
     /// Applies what is durable now, however long that takes. A follower also takes what its contacts have, if it can reach them.
     /// Request handlers use <see cref="RequireCaughtUpAsync"/>.

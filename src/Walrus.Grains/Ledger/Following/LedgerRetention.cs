@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Networks;
+using Walrus.Storage.Bookmarks;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// Decides when nodes may delete by a ledger that others order: once the committee has signed the block, and once the epoch could have
+/// begun by this machine's clock. An orderer could hold time back and then release ten epochs, all dated in the past. So this records the
+/// time of the last confirmation in each epoch c. Epoch E is early until E − c − 1 epoch durations have passed since then.
+/// </summary>
+/// <param name="note">Keeps the times across starts.</param>
+/// <param name="genesis">Gives the duration of an epoch.</param>
+/// <param name="time">The machine's clock, without the network's offset.</param>
+internal sealed class LedgerRetention(ILedgerBookmark note, Genesis genesis, TimeProvider time) : IDisposable
+{
+    private const long MaxSlackMs = 60_000;
+
+    private readonly SemaphoreSlim _writing = new(1, 1);
+    private volatile ImmutableDictionary<uint, long>? _confirmedMs;
+    private ulong _signedHeight;
+
+    /// <summary>Whether any epoch is on time (development).</summary>
+    public bool FollowsAnyClock { get; init; }
+
+    /// <summary>The height of the newest checkpoint that this process has verified.</summary>
+    public ulong SignedHeight { get => Volatile.Read(ref _signedHeight); set => Volatile.Write(ref _signedHeight, value); }
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Whether a blob that ended with the start of this epoch must still be kept and served. True until the times are loaded.</summary>
+    public bool IsEarly(Epoch epoch) => !FollowsAnyClock && (_confirmedMs?.Any(entry => NowMs < DueMs(entry, epoch.Value)) ?? true);
+
+    /// <summary>Whether something that ended at this block, in this epoch, may be deleted now.</summary>
+    public bool Allows(ulong height, Epoch epoch) => height <= SignedHeight && !IsEarly(epoch);
+
+    /// <summary>Reads the times of earlier runs, once.</summary>
+    public Task LoadAsync() => _confirmedMs is null ? UpdateAsync(epoch: null) : Task.CompletedTask;
+
+    /// <summary>Records a confirmation durably. The time is rounded up, so that one write serves for up to a minute.</summary>
+    public Task RecordConfirmationAsync(Epoch epoch) => FollowsAnyClock || IsRecorded(epoch) ? Task.CompletedTask : UpdateAsync(epoch);
+
+    public void Dispose() => _writing.Dispose();
+
+    private bool IsRecorded(Epoch epoch) => _confirmedMs?.GetValueOrDefault(epoch.Value) >= NowMs;
+
+    /// <summary>No blob is paid for more than the genesis allows, so old confirmations stop counting.</summary>
+    private long DueMs(KeyValuePair<uint, long> confirmed, uint end) => end <= confirmed.Key
+        ? 0
+        : confirmed.Value + Math.Min(end - confirmed.Key - 1, genesis.MaxEpochsAhead) * (long)genesis.EpochDurationMs;
+
+    private async Task UpdateAsync(Epoch? epoch)
+    {
+        await _writing.WaitAsync();
+        try
+        {
+            _confirmedMs ??= Parse(await note.ReadAsync() ?? default);
+            if (epoch is not { } now || IsRecorded(now))
+                return;
+            long slack = Math.Min(MaxSlackMs, (long)genesis.EpochDurationMs / 20);
+            var times = _confirmedMs.Where(entry => DueMs(entry, uint.MaxValue) > NowMs).ToImmutableDictionary().SetItem(now.Value, NowMs + slack);
+            BcsWriter writer = new();
+            writer.Vector(times, static (w, entry) =>
+            {
+                w.U32(entry.Key);
+                w.U64((ulong)entry.Value);
+            });
+            await note.WriteAsync(writer.ToArray());
+            _confirmedMs = times;
+        }
+        finally
+        {
+            _writing.Release();
+        }
+    }
+
+    private static ImmutableDictionary<uint, long> Parse(ReadOnlyMemory<byte> bytes)
+    {
+        BcsReader reader = new(bytes.Span);
+        return bytes.IsEmpty ? [] : reader.Vector(static (ref BcsReader r) => KeyValuePair.Create(r.U32(), (long)r.U64())).ToImmutableDictionary();
+    }
+}

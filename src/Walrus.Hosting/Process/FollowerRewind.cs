@@ -1,0 +1,100 @@
+using System.Globalization;
+using Walrus.Client.Ledger;
+using Walrus.Client.StorageNodes;
+using Walrus.Grains.Ledger;
+using Walrus.Hosting.Backups;
+using Walrus.Hosting.Options;
+using Walrus.Ledger.Blocks;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Hosting.Process;
+
+/// <summary>
+/// <c>--ledger-was-restored</c> for a follower: cuts its journal back to the last block that the orderer still has. The whole old journal
+/// is moved aside, as a restore does.
+/// </summary>
+internal static class FollowerRewind
+{
+    /// <summary>Returns whether the journal has blocks to compare the slivers with.</summary>
+    /// <exception cref="OptionException">The orderer cannot be asked, or the journal is in use. Nothing was changed.</exception>
+    public static async Task<bool> RunAsync(ServerOptions options, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (LedgerStore.OfJournal(options) is not { } store || !await store.HasJournalAsync(cancellationToken))
+            return false;
+        using FileStream spool = new(
+            Path.Combine(options.DataFolder ?? Path.GetTempPath(), $"rewind-{Path.GetRandomFileName()}"),
+            FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, bufferSize: 1 << 16, FileOptions.DeleteOnClose);
+        await using (ILedgerJournal journal = store.OpenJournal())
+        {
+            if (await JournalBlocks.FindLastAsync(journal, cancellationToken) is not { } last)
+                return false;
+            ulong shared = await FindSharedAsync(options, journal, last.Header.Height, cancellationToken);
+            if (shared == last.Header.Height)
+                return true;
+            if (await store.FindUserAsync(cancellationToken) is { } user)
+                throw new OptionException($"--ledger-was-restored: {user}. Stop it first. Nothing was changed.");
+            long end = (await JournalBlocks.LocateAsync(journal, shared, cancellationToken))?.Position ?? 0;
+            await SaveAsync(journal, end, spool, cancellationToken);
+        }
+
+        DateTimeOffset now = time.GetUtcNow();
+        await store.BeginRestoreAsync(string.Create(CultureInfo.InvariantCulture, $"before_{now:yyyyMMddHHmmss}"), cancellationToken);
+        await using (ILedgerJournal journal = store.OpenJournal())
+            await LoadAsync(spool, journal, cancellationToken);
+        await store.FinishRestoreAsync(now, cancellationToken);
+        return true;
+    }
+
+    /// <summary>The height of the last block that the journal shares with the first contact; below its first block if there is none.</summary>
+    private static async Task<ulong> FindSharedAsync(ServerOptions options, ILedgerJournal journal, ulong last, CancellationToken cancellationToken)
+    {
+        using FollowerStart follower = new(options);
+        using SocketNodeConnector nodes = new();
+        LedgerSource contact = follower.Reach((await LedgerFounding.FindAsync(journal, cancellationToken))!, nodes).First();
+        try
+        {
+            BlockHeader head = await contact.GetHeadAsync(cancellationToken);
+            if (head.Network != (await JournalBlocks.FindAsync(journal, last, cancellationToken))!.Header.Network)
+                throw new OptionException($"--ledger-was-restored: {contact.Url} belongs to another network. Nothing was changed.");
+            (ulong shared, ulong upper) = (await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) - 1, Math.Min(last, head.Height));
+            while (shared < upper)
+            {
+                ulong middle = upper - (upper - shared) / 2;
+                BlockRange theirs = await contact.GetBlocksAsync(middle, limit: 1, TimeSpan.Zero, cancellationToken);
+                Block? ours = await JournalBlocks.FindAsync(journal, middle, cancellationToken);
+                (shared, upper) = theirs.Blocks.FirstOrDefault()?.Header == ours!.Header ? (middle, upper) : (shared, middle - 1);
+            }
+
+            return shared;
+        }
+        catch (LedgerApiException failure)
+        {
+            throw new OptionException($"--ledger-was-restored: cannot compare with {contact.Url}. {failure.Message} Nothing was changed.");
+        }
+    }
+
+    private static async Task SaveAsync(ILedgerJournal journal, long end, Stream spool, CancellationToken cancellationToken)
+    {
+        await foreach (JournalRecord record in journal.ReadAsync(0, cancellationToken))
+        {
+            if (record.Position > end)
+                return;
+            await spool.WriteAsync(BitConverter.GetBytes(record.Bytes.Length), cancellationToken);
+            await spool.WriteAsync(record.Bytes, cancellationToken);
+        }
+    }
+
+    private static async Task LoadAsync(Stream spool, ILedgerJournal journal, CancellationToken cancellationToken)
+    {
+        const int BatchBytes = 4 << 20;
+        long position = await journal.AcquireWriterAsync(cancellationToken);
+        using BinaryReader reader = new(spool);
+        for (spool.Position = 0; spool.Position < spool.Length;)
+        {
+            List<ReadOnlyMemory<byte>> batch = [];
+            for (long end = Math.Min(spool.Position + BatchBytes, spool.Length); spool.Position < end;)
+                batch.Add(reader.ReadBytes(reader.ReadInt32()));
+            position = await journal.AppendAsync(position, batch, cancellationToken);
+        }
+    }
+}

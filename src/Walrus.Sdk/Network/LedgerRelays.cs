@@ -1,0 +1,69 @@
+using Walrus.Client.Ledger;
+using Walrus.Client.StorageNodes;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Sdk;
+
+/// <summary>
+/// Those who relay proofs and addresses to a verifying client: its gateway and, while that cannot be reached, the storage nodes. The client
+/// knows those of the genesis and of the last committee that it has seen. It verifies every answer, so any of them will do.
+/// </summary>
+internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnector connector, Genesis genesis)
+{
+    private static readonly TimeSpan NextNodeDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan GatewayPatience = TimeSpan.FromSeconds(10);
+
+    private volatile (Uri Url, ReadOnlyMemory<byte> Key)[] _committee = [];
+
+    /// <summary>Remembers the addresses of the current committee.</summary>
+    public void Learn(IEnumerable<(Uri Url, ReadOnlyMemory<byte> Key)> nodes) => _committee = [.. nodes];
+
+    /// <summary>Asks the gateway. If it is away or silent, the first node with a valid answer serves; if none has, its failure stands.</summary>
+    public async Task<T> AskAsync<T>(Func<GatewayConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<T> first = ask(gateway, done.Token);
+        await ((Task)first.WaitAsync(GatewayPatience, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (cancellationToken.IsCancellationRequested || (first.IsCompleted && !IsAway(first.Exception?.InnerException)))
+            return await first.ConfigureAwait(false);
+
+        List<Task> running = first.IsCompleted ? [] : [first];
+        using IEnumerator<GatewayConnection> nodes = Nodes().GetEnumerator();
+        for (bool hasMore = nodes.MoveNext(); hasMore || running.Count > 0; hasMore = hasMore && nodes.MoveNext())
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (hasMore)
+                running.Add(ask(nodes.Current, done.Token));
+            Task pause = Task.Delay(hasMore ? NextNodeDelay : Timeout.InfiniteTimeSpan, done.Token);
+            Task ended = await Task.WhenAny([.. running, pause]).ConfigureAwait(false);
+            if (running.Remove(ended) && ended is Task<T> { IsCompletedSuccessfully: true } answer)
+            {
+                await done.CancelAsync().ConfigureAwait(false);
+                return await answer.ConfigureAwait(false);
+            }
+        }
+
+        return await first.ConfigureAwait(false);
+    }
+
+    /// <summary>Whether nothing answered, a proxy has no gateway behind it, or the URL is that of a storage node.</summary>
+    private static bool IsAway(Exception? failure) => failure
+        is HttpRequestException
+        or LedgerApiException { Code: null, InnerException: HttpRequestException or IOException }
+        or LedgerApiException { Code: >= System.Net.HttpStatusCode.BadGateway, Reason: null }
+        or WalrusException { InnerException: LedgerApiException { Reason: LedgerApiException.NotAGateway } };
+
+    private IEnumerable<GatewayConnection> Nodes()
+    {
+        // The client's own URL may be that of a node, which lists the committee on another route.
+        yield return new GatewayConnection(gateway.Http, gateway.Options);
+        var founders = genesis.Nodes.Where(static node => Uri.IsWellFormedUriString(node.Url, UriKind.Absolute))
+            .Select(static node => (Url: new Uri(node.Url), Key: node.NetworkKey));
+        foreach ((Uri url, ReadOnlyMemory<byte> key) in _committee.Concat(founders).DistinctBy(static node => node.Url))
+        {
+            Uri address = key.IsEmpty ? url : new UriBuilder(url) { Scheme = Uri.UriSchemeHttps }.Uri;
+            HttpClient http = new(connector.HandlerFor(address, key), disposeHandler: false) { BaseAddress = address };
+            yield return new GatewayConnection(http, gateway.Options);
+        }
+    }
+}
