@@ -50,6 +50,9 @@ public sealed record ActorParts
     /// <summary>Keeps the time of this process's last confirmation in each epoch.</summary>
     internal ILedgerBookmark ConfirmedNote { get; init; } = new MemoryLedgerBookmark();
 
+    /// <summary>Where the snapshots for new operators are kept; null to offer none.</summary>
+    internal EpochSnapshotStores? EpochSnapshots { get; init; }
+
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get; init; }
 
@@ -131,6 +134,7 @@ public static class ActorExtensions
         services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplica>());
         if (parts.Following is not null)
             services.AddHostedService(static provider => provider.GetRequiredService<LedgerCopier>());
+        services.AddEpochSnapshots(parts.EpochSnapshots);
         services.AddHostedService<LedgerGauges>();
         services.AddSingleton<ClockWatch>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
@@ -150,6 +154,16 @@ public static class ActorExtensions
         services.AddSingleton<BlockDates>();
         services.AddSingleton<LedgerCopier>();
         services.AddSingleton<ILedgerOrderer, FollowedOrderer>();
+    }
+
+    private static void AddEpochSnapshots(this IServiceCollection services, EpochSnapshotStores? stores)
+    {
+        if (stores is null)
+            return;
+        services.AddSingleton(stores);
+        services.AddSingleton<EpochSnapshots>();
+        services.AddSingleton<SnapshotCertifier>();
+        services.AddHostedService(static provider => provider.GetRequiredService<SnapshotCertifier>());
     }
 
     private static void AddHealth(this IServiceCollection services, ActorParts parts)

@@ -46,6 +46,7 @@ public static class WalrusHostingExtensions
             Journal = parts.Journal,
             RemoteLedger = parts.RemoteLedger,
             Following = parts.Following,
+            EpochSnapshots = parts.EpochSnapshots,
             SignedNote = parts.SignedNote,
             ConfirmedNote = parts.ConfirmedNote,
             Snapshots = parts.Snapshots,

@@ -22,7 +22,8 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         StartAsync(ServerProcessHandle.Arguments(ports, data, more), environment: null);
 
     public static async Task<HostedServer> StartAsync(
-        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment, Action<IServiceCollection>? replace = null)
+        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment, Action<IServiceCollection>? replace = null,
+        TimeProvider? time = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
@@ -33,7 +34,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
             return Task.FromResult(0);
         }));
         ServerOptions options = ServerOptions.From(builder.Configuration);
-        ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, CancellationToken.None);
+        ServerProcess process = await ServerProcess.OpenAsync(options, time ?? TimeProvider.System, CancellationToken.None);
         WalrusServer.Configure(builder, options, process);
         replace?.Invoke(builder.Services);
         IHost host = builder.Build();

@@ -3,6 +3,7 @@ using System.Net;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
+using Walrus.Core.Messages;
 using Walrus.Ledger.Blocks;
 
 namespace Walrus.Client.Ledger;
@@ -53,6 +54,21 @@ internal sealed class LedgerSource(HttpClient http)
     /// <summary>The committee's nodes and their addresses.</summary>
     public Task<ImmutableArray<LedgerMember>> GetMembersAsync(CancellationToken cancellationToken) =>
         Ledger.GetJsonAsync("/v1/ledger/members", static json => ApiJson.Read<LedgerInfoBody>(json).ToInfo().Members, cancellationToken);
+
+    /// <summary>The committee's certificate for the newest snapshot that the source offers.</summary>
+    public Task<Certificate> GetSnapshotCertificateAsync(CancellationToken cancellationToken) =>
+        Ledger.GetBcsAsync<Certificate>("/v1/ledger/snapshot", cancellationToken);
+
+    /// <summary>A node's own signature for the snapshot of a height.</summary>
+    public Task<SignedMessage> GetSnapshotSignatureAsync(ulong height, CancellationToken cancellationToken) =>
+        Ledger.GetBcsAsync<SignedMessage>(LedgerClient.Path($"/v1/ledger/snapshots/{height}/signature"), cancellationToken);
+
+    /// <summary>Starts to download the snapshot of a height. The caller disposes the answer.</summary>
+    public async Task<HttpResponseMessage> OpenSnapshotAsync(ulong height, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, LedgerClient.Path($"/v1/ledger/snapshots/{height}"));
+        return await Ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>A gateway of an earlier release serves one block at a time, and does not wait.</summary>
     private async Task<BlockRange> PollAsync(ulong from, int limit, TimeSpan wait, CancellationToken cancellationToken)

@@ -20,8 +20,8 @@ public static class CertificateStrengths
     public static CertificateStrength RequiredStrength(this IntentType type) => type switch
     {
         IntentType.InvalidBlobId or IntentType.DenyListedBlobDeleted => CertificateStrength.OneCorrect,
-        IntentType.StorageConfirmation or IntentType.DenyListUpdate or IntentType.ProtocolVersion or IntentType.Checkpoint =>
-            CertificateStrength.Quorum,
+        IntentType.StorageConfirmation or IntentType.DenyListUpdate or IntentType.ProtocolVersion or IntentType.Checkpoint
+            or IntentType.Snapshot => CertificateStrength.Quorum,
         _ => throw new ArgumentOutOfRangeException(nameof(type), type, "Committees do not certify such messages."),
     };
 

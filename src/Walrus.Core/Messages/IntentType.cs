@@ -29,4 +29,7 @@ public enum IntentType : byte
 
     /// <summary>A block of the ledger is final.</summary>
     Checkpoint = 8,
+
+    /// <summary>The ledger's state at the start of an epoch has a certain hash.</summary>
+    Snapshot = 9,
 }

@@ -25,6 +25,7 @@ public abstract record MessageBody
         IntentType.ProtocolVersion => ProtocolVersionMessage.Read(ref reader),
         IntentType.ChallengeNonce => ChallengeNonceMessage.Read(ref reader),
         IntentType.Checkpoint => CheckpointMessage.Read(ref reader),
+        IntentType.Snapshot => SnapshotMessage.Read(ref reader),
         _ => throw new InvalidMessageException($"{(byte)type} is not a type of message."),
     };
 }

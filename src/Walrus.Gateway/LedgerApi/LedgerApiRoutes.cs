@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Http;
 using Walrus.Core.Bcs;
+using Walrus.Core.Signatures;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
@@ -37,7 +38,7 @@ internal static class LedgerApiRoutes
     }
 
     /// <summary>The part that storage nodes serve too, so that followers and verifying clients need no gateway. Answers are BCS.</summary>
-    public static void MapNodeLedgerApi(this IEndpointRouteBuilder routes, IServiceProvider services)
+    public static void MapNodeLedgerApi(this IEndpointRouteBuilder routes, IServiceProvider services, BlsSecretKey nodeKey)
     {
         LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
         NetworkClock clock = services.GetRequiredService<NetworkClock>();
@@ -45,7 +46,9 @@ internal static class LedgerApiRoutes
         AvailabilityProver prover = services.GetRequiredService<AvailabilityProver>();
         new ProofEndpoints(reads, prover, services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
-        new SourceEndpoints(reads, services).Map(routes);
+        SourceEndpoints source = new(reads, services);
+        source.Map(routes);
+        source.MapSignature(routes, nodeKey);
     }
 }
 

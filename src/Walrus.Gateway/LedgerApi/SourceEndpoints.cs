@@ -6,6 +6,8 @@ using Microsoft.Extensions.Hosting;
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
+using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
@@ -21,6 +23,8 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
 
     private readonly LedgerReplica _replica = services.GetRequiredService<LedgerReplica>();
     private readonly LedgerArchive _archive = services.GetRequiredService<LedgerArchive>();
+    private readonly EpochSnapshots? _snapshots = services.GetService<EpochSnapshots>();
+    private readonly ConcurrencyLimiter _downloads = Limiters.Create(running: 2);
     private readonly TimeProvider _time = services.GetRequiredService<NetworkClock>().Underlying;
     private readonly ConcurrencyLimiter _ranges = Limiters.Create(running: 4, waiting: 1000);
 
@@ -28,6 +32,47 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
     {
         reads.Map(routes, "/v1/ledger/blocks", BlocksAsync);
         reads.Map(routes, "/v1/ledger/members", (http, _) => reads.TryAnswerAsync(http, LedgerJson.Info));
+        reads.Map(routes, "/v1/ledger/snapshot", (http, _) => SendAsync(http, (_snapshots?.Offer ?? throw NoSnapshot()).Certificate));
+        reads.Map(routes, "/v1/ledger/snapshots/{height}", SnapshotAsync);
+    }
+
+    /// <summary>A node signs only the snapshot that its own process has computed.</summary>
+    public void MapSignature(IEndpointRouteBuilder routes, BlsSecretKey key)
+    {
+        Tuple<SnapshotSummary, SignedMessage>? last = null;
+        reads.Map(routes, "/v1/ledger/snapshots/{height}/signature", (http, _) =>
+        {
+            if (_snapshots?.Computed is not { } summary || summary.Height != http.Height())
+                throw NoSnapshot();
+            var signed = last is { } known && known.Item1 == summary
+                ? known
+                : last = Tuple.Create(summary, SignedMessage.Sign(key, summary.Epoch, summary.Message.Body));
+            return SendAsync(http, signed.Item2);
+        });
+    }
+
+    private static RefusalException NoSnapshot() =>
+        Refusals.Ledger(ErrorStatus.NotFound, "SNAPSHOT_NOT_FOUND", "this process has no such snapshot");
+
+    private Task SendAsync<T>(HttpContext http, T value) where T : IBcs<T>
+    {
+        LedgerReads.SetHeight(http, reads.Height);
+        return http.OctetsAsync(BcsFormat.ToBytes(value));
+    }
+
+    private async Task SnapshotAsync(HttpContext http, QueryReader query)
+    {
+        ulong height = http.Height();
+        if (_snapshots?.Offer is not { } offer || offer.Summary.Height != height)
+            throw NoSnapshot();
+        using IDisposable pass = _downloads.TryEnter()
+            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many snapshots are being read; try again later");
+        LedgerReads.SetHeight(http, reads.Height);
+        (http.Response.ContentType, http.Response.ContentLength) = (WalrusJson.BcsMediaType, (long)offer.Summary.Length);
+        if (HttpMethods.IsHead(http.Request.Method))
+            return;
+        await foreach (ReadOnlyMemory<byte> piece in _snapshots.ReadAsync(offer.Position, http.RequestAborted))
+            await http.Response.Body.WriteAsync(piece, http.RequestAborted);
     }
 
     private async Task BlocksAsync(HttpContext http, QueryReader query)

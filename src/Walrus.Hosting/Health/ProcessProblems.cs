@@ -41,6 +41,8 @@ internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, 
         board.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
         board.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.Trouble);
         board.Watch(new Problem("clock_wrong") { IsLogged = false }, () => clock.Trouble);
+        if (services.GetService<SnapshotCertifier>() is { } certifier)
+            board.Watch(new Problem("snapshot_failed"), () => certifier.Failure);
         if (services.GetService<LedgerSources>() is { } sources)
         {
             board.Watch(new Problem("ledger_ahead"), () => replica.Copier?.Dates.Trouble);

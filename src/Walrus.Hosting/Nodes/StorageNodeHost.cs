@@ -134,7 +134,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         application.MapStorageNodeApi(CreateService());
         application.MapCheckpointApi(services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name));
         application.MapChallengeApi(CreateDesk());
-        application.MapNodeLedgerApi(services);
+        application.MapNodeLedgerApi(services, hosted.Node.ProtocolKey);
         application.MapApiPage(NodeDocument.Create);
         return application;
     }

@@ -52,6 +52,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             Ledger = Get(OptionTable.Ledger)?[0],
             MoreLedgerUrls = Get(OptionTable.Ledger)?[1..] ?? [],
             FollowsAnyClock = Get(OptionTable.Dev) == true,
+            JoinsFromSnapshot = Get(OptionTable.JoinFromSnapshot) ?? roles == ServerRoles.Node,
             ClockCatchUp = Get(OptionTable.ClockCatchUp),
             PublicUrl = Get(OptionTable.PublicUrl),
             NodeTls = Get(OptionTable.NodeTls),

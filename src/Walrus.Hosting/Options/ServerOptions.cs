@@ -138,6 +138,9 @@ public sealed record ServerOptions
     /// <summary>Whether <c>--dev true</c> was given. Its default is no consent to another operator's clock.</summary>
     internal bool FollowsAnyClock { get; init; }
 
+    /// <summary>Whether a new follower begins at a signed snapshot instead of the genesis.</summary>
+    internal bool JoinsFromSnapshot { get; init; }
+
     /// <summary>Whether a follower accepts the ledger's time as it is at this start.</summary>
     internal bool ClockCatchUp { get; init; }
 

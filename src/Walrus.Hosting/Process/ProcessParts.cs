@@ -41,6 +41,9 @@ public sealed record ProcessParts
     /// <summary>Keeps the time of this process's last confirmation in each epoch.</summary>
     internal ILedgerBookmark ConfirmedNote { get; init; } = new MemoryLedgerBookmark();
 
+    /// <summary>Where the snapshots for new operators are kept; null to offer none.</summary>
+    internal EpochSnapshotStores? EpochSnapshots { get; init; }
+
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get; init; }
 

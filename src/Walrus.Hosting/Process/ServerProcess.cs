@@ -106,7 +106,7 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         Genesis genesis = await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken);
         if (_follower is not null)
-            await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);
+            await PrepareFollowerAsync(_follower, genesis, time, cancellationToken);
         if (LedgerStore.Of(_options) is AzureLedgerStore azure)
             _inUse = await azure.MarkInUseAsync(time);
         MemberKeys members = new(_keys, genesis) { IsFollower = _follower is not null };
@@ -128,6 +128,7 @@ public sealed class ServerProcess : IAsyncDisposable
             SignedNote = new StorageFactory(_options).CreateSignedNote(),
             ConfirmedNote = new StorageFactory(_options).CreateConfirmedNote(),
             Snapshots = LedgerFolder is null ? null : new LocalLedgerSnapshots(Path.Combine(LedgerFolder, "snapshots")),
+            EpochSnapshots = LedgerFolder is null || nodes.Count == 0 ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
             Events = _events,
             Checkpoints = _checkpoints,
             Clock = new NetworkClock(time),
@@ -156,6 +157,27 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>Where this process keeps its events and snapshots of the ledger; null when the ledger ends with the process.</summary>
     private string? LedgerFolder =>
         _options.DataFolder is { } folder && _options.Journal != StorageKind.Memory ? Path.Combine(folder, "ledger") : null;
+
+    private LocalLedgerSnapshots SnapshotsIn(string folder) => new(Path.Combine(LedgerFolder!, "snapshots", folder));
+
+    /// <summary>Founds a follower's journal, and starts it from a snapshot if it is new and no other process shares it.</summary>
+    private async Task PrepareFollowerAsync(FollowerStart follower, Genesis genesis, TimeProvider time, CancellationToken cancellationToken)
+    {
+        await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);
+        bool isShared = _options.IsCluster && (_options.Journal != StorageKind.Local || _options.LedgerFolder is not null);
+        if (!_options.JoinsFromSnapshot || isShared || LedgerFolder is null || await _journal.GetHeadAsync(cancellationToken) > 1)
+            return;
+        // A follower of an earlier release has snapshots but no journal. It replays, and so keeps its events.
+        LocalLedgerSnapshots snapshots = SnapshotsIn("");
+        if ((await snapshots.ListAsync(cancellationToken)).Any(static position => position != EpochSnapshots.JoinedPosition))
+            return;
+        SnapshotJoin join = new(new LedgerFounding(genesis, new BlsAggregateVerifier()), _journal, snapshots, _checkpoints, time)
+        {
+            FollowsAnyClock = _options.FollowsAnyClock || _options.ClockCatchUp,
+            Warn = Console.Error.WriteLine,
+        };
+        await join.RunAsync(follower.Reach(genesis, _transport), _transport, cancellationToken);
+    }
 
     private bool Has(ServerRoles role) => _options.Roles.HasFlag(role);
 

@@ -9,6 +9,8 @@ internal static class LedgerCalls
 {
     private static readonly Parameter MinHeight = Number("minHeight", "The lowest height for the answer; waits for it a few seconds.");
     private static readonly Answer Malformed = Refused(400, "The path or the query does not parse.");
+    private static readonly Parameter Height = Parameter.InPath("height", "The block that changed the epoch.", 1, Schema.Number);
+    private static readonly Answer NoSnapshot = Refused(404, "The node has no such snapshot.");
     private static readonly Answer Busy = Refused(429, "Too many such requests are running.");
 
     public static ImmutableArray<Operation> All { get; } =
@@ -29,6 +31,9 @@ internal static class LedgerCalls
             [Parameter.InPath("epoch", "The epoch.", 5, Schema.Number)], Bytes("The hand-over."), Refused(404, "It is not signed yet.")),
         .. Ledger("proofs/blobs/{blobId}", "proveBlob", "Get a proof that a blob is available",
             [Blob with { Name = "blobId" }, Number("fromEpoch", "The epoch whose committee the verifier knows.")], Bytes("The proof.")),
+        .. Ledger("snapshot", "getSnapshotCertificate", "Get the certificate for the newest snapshot", [], Bytes("The certificate."), NoSnapshot),
+        .. Ledger("snapshots/{height}", "getSnapshot", "Get that snapshot", [Height], Bytes("Frames behind their lengths."), NoSnapshot, Busy),
+        .. Ledger("snapshots/{height}/signature", "signSnapshot", "Get the node's signature for it", [Height], Bytes("The signature."), NoSnapshot),
         Send("POST", "/v1/ledger/transactions", "submitTransaction", "Submit a signed transaction, if this node's operator orders",
             [], Bytes("The effects."), Refused(400, "The ledger refuses it."), Refused(403, "It is too large."), Busy),
     ];

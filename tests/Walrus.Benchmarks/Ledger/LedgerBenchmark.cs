@@ -18,6 +18,8 @@ internal static class LedgerBenchmark
     {
         if (args is ["memory", ..])
             return LedgerMemory.Run(args is [_, { } blobs, ..] ? int.Parse(blobs, CultureInfo.InvariantCulture) : 200_000);
+        if (args is ["join", ..])
+            return await JoiningCost.RunAsync(args is [_, { } size, ..] ? int.Parse(size, CultureInfo.InvariantCulture) : 1_000_000);
         int count = args is [{ } first, ..] && int.TryParse(first, CultureInfo.InvariantCulture, out int given) ? given : 200_000;
         string folder = Directory.CreateTempSubdirectory("walrus-ledger-").FullName;
         try

@@ -34,6 +34,16 @@ internal static class LedgerMemory
         return 0;
     }
 
+    /// <summary>A ledger with so many certified blobs, and the block that has just begun its second epoch.</summary>
+    public static (BenchmarkNetwork Network, LedgerMachine Machine, Block Last) Fill(int blobs)
+    {
+        BenchmarkNetwork network = new(Accounts);
+        LedgerMachine machine = new(network.Genesis, new Trusting(), new LedgerOptions { RetainedBlocks = 1 });
+        for (int done = 0; done < blobs; done += BlockSize)
+            Store(machine, network, done, Math.Min(BlockSize, blobs - done));
+        return (network, machine, ChangeEpoch(machine, network));
+    }
+
     private static void MeasureSnapshot(LedgerMachine machine, BenchmarkNetwork network, int blobs)
     {
         Cost open = Cost.Of(() => machine.BeginSnapshot());
@@ -94,18 +104,18 @@ internal static class LedgerMemory
         return new TransactionBuilder().Add(new CertifyBlob(ObjectIds.Derive(registered.Digest.Bytes, 1), new Certificate(new byte[96], new byte[1], message)));
     }
 
-    private static void ChangeEpoch(LedgerMachine machine, BenchmarkNetwork network)
+    private static Block ChangeEpoch(LedgerMachine machine, BenchmarkNetwork network)
     {
         ulong now = 0;
         for (int i = 0; i < network.NodeAccounts.Count; i++)
             Run(machine, network, network.NodeAccounts[i], new EpochSyncDone(Genesis.NodeId(network.Id, i), machine.Epoch), now);
         Run(machine, network, network.Accounts[0], new VotingEnd(), now += network.Genesis.EpochDurationMs);
-        Run(machine, network, network.Accounts[0], new InitiateEpochChange(), now + network.Genesis.EpochDurationMs);
-        if (machine.Epoch != new Epoch(2))
-            throw new InvalidOperationException("The epoch did not change.");
+        Block last = Run(machine, network, network.Accounts[0], new InitiateEpochChange(), now + network.Genesis.EpochDurationMs).Block;
+        return machine.Epoch == new Epoch(2) ? last : throw new InvalidOperationException("The epoch did not change.");
     }
 
-    private static void Run(LedgerMachine machine, BenchmarkNetwork network, Ed25519Account account, Command command, ulong nowMs) =>
+    private static ProducedBlock Run(
+        LedgerMachine machine, BenchmarkNetwork network, Ed25519Account account, Command command, ulong nowMs) =>
         machine.Produce([new TransactionBuilder().Add(command).Sign(network.Id, account, machine.FindAccount(account.Address)!.Nonce, machine.Epoch)], nowMs);
 
     private static long Live() => GC.GetTotalMemory(forceFullCollection: true);

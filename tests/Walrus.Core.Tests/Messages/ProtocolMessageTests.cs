@@ -56,8 +56,9 @@ public sealed class ProtocolMessageTests
             new ProtocolVersionMessage(new Epoch(4), 5),
             new ChallengeNonceMessage(default, 2),
             new CheckpointMessage(6, default),
+            new SnapshotMessage(6, default, 8),
         ];
-        int[] lengths = [87, 72, 39, 55, 87, 39, 19, 40, 47];
+        int[] lengths = [87, 72, 39, 55, 87, 39, 19, 40, 47, 55];
         Assert.Equal(Enum.GetValues<IntentType>(), bodies.Select(body => body.Type));
         foreach ((MessageBody body, int length) in bodies.Zip(lengths))
         {
@@ -72,7 +73,6 @@ public sealed class ProtocolMessageTests
     }
 
     [Theory]
-    [InlineData(0, 9)]
     [InlineData(0, 10)]
     [InlineData(0, 255)]
     [InlineData(1, 1)]

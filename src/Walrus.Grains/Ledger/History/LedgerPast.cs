@@ -51,6 +51,8 @@ public sealed class LedgerPast(LedgerFounding founding, ILedgerJournal journal, 
         (ulong start, long? snapshot) = await FindStartAsync(height, cancellationToken);
         if (height - start > MostBlocks)
             throw new LedgerPastException($"The nearest state that is kept before block {height} is that of block {start}. No more than {MostBlocks} blocks are executed again.");
+        if (snapshot is null && height > 0 && await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) > 1)
+            throw new LedgerPastException($"This process joined from a snapshot, and keeps no state from before block {height}.");
         LedgerMachine machine = snapshot is { } kept
             ? LedgerMachine.Restore(founding.Genesis, founding.Certificates, snapshots!.ReadAsync(kept, cancellationToken).ToBlockingEnumerable(cancellationToken), out _)
             : new LedgerMachine(founding.Genesis, founding.Certificates);

@@ -33,16 +33,26 @@ internal sealed partial class SnapshotKeeper(
     public string? Failure { get; private set; }
 
     /// <summary>A snapshot on its way to the store, and what makes it give up.</summary>
-    private sealed record Writing(Task<long> Length, CancellationTokenSource GivingUp);
+    private sealed record Writing(Task<long> Length, CancellationTokenSource GivingUp, bool IsOfEpoch = false);
 
     /// <summary>The ledger was restored from the snapshot of this position.</summary>
     public void StartAt(long position) => _position = position;
 
+    /// <summary>Takes the snapshot with which each epoch begins; null if this process offers none.</summary>
+    public EpochSnapshots? Epochs { get; set; }
+
     /// <summary>A block was appended: ends a snapshot that is written, or begins one that is due.</summary>
-    public void AfterBlock(LedgerFollower follower, long bytes)
+    public async ValueTask AfterBlockAsync(LedgerFollower follower, long bytes)
     {
         _blocks++;
         _bytes += bytes;
+        if (Epochs is { } epochs && BeginsPresentEpoch(follower.Machine))
+        {
+            // This state is needed now or never. Any later one will do for a start.
+            await GiveUpAsync(follower.Machine);
+            Begin(follower, epochs);
+        }
+
         if (_writing?.Length.IsCompleted == true)
             End(follower.Machine);
         if (_writing is null && (_blocks >= options.Blocks || _bytes >= Math.Max(options.JournalBytes, _lastLength)))
@@ -52,11 +62,7 @@ internal sealed partial class SnapshotKeeper(
     /// <summary>Writes a last snapshot, if there is anything new and it does not take too long.</summary>
     public async Task CloseAsync(LedgerFollower follower)
     {
-        if (_writing is { } underWay)
-        {
-            await underWay.GivingUp.CancelAsync();
-            await EndAsync(underWay, follower.Machine);
-        }
+        await GiveUpAsync(follower.Machine);
 
         // A snapshot ends with a block, so that the next start finds the block in the journal by the snapshot's position.
         if (_blocks == 0 || follower.Machine.Head.Height == 0)
@@ -66,13 +72,25 @@ internal sealed partial class SnapshotKeeper(
         await EndAsync(last, follower.Machine);
     }
 
+    /// <summary>Epochs that are long over are passed by without a snapshot, as when history is replayed.</summary>
+    private bool BeginsPresentEpoch(LedgerMachine machine) => machine.Epoch > machine.Head.Header.Epoch
+        && -clock.Behind(machine.Head.Header.TimestampMs).TotalMilliseconds < machine.Genesis.EpochDurationMs;
+
+    private async Task GiveUpAsync(LedgerMachine machine)
+    {
+        if (_writing is not { } underWay)
+            return;
+        await underWay.GivingUp.CancelAsync();
+        await EndAsync(underWay, machine);
+    }
+
     private async Task EndAsync(Writing writing, LedgerMachine machine)
     {
         await ((Task)writing.Length).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         End(machine);
     }
 
-    private Writing Begin(LedgerFollower follower)
+    private Writing Begin(LedgerFollower follower, EpochSnapshots? epochs = null)
     {
         LedgerSnapshot snapshot;
         lock (state)
@@ -80,11 +98,13 @@ internal sealed partial class SnapshotKeeper(
         (ulong position, ulong offset) = ((ulong)follower.Position, (ulong)(clock.Offset.Ticks / TimeSpan.TicksPerMillisecond));
         ImmutableArray<EpochTurn> openTurns = [.. headers.OpenTurns()];
         CancellationTokenSource givingUp = new();
+        IEnumerable<ReadOnlyMemory<byte>> frames = snapshot.Write(position, offset, openTurns);
         _position = follower.Position;
+        if (epochs is not null)
+            return _writing = new Writing(Task.Run(() => epochs.WriteAsync((long)position, frames, givingUp.Token)), givingUp, IsOfEpoch: true);
         _blocks = 0;
         _bytes = 0;
-        return _writing = new Writing(
-            Task.Run(() => WriteAsync((long)position, snapshot.Write(position, offset, openTurns), givingUp.Token)), givingUp);
+        return _writing = new Writing(Task.Run(() => WriteAsync((long)position, frames, givingUp.Token)), givingUp);
     }
 
     private async Task<long> WriteAsync(long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken givingUp)
@@ -98,10 +118,10 @@ internal sealed partial class SnapshotKeeper(
     {
         lock (state)
             machine.EndSnapshot();
-        (Task<long> length, CancellationTokenSource givingUp) = _writing!;
+        (Task<long> length, CancellationTokenSource givingUp, bool isOfEpoch) = _writing!;
         if (length.IsCompletedSuccessfully)
             _lastLength = length.Result;
-        else
+        else if (!isOfEpoch || length.IsFaulted)
             Log.NotWritten(logger, _position, length.Exception?.InnerException);
         Failure = length.Exception?.InnerException?.Message;
         givingUp.Dispose();

@@ -49,6 +49,10 @@ internal sealed class LedgerFollower(
             case JournalEntry.Founding first:
                 _machine = founding.CreateMachine(first.Genesis);
                 break;
+            case JournalEntry.Appended { Block.Header.Height: > 1 and var first } when Position == 1:
+                throw new InvalidDataException(
+                    $"The journal begins with block {first}, but the snapshot of that block is missing or damaged. "
+                    + "Move the ledger's folder away, and this process will join again.");
             case JournalEntry.Appended appended:
                 signatures?.Settle(appended.Block);
                 Machine.Apply(appended.Block);

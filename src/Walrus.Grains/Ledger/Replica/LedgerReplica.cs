@@ -219,6 +219,9 @@ public sealed partial class LedgerReplica : BackgroundService
             Answering.Fail(cause);
     }
 
+    /// <summary>From now on, takes a snapshot whenever an epoch begins.</summary>
+    internal void OfferSnapshots(EpochSnapshots epochs) => _keeper?.Epochs = epochs;
+
     internal void EndLead()
     {
         _isLed = false;
@@ -340,7 +343,7 @@ public sealed partial class LedgerReplica : BackgroundService
     {
         if (_events is not null)
             await _events.FollowAsync(_follower.Machine);
-        if (blockBytes > 0)
-            _keeper?.AfterBlock(_follower, blockBytes);
+        if (blockBytes > 0 && _keeper is not null)
+            await _keeper.AfterBlockAsync(_follower, blockBytes);
     }
 }

@@ -1,0 +1,99 @@
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using Walrus.Client.Ledger;
+using Walrus.Core.Bcs;
+using Walrus.Core.Hashing;
+using Walrus.Core.Messages;
+using Walrus.Ledger.Journals;
+using Walrus.Ledger.Snapshots;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Snapshots;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>Where a process keeps the snapshots that it offers to new operators.</summary>
+/// <param name="States">The state after each block that changes the epoch.</param>
+/// <param name="Certificates">The committee's certificate for each, as one frame under the same position.</param>
+internal sealed record EpochSnapshotStores(ILedgerSnapshots States, ILedgerSnapshots Certificates);
+
+/// <summary>
+/// The snapshots with which epochs begin. Every process computes the same bytes for one, so the committee can sign their hash. They are
+/// served as frames, each behind its length: the block, then the snapshot as a journal would hold it that has only this block.
+/// </summary>
+internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal journal)
+{
+    /// <summary>The length of a journal that holds the genesis and the snapshot's block.</summary>
+    public const long JoinedPosition = 2;
+
+    private readonly Channel<long> _written = Channel.CreateBounded<long>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
+
+    /// <summary>The positions of snapshots as they are written. Only the newest waits here.</summary>
+    public ChannelReader<long> Written => _written.Reader;
+
+    /// <summary>The newest snapshot that this process has computed; its nodes sign this one.</summary>
+    public SnapshotSummary? Computed { get; set; }
+
+    /// <summary>The newest snapshot that has a certificate.</summary>
+    public SnapshotOffer? Offer { get; set; }
+
+    public EpochSnapshotStores Stores => stores;
+
+    public async Task<long> WriteAsync(long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken)
+    {
+        long length = await stores.States.WriteAsync(position, frames, cancellationToken);
+        _written.Writer.TryWrite(position);
+        return length;
+    }
+
+    /// <summary>The bytes to serve, in pieces.</summary>
+    /// <exception cref="InvalidSnapshotException">The snapshot is not one of this journal.</exception>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(long position, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        bool isFirst = true;
+        await foreach (ReadOnlyMemory<byte> frame in stores.States.ReadAsync(position, cancellationToken))
+        {
+            foreach (ReadOnlyMemory<byte> served in isFirst ? await BeginAsync(position, frame, cancellationToken) : [frame])
+            {
+                BcsWriter length = new(sizeof(uint));
+                length.U32((uint)served.Length);
+                yield return length.Written;
+                yield return served;
+            }
+
+            isFirst = false;
+        }
+    }
+
+    /// <summary>Reads a snapshot to its end and hashes it.</summary>
+    public async Task<SnapshotSummary> SummarizeAsync(long position, CancellationToken cancellationToken)
+    {
+        Blake2b256Hasher hasher = SnapshotSummary.BeginHash();
+        ulong length = 0;
+        await foreach (ReadOnlyMemory<byte> piece in ReadAsync(position, cancellationToken))
+        {
+            hasher.Update(piece.Span);
+            length += (ulong)piece.Length;
+        }
+
+        var head = (await FindBlockAsync(position, cancellationToken))!.Block.Header;
+        return new SnapshotSummary(head.Epoch.Plus(1), head.Height, hasher.Finish(), length);
+    }
+
+    /// <summary>Replaces what differs between operators in the snapshot's header.</summary>
+    private async Task<ReadOnlyMemory<byte>[]> BeginAsync(long position, ReadOnlyMemory<byte> first, CancellationToken cancellationToken)
+    {
+        SnapshotHeader header = BcsFormat.FromBytes<SnapshotHeader>(first.Span);
+        if (await FindBlockAsync(position, cancellationToken) is not { } entry || entry.Block.Header != header.Head)
+            throw new InvalidSnapshotException("the journal does not have the block at its head");
+        header = header with { JournalPosition = JoinedPosition, ClockOffsetMs = 0, OpenTurns = [] };
+        return [BcsFormat.ToBytes(entry.Block), BcsFormat.ToBytes(header)];
+    }
+
+    private async Task<JournalEntry.Appended?> FindBlockAsync(long position, CancellationToken cancellationToken) =>
+        await journal.FindAsync(position - 1, cancellationToken) is { } record
+            ? BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) as JournalEntry.Appended
+            : null;
+}
+
+/// <summary>A snapshot that the committee has signed, and its position in this process's journal.</summary>
+internal sealed record SnapshotOffer(long Position, SnapshotSummary Summary, Certificate Certificate);

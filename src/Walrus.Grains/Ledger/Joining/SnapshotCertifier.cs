@@ -1,0 +1,117 @@
+using Microsoft.Extensions.Hosting;
+using Walrus.Client.Ledger;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Bcs;
+using Walrus.Core.Messages;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Snapshots;
+using Walrus.Storage;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>Once an epoch, hashes the snapshot that this process took and gathers the committee's signatures for it.</summary>
+internal sealed class SnapshotCertifier : BackgroundService
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500), LongestPause = TimeSpan.FromMinutes(10);
+
+    private readonly EpochSnapshots _snapshots;
+    private readonly LedgerReplica _replica;
+    private readonly CommitteeDirectory _committees;
+    private readonly IStorageNodeConnector _connector;
+    private readonly TimeProvider _time;
+
+    public SnapshotCertifier(
+        EpochSnapshots snapshots, LedgerReplica replica, CommitteeDirectory committees, IStorageNodeConnector connector, NetworkClock clock)
+    {
+        (_snapshots, _replica, _committees, _connector, _time) = (snapshots, replica, committees, connector, clock.Underlying);
+        replica.OfferSnapshots(snapshots);
+    }
+
+    /// <summary>Why the newest snapshot cannot be offered; null if nothing has failed.</summary>
+    public string? Failure { get; private set; }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await _replica.WaitForPositionAsync(1, stoppingToken);
+        foreach (long position in (await _snapshots.Stores.States.ListAsync(stoppingToken)).Take(1))
+            await OfferAsync(position, stoppingToken);
+        await foreach (long position in _snapshots.Written.ReadAllAsync(stoppingToken))
+            await OfferAsync(position, stoppingToken);
+    }
+
+    private async Task OfferAsync(long position, CancellationToken stopping)
+    {
+        try
+        {
+            SnapshotSummary summary = _snapshots.Computed = await _snapshots.SummarizeAsync(position, stopping);
+            Failure = null;
+            Certificate? certificate = await FindKeptAsync(position, summary, stopping);
+            if (certificate is null && (certificate = await GatherAsync(summary, stopping)) is not null)
+                await _snapshots.Stores.Certificates.WriteAsync(position, [BcsFormat.ToBytes(certificate)], stopping);
+            if (certificate is not null)
+                _snapshots.Offer = new SnapshotOffer(position, summary, certificate);
+        }
+        catch (InvalidSnapshotException)
+        {
+            // It is of blocks that the ledger lost in a restore. The next epoch brings another.
+        }
+        catch (Exception failure) when (failure is IOException or StorageException or UnauthorizedAccessException or BcsException)
+        {
+            Failure = $"This epoch's snapshot cannot be offered to new operators: {failure.Message}";
+        }
+    }
+
+    private async Task<Certificate?> FindKeptAsync(long position, SnapshotSummary summary, CancellationToken stopping)
+    {
+        if (!(await _snapshots.Stores.Certificates.ListAsync(stopping)).Contains(position))
+            return null;
+        ReadOnlyMemory<byte> frame = await _snapshots.Stores.Certificates.ReadAsync(position, stopping).FirstAsync(stopping);
+        Certificate kept = BcsFormat.FromBytes<Certificate>(frame.Span);
+        return SnapshotSummary.Of(kept) == summary ? kept : null;
+    }
+
+    /// <summary>Other operators may take minutes to write theirs. Gives up when the epoch is over.</summary>
+    private async Task<Certificate?> GatherAsync(SnapshotSummary summary, CancellationToken stopping)
+    {
+        for (TimeSpan pause = FirstPause; ; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks)))
+        {
+            using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            await Task.WhenAny(Task.Delay(pause, _time, waiting.Token), _snapshots.Written.WaitToReadAsync(waiting.Token).AsTask());
+            await waiting.CancelAsync();
+            stopping.ThrowIfCancellationRequested();
+            CommitteeRoster roster = _replica.Read(static machine => CommitteeRoster.Of(machine.CurrentCommittee));
+            if (roster.Epoch > summary.Epoch || _snapshots.Written.Count > 0)
+                return null;
+            if (roster.Epoch == summary.Epoch && await AskAllAsync(roster, summary, stopping) is { } certificate)
+                return certificate;
+        }
+    }
+
+    private async Task<Certificate?> AskAllAsync(CommitteeRoster roster, SnapshotSummary summary, CancellationToken stopping)
+    {
+        byte[] message = summary.Message.ToBytes();
+        SignedMessage?[] answers = await Task.WhenAll(roster.Members.Select(async member =>
+        {
+            try
+            {
+                return _committees.Locate(member.Node) is { } node
+                    ? await LedgerSource.OfNode(_connector, node.Url, node.NetworkKey).GetSnapshotSignatureAsync(summary.Height, stopping)
+                    : null;
+            }
+            catch (LedgerApiException)
+            {
+                // It is away, or has not written the snapshot yet.
+                return null;
+            }
+        }));
+        ConfirmationAggregator signatures = new(roster.Certifying, summary.Message);
+        for (ushort member = 0; member < answers.Length; member++)
+        {
+            if (answers[member] is { } signed && signed.SerializedMessage.Span.SequenceEqual(message))
+                signatures.Add(member, signed);
+        }
+
+        return signatures.TryCertify()?.ForLedger(roster.Members.Length);
+    }
+}

@@ -1,0 +1,150 @@
+using System.Buffers.Binary;
+using Walrus.Client.Ledger;
+using Walrus.Client.StorageNodes;
+using Walrus.Core;
+using Walrus.Core.Bcs;
+using Walrus.Core.Hashing;
+using Walrus.Core.Messages;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Journals;
+using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Snapshots;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// Starts a new operator's ledger from a snapshot that the committee has signed, trusting only the genesis. It leaves what any process
+/// starts from: the hand-overs, one snapshot, and a journal of the genesis and the snapshot's block.
+/// </summary>
+internal sealed class SnapshotJoin(
+    LedgerFounding founding, ILedgerJournal journal, ILedgerSnapshots snapshots, ICheckpointStore checkpoints, TimeProvider time)
+{
+    private const int MaxMembers = 8;
+    private const int MaxFrameBytes = 64 << 20;
+
+    /// <summary>Whether a snapshot of any date will do.</summary>
+    public bool FollowsAnyClock { get; init; }
+
+    /// <summary>Is told why an offered snapshot was not taken.</summary>
+    public Action<string> Warn { get; init; } = static _ => { };
+
+    /// <summary>Tries each contact and some of the members that it names. Returns the snapshot's block, or null if none offers one.</summary>
+    public async Task<BlockHeader?> RunAsync(IEnumerable<LedgerSource> contacts, IStorageNodeConnector nodes, CancellationToken cancellationToken)
+    {
+        foreach (LedgerSource contact in contacts)
+        {
+            IEnumerable<LedgerMember> members = [];
+            try
+            {
+                members = (await contact.GetMembersAsync(cancellationToken)).Take(MaxMembers);
+            }
+            catch (LedgerApiException failure)
+            {
+                // The copier reports a contact that is away.
+                if (failure.Code is null)
+                    continue;
+            }
+
+            foreach (LedgerSource source in members.Select(node => LedgerSource.OfNode(nodes, node.Url, node.NetworkKey)).Prepend(contact))
+            {
+                if (await TryJoinAsync(source, cancellationToken) is { } head)
+                    return head;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<BlockHeader?> TryJoinAsync(LedgerSource source, CancellationToken cancellationToken)
+    {
+        Certificate? certificate = null;
+        try
+        {
+            certificate = await source.GetSnapshotCertificateAsync(cancellationToken);
+            return await JoinAsync(source, certificate, cancellationToken);
+        }
+        catch (Exception failure) when (failure is LedgerApiException or ProtocolException or InvalidDataException)
+        {
+            if (certificate is not null)
+                Warn($"The snapshot of {source.Url} is not used. {failure.Message}");
+            return null;
+        }
+    }
+
+    private async Task<BlockHeader> JoinAsync(LedgerSource source, Certificate certificate, CancellationToken cancellationToken)
+    {
+        SnapshotSummary summary = SnapshotSummary.Of(certificate);
+        List<CommitteeHandover> handovers = [];
+        CommitteeRoster committee = CommitteeRoster.First(founding.Genesis);
+        for (; committee.Epoch < summary.Epoch; committee = handovers[^1].Next)
+        {
+            handovers.Add(await source.Ledger.GetHandoverAsync(committee.Epoch, cancellationToken));
+            handovers[^1].Verify(committee, founding.Certificates);
+        }
+
+        founding.Certificates.Verify(certificate, committee.Certifying, IntentType.Snapshot);
+        if (handovers is not [.., { Checkpoint.Header: var head }] || head.Height != summary.Height
+            || head.Network != founding.Genesis.ComputeNetworkId())
+            throw new InvalidDataException("It is not of the block that began its epoch in this network.");
+        if (!FollowsAnyClock && head.TimestampMs > (ulong)(time.GetUtcNow() + GuardedClock.Tolerance).ToUnixTimeMilliseconds())
+            throw new InvalidDataException("It is dated ahead of this machine's clock.");
+
+        byte[] block = await DownloadAsync(source, summary, cancellationToken);
+        foreach (CommitteeHandover handover in handovers)
+            await checkpoints.PutHandoverAsync(handover.Checkpoint.Header.Epoch, BcsFormat.ToBytes(handover));
+        // Last: until now, a crash leaves a journal that joins again.
+        JournalEntry entry = new JournalEntry.Appended(BcsFormat.FromBytes<Block>(block));
+        await journal.AcquireWriterAsync(cancellationToken);
+        await journal.AppendAsync(EpochSnapshots.JoinedPosition - 1, [BcsFormat.ToBytes(entry)], cancellationToken);
+        return head;
+    }
+
+    /// <summary>Writes the snapshot as it arrives; the store keeps nothing unless the hash is right. Returns the bytes of its block.</summary>
+    private async Task<byte[]> DownloadAsync(LedgerSource source, SnapshotSummary summary, CancellationToken cancellationToken)
+    {
+        using HttpResponseMessage answer = await source.OpenSnapshotAsync(summary.Height, cancellationToken);
+        byte[] block = [];
+        IEnumerable<ReadOnlyMemory<byte>> frames = ReadFramesAsync(await answer.Content.ReadAsStreamAsync(cancellationToken), summary)
+            .ToBlockingEnumerable(cancellationToken)
+            .SkipWhile((frame, index) => index == 0 && (block = frame) is not null)
+            .Select(static frame => (ReadOnlyMemory<byte>)frame);
+        await Task.Run(async () => await snapshots.WriteAsync(EpochSnapshots.JoinedPosition, frames, cancellationToken), cancellationToken);
+        return block;
+    }
+
+    private async IAsyncEnumerable<byte[]> ReadFramesAsync(Stream body, SnapshotSummary summary)
+    {
+        Blake2b256Hasher hasher = SnapshotSummary.BeginHash();
+        for (ulong left = summary.Length; left > 0;)
+        {
+            uint length = BinaryPrimitives.ReadUInt32LittleEndian(await ReadAsync(body, sizeof(uint), hasher));
+            if (length > MaxFrameBytes || (ulong)length + sizeof(uint) > left)
+                throw new InvalidDataException("It is longer than the committee has signed.");
+            left -= (ulong)length + sizeof(uint);
+            yield return await ReadAsync(body, (int)length, hasher);
+        }
+
+        if (hasher.Finish() != summary.Hash)
+            throw new InvalidDataException("It does not have the hash that the committee has signed.");
+    }
+
+    private async Task<byte[]> ReadAsync(Stream body, int length, Blake2b256Hasher hasher)
+    {
+        byte[] bytes = new byte[length];
+        using CancellationTokenSource limit = new(LedgerSource.Timeout, time);
+        try
+        {
+            await body.ReadExactlyAsync(bytes, limit.Token);
+        }
+        catch (Exception broken) when (broken is IOException or OperationCanceledException)
+        {
+            throw new InvalidDataException($"The download broke off: {broken.Message}", broken);
+        }
+
+        hasher.Update(bytes);
+        return bytes;
+    }
+}

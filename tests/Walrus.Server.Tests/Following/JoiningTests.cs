@@ -1,0 +1,88 @@
+using System.Net;
+using Walrus.Client.Ledger;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Networks;
+using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Snapshots;
+using Walrus.Testing;
+using static Walrus.Server.Tests.Following.TwoOperators;
+
+namespace Walrus.Server.Tests.Following;
+
+public sealed class JoiningTests
+{
+    [Fact]
+    public async Task A_new_operator_joins_from_a_signed_snapshot_and_refuses_an_altered_one()
+    {
+        await using TwoOperators operators = await TwoOperators.StartAsync();
+        BlobId before = await operators.StoreAsync([1, 2]);
+        await operators.AdvanceAsync(epochs: 2);
+        BlobId after = await operators.StoreAsync([3, 4]);
+        await UntilAsync(async () =>
+        {
+            using HttpResponseMessage answer = await operators.Founder.Gateway.GetAsync(new Uri("/v1/ledger/snapshot", UriKind.Relative));
+            return answer.IsSuccessStatusCode
+                && SnapshotSummary.Of(BcsFormat.FromBytes<Certificate>(await answer.Content.ReadAsByteArrayAsync())).Epoch == new Epoch(3);
+        });
+
+        Assert.Contains("hash that the committee has signed", await RefusalAsync(operators, "/snapshots/"), StringComparison.Ordinal);
+        Assert.Contains("is not used", await RefusalAsync(operators, "/handovers/"), StringComparison.Ordinal);
+        Assert.Contains("dated ahead", await RefusalAsync(operators, altered: null), StringComparison.Ordinal);
+
+        for (int start = 0; start < 2; start++)
+        {
+            HostedServer follower = await operators.StartFollowerAsync(operators.NodeUrl(1), "--dev", "true", "--join-from-snapshot", "true");
+            ulong height = await operators.ReachedAsync(follower);
+            WalrusTestClient reader = new(follower.Gateway);
+            Assert.Equal([1, 2], await reader.ReadAsync(before));
+            Assert.Equal([3, 4], await reader.ReadAsync(after));
+            LedgerClient ledger = new(follower.Gateway);
+            Assert.Equal(height, (await ledger.GetBlockAsync(height)).Header.Height);
+            Assert.Equal(HttpStatusCode.NotFound, (await Assert.ThrowsAsync<LedgerApiException>(() => ledger.GetBlockAsync(1))).Code);
+            Assert.Equal(2, (await ledger.GetProofAsync(before, new Epoch(1))).Handovers.Length);
+            await follower.StopAsync();
+        }
+    }
+
+    /// <summary>Joins through a source that alters one kind of answer, and returns the first warning. Nothing may be kept.</summary>
+    private static async Task<string> RefusalAsync(TwoOperators operators, string? altered)
+    {
+        Genesis genesis = BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(operators.GenesisFile));
+        LedgerFounding founding = new(genesis, new BlsAggregateVerifier());
+        await using MemoryLedgerJournal journal = new();
+        await using MemoryCheckpointStore checkpoints = new();
+        await founding.FoundAsync(journal, default);
+        (MemoryLedgerSnapshots snapshots, List<string> warnings) = (new(), []);
+        using Altering network = new(altered);
+        SnapshotJoin join = new(founding, journal, snapshots, checkpoints, TimeProvider.System)
+        {
+            FollowsAnyClock = altered is not null,
+            Warn = warnings.Add,
+        };
+
+        Assert.Null(await join.RunAsync([LedgerSource.OfNode(network, new Uri(operators.GatewayUrl), default)], network, default));
+        Assert.Equal((1, 0, 0), (await journal.GetHeadAsync(), (await snapshots.ListAsync()).Count, checkpoints.ListHandovers().Count));
+        return warnings[0];
+    }
+
+    private sealed class Altering(string? path) : DelegatingHandler(new SocketsHttpHandler()), IStorageNodeConnector
+    {
+        public HttpMessageHandler HandlerFor(Uri nodeUrl) => this;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            HttpResponseMessage answer = await base.SendAsync(request, cancellationToken);
+            if (path is null || !request.RequestUri!.AbsolutePath.Contains(path, StringComparison.Ordinal))
+                return answer;
+            byte[] bytes = await answer.Content.ReadAsByteArrayAsync(cancellationToken);
+            bytes[^1] ^= 1;
+            answer.Content = new ByteArrayContent(bytes);
+            return answer;
+        }
+    }
+}
