@@ -26,10 +26,11 @@ internal static class S3Services
 
         services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
         services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>();
+        services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>();
 
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<ISpaceReclaimer, SpaceReclaimer>().AddSingleton<Verifier>().AddSingleton<S3Health>();
-        services.AddSingleton<ObjectMaintenance>();
+        services.AddSingleton<ObjectMaintenance>().AddSingleton<RecordWriter>().AddSingleton<VersionLocker>().AddSingleton<LockedRestore>();
         services.AddHostedService<MaintenanceDriver>();
         if (options.Settings.Buckets.Count > 0)
             services.AddHostedService<DeclaredBuckets>();
@@ -37,7 +38,7 @@ internal static class S3Services
         services.AddSingleton<Authenticator>().AddSingleton<BucketEndpoints>().AddSingleton<ListEndpoints>().AddSingleton<ReadEndpoints>();
         services.AddSingleton<PartReceiver>().AddSingleton<WriteEndpoints>().AddSingleton<MultipartEndpoints>();
         services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>();
-        services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>();
+        services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
         services.AddSingleton<ManagementEndpoints>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }
 }

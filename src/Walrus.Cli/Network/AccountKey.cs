@@ -27,19 +27,30 @@ internal static class AccountKey
     public static Ed25519Account? Find(ParseResult parsed, Option<string> option) =>
         (PathOf(parsed, option) ?? (File.Exists(DevelopmentKey) ? DevelopmentKey : null)) is { } path ? Read(path) : null;
 
+    /// <summary>The seed in the key file that an option names.</summary>
+    public static byte[] ReadSeed(string path, string option)
+    {
+        if (!File.Exists(path))
+            throw new CommandFailedException($"There is no key file '{path}'.", $"Check the path after {option}.");
+
+        byte[] bytes = new byte[1 + Ed25519Account.SeedLength];
+        return Convert.TryFromBase64String(File.ReadAllText(path).Trim(), bytes, out int written) && written == bytes.Length && bytes[0] == 0
+            ? bytes[1..]
+            : throw new CommandFailedException(
+                $"'{path}' is not a key file: expected the base64 form of a zero byte and {Ed25519Account.SeedLength} bytes.",
+                $"Restore the file from a backup, or choose another one with {option}.");
+    }
+
     private static string? PathOf(ParseResult parsed, Option<string> option)
     {
         string? configured = parsed.Configuration()?.KeyFile;
         return parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(Variable) ?? configured;
     }
 
-    private static Ed25519Account Read(string path)
-    {
-        if (!File.Exists(path))
-            throw new CommandFailedException($"There is no key file '{path}'.", "Choose one with --wallet: the server of a development network prints its key file at the start, `walrus generate-wallet` makes a new one.");
-        byte[] bytes = new byte[1 + Ed25519Account.SeedLength];
-        if (!Convert.TryFromBase64String(File.ReadAllText(path).Trim(), bytes, out int written) || written != bytes.Length || bytes[0] != 0)
-            throw new CommandFailedException($"'{path}' is not a key file: expected the base64 form of a zero byte and {Ed25519Account.SeedLength} bytes.", "Restore the file from a backup, or choose another one with --wallet.");
-        return Ed25519Account.FromSeed(bytes.AsSpan(1));
-    }
+    private static Ed25519Account Read(string path) => File.Exists(path)
+        ? Ed25519Account.FromSeed(ReadSeed(path, "--wallet"))
+        : throw new CommandFailedException(
+            $"There is no key file '{path}'.",
+            "Choose one with --wallet: the server of a development network prints its key file at the start, "
+            + "`walrus generate-wallet` makes a new one.");
 }

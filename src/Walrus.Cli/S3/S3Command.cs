@@ -10,8 +10,6 @@ namespace Walrus.Cli.S3;
 /// <summary><c>walrus s3</c>: the settings for S3 tools, and the tasks that those tools have no command for.</summary>
 internal static class S3Command
 {
-    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(3);
-
     public static Command Create(CommandConsole console) => new("s3", "Sets up S3 tools, and manages keys, buckets and snapshots.")
     {
         Env(console),
@@ -21,7 +19,8 @@ internal static class S3Command
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.GetStatusAsync(cancellationToken))),
         new Command("snapshot", "Saves all names and keys on the network now.")
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.TakeSnapshotAsync(cancellationToken))),
-        Restore(console),
+        new RestoreCommand(console).Create(),
+        ReceiptCommand.Create(console),
         Verify(console),
     };
 
@@ -96,23 +95,6 @@ internal static class S3Command
             return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, buckets, S3Json.Default.S3BucketBodyArray));
         });
 
-    private static Command Restore(CommandConsole console) =>
-        new Command("restore", "Rebuilds a lost or outdated database from the newest snapshot.").Calls(console, async (s3, _, cancellationToken) =>
-        {
-            Task<S3SnapshotBody> restoring = s3.RestoreAsync(cancellationToken);
-            while (await Task.WhenAny(restoring, Task.Delay(ProgressPeriod, console.Clock, CancellationToken.None)) != restoring)
-            {
-                // A server of an earlier release reports no progress, and any other failure ends the restore too.
-                Task<S3RestoreBody> asking = s3.GetRestoreProgressAsync(cancellationToken);
-                if (await Task.WhenAny(restoring, asking) != asking || !asking.IsCompletedSuccessfully)
-                    continue;
-                long rows = (await asking).Rows;
-                await console.Error.WriteLineAsync(rows > 0 ? $"Restored {rows:N0} rows" : "Reading the snapshot");
-            }
-
-            return Describe(await restoring);
-        });
-
     private static Command Verify(CommandConsole console)
     {
         Option<string> bucket = new("--bucket") { Description = "Check only this bucket.", HelpName = "NAME" };
@@ -140,11 +122,11 @@ internal static class S3Command
             .Add("last snapshot", status.LastSnapshot is { } taken ? HumanText.Time(taken) : "none yet").WriteText,
         json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
 
-    private static Report Describe(S3SnapshotBody snapshot) => new(
+    public static Report Describe(S3SnapshotBody snapshot) => new(
         new FieldReport().Add("snapshot of", HumanText.Time(snapshot.Taken)).Add("buckets", snapshot.Buckets).Add("objects", snapshot.Objects).WriteText,
         json => JsonSerializer.Serialize(json, snapshot, S3Json.Default.S3SnapshotBody));
 
-    private static Command Calls(this Command command, CommandConsole console, Func<S3Client, ParseResult, CancellationToken, Task<IReport>> work) =>
+    public static Command Calls(this Command command, CommandConsole console, Func<S3Client, ParseResult, CancellationToken, Task<IReport>> work) =>
         command.Locates(console, async (server, network, parsed, cancellationToken) =>
         {
             try
@@ -174,6 +156,8 @@ internal static class S3Command
     {
         null => $"Is the server running? {S3Locator.Choices}",
         "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "AccessDenied" => "The root key is in the server's data folder: name it with --data.",
+        "SnapshotIsNewer" => "Run `walrus s3 restore` first. If the snapshot is useless or may be forged, add --discard-snapshot.",
+        "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
         "NoSuchEntity" => "`walrus s3 key list` shows the keys.",
         "DatabaseIsCurrent" or "NoSuchSnapshot" or "QuotaExceeded" => "`walrus s3 status` shows the account and the last snapshot.",
         "SlowDown" or "ServiceUnavailable" or "InternalError" or "RequestTimeTooSkewed" => "Run the command again once that is resolved.",

@@ -68,9 +68,28 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 
     public Task<S3SnapshotBody> RestoreAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/restore", cancellationToken);
 
-    public async Task<S3RestoreBody> GetRestoreProgressAsync(CancellationToken cancellationToken) =>
-        ReadJson(
-            await SendAsync(HttpMethod.Get, "/_walrus/restore", [], cancellationToken), S3Json.Default.S3RestoreBody, static _ => true);
+    public async Task<S3LockedRestoreBody> RestoreLockedAsync(S3LockedRestoreOrder order, CancellationToken cancellationToken)
+    {
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3LockedRestoreOrder);
+        return ReadJson(
+            await PostLongAsync("/_walrus/restore-locked", body, cancellationToken), S3Json.Default.S3LockedRestoreBody,
+            static result => result is { Failures: not null, Renamed: not null });
+    }
+
+    public async Task<S3RestoreBody> GetRestoreProgressAsync(bool ofLocked, CancellationToken cancellationToken) => ReadJson(
+        await SendAsync(HttpMethod.Get, ofLocked ? "/_walrus/restore-locked" : "/_walrus/restore", [], cancellationToken),
+        S3Json.Default.S3RestoreBody, static _ => true);
+
+    public async Task<S3ReceiptBody> GetReceiptAsync(string bucket, string key, string? version, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> query = new() { ["walrus-receipt"] = "" };
+        if (version is not null)
+            query["versionId"] = version;
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, PathOf(bucket, key), query);
+        byte[] body = await ExchangeAsync(
+            request, PageTimeout, static (content, _, stop) => ReadAllAsync(content, S3ReceiptBody.MaxBytes, stop), cancellationToken);
+        return ReadJson(body, S3Json.Default.S3ReceiptBody, static receipt => receipt.Proofs is not null);
+    }
 
     /// <summary>The stored bytes of those extents that exist.</summary>
     public async Task<S3ExtentBody[]> ReadExtentsAsync(IEnumerable<long> ids, CancellationToken cancellationToken)
@@ -210,8 +229,11 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         ? id
         : throw new S3ClientException("InvalidArgument", "An access key is one word of ASCII characters, without slashes or commas.");
 
+    private async Task<S3SnapshotBody> RunLongAsync(string path, CancellationToken cancellationToken) => ReadJson(
+        await PostLongAsync(path, body: null, cancellationToken), S3Json.Default.S3SnapshotBody, static snapshot => snapshot.Taken != default);
+
     /// <summary>Waits without a limit, but only for a server that has just answered.</summary>
-    private async Task<S3SnapshotBody> RunLongAsync(string path, CancellationToken cancellationToken)
+    private async Task<byte[]> PostLongAsync(string path, byte[]? body, CancellationToken cancellationToken)
     {
         try
         {
@@ -222,8 +244,8 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             // A server that has lost its database is unhealthy until it is restored.
         }
 
-        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, path);
-        return ReadJson(await SendAsync(request, Timeout.InfiniteTimeSpan, cancellationToken), S3Json.Default.S3SnapshotBody, static snapshot => snapshot.Taken != default);
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, path, body: body);
+        return await SendAsync(request, Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
     private async Task<byte[]> SendAsync(HttpMethod method, string path, (string Name, string? Value)[] query, CancellationToken cancellationToken)

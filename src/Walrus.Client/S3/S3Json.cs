@@ -36,6 +36,35 @@ internal sealed record S3SnapshotBody(DateTimeOffset Taken, long Buckets, long O
 /// <summary>The answer of <c>GET /_walrus/restore</c>: the rows that a restore has loaded so far.</summary>
 internal sealed record S3RestoreBody(long Rows);
 
+/// <summary>The body of <c>POST /_walrus/restore-locked</c>. <c>OldKey</c> is the seed of the key that locked the versions.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record S3LockedRestoreOrder(byte[]? OldKey = null, DateTimeOffset? Before = null, bool DiscardsSnapshot = false);
+
+/// <summary>The answer of <c>POST /_walrus/restore-locked</c>. The lists are cut off after 100 lines.</summary>
+/// <param name="Buckets">The buckets with restored versions.</param>
+/// <param name="Versions">The versions that can be read again.</param>
+/// <param name="Unpaid">Those among them that the account has not registered and recorded again yet.</param>
+/// <param name="UnpaidReason">The first reason for that.</param>
+/// <param name="Forgeries">The records that were ignored because they are not valid, or contradict an earlier one.</param>
+/// <param name="FirstForgery">The time at which the first of these was certified.</param>
+/// <param name="Renamed">The versions that got a new id.</param>
+/// <param name="Failed">The number of versions and quilts that could not be restored or read.</param>
+/// <param name="Failures">Their names and reasons.</param>
+internal sealed record S3LockedRestoreBody(
+    long Buckets, long Versions, long Unpaid, string? UnpaidReason, long Forgeries, DateTimeOffset? FirstForgery, string[] Renamed,
+    long Failed, string[] Failures);
+
+/// <summary>
+/// The answer of <c>GET /bucket/key?walrus-receipt</c>. <c>Blobs</c> hold the version's bytes, and <c>Records</c> its name. Each has a proof
+/// of availability in BCS; they must be verified in their order.
+/// </summary>
+internal sealed record S3ReceiptBody(
+    int Format, string Bucket, string Key, string VersionId, long Size, string ETag, DateTimeOffset RetainUntil, string[] Blobs,
+    string[] Records, byte[][] Proofs)
+{
+    public const int CurrentFormat = 1, MaxBytes = 256 << 20;
+}
+
 /// <summary>An element of <c>GET /_walrus/extents</c>: bytes as they are stored, or null if the network cannot deliver them.</summary>
 internal sealed record S3ExtentBody(long Id, byte[]? Bytes)
 {
@@ -57,6 +86,9 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSerializable(typeof(S3PlacementBody))]
 [JsonSerializable(typeof(S3SnapshotBody))]
 [JsonSerializable(typeof(S3RestoreBody))]
+[JsonSerializable(typeof(S3LockedRestoreOrder))]
+[JsonSerializable(typeof(S3LockedRestoreBody))]
+[JsonSerializable(typeof(S3ReceiptBody))]
 [JsonSerializable(typeof(S3ExtentBody[]))]
 [JsonSerializable(typeof(S3VerifiedBody))]
 internal sealed partial class S3Json : JsonSerializerContext;

@@ -67,6 +67,11 @@ internal sealed partial class Publisher(
         return await WaitAsync(store, source, cancellationToken);
     }
 
+    /// <summary>Stores a blob that the nodes probably hold. The source is read only for those that do not.</summary>
+    public Task<PublishOutcome> StoreAgainAsync(
+        VerifiedBlobMetadata metadata, IBlobSource source, StoreRequest request, CancellationToken cancellationToken) =>
+        WaitAsync(CreateTicket(metadata, request, Now()), source, cancellationToken);
+
     /// <exception cref="RefusalException">The ledger does not sell so many epochs.</exception>
     public void RequireLifetime(uint epochs)
     {

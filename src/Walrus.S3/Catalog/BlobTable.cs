@@ -12,6 +12,12 @@ internal enum BlobState { Kept, Deleting, Gone }
 /// </summary>
 internal sealed record BlobRow(long Id, ObjectId Object, long EndEpoch, long Live, BlobState State, bool IsExposed);
 
+/// <summary>A blob is extended if it ends by the epoch for its kind. <c>Locked</c> is for one that would end before its locks.</summary>
+internal sealed record Renewal(Epoch Deletable, Epoch Permanent, Epoch Locked);
+
+/// <summary>A blob that is due to be extended. A permanent one has the epoch in which its locks end.</summary>
+internal sealed record EndingBlob(ObjectId Object, long? LockedEpoch);
+
 /// <summary>The blobs of a bucket that are alive, the storage units that they cost, and its files that wait for a quilt.</summary>
 internal sealed record BucketUsage(long Blobs = 0, long Units = 0, long LostBlobs = 0, long PendingFiles = 0, long PendingBytes = 0)
 {
@@ -32,21 +38,32 @@ internal static class BlobTable
     private const string Kept = "0", Deleting = "1", Gone = "2";
 
     private const string Insert = $"""
-        INSERT INTO blob (id, bucket, object_id, blob_id, units, end_epoch, size, live, touched, state)
-        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, {Kept}) ON CONFLICT (object_id) DO
+        INSERT INTO blob (id, bucket, object_id, blob_id, units, end_epoch, size, live, touched, state, locked_epoch)
+        VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, {Kept}, $10) ON CONFLICT (object_id) DO
         """;
 
     // Each of these repeats the condition of a partial index. A blob without live bytes that was never released belongs to an upload.
-    private const string IsEnding = $"state = {Kept} AND size > 0 AND end_epoch <= $1 AND (live > 0 OR released = 0)";
-    private const string IsMostlyDead = $"2 * live <= size AND 2 * live < size AND live > 0 AND state = {Kept}";
-    private const string IsPurging = $"purge_at IS NOT NULL AND live > 0 AND live < size AND state = {Kept}";
+    // Records name the place of each file in a permanent quilt, so such a quilt is never rewritten.
+    private const string IsNeeded = $"state = {Kept} AND size > 0 AND (live > 0 OR released = 0)";
+    private const string IsMostlyDead = $"2 * live <= size AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
+    private const string IsPurging = $"purge_at IS NOT NULL AND live > 0 AND live < size AND state = {Kept} AND locked_epoch IS NULL";
     private const string IsDead = $"2 * live <= size AND live = 0 AND state <> {Gone}";
+
+    private const string Ending = $"""
+        SELECT bucket, object_id, locked_epoch, end_epoch FROM blob
+        WHERE {IsNeeded} AND end_epoch <= $1 AND (locked_epoch IS NULL OR end_epoch <= $2)
+        UNION SELECT bucket, object_id, locked_epoch, end_epoch FROM blob WHERE {IsNeeded} AND locked_epoch > end_epoch AND end_epoch <= $3
+        """;
 
     /// <summary>Adds live bytes to a blob, and restarts its grace period. Returns its row's id.</summary>
     public static async Task<long> ClaimBlobAsync(this SqlSession db, long bucket, Placement placement, long bytes)
     {
         long id = await db.NumberAsync(
-            $"{Insert} UPDATE SET bucket = $2, size = $7, live = blob.live + $8, touched = $9 WHERE blob.state = {Kept} RETURNING id",
+            $"""
+            {Insert} UPDATE SET bucket = $2, size = $7, live = blob.live + $8, touched = $9,
+                locked_epoch = CASE WHEN blob.locked_epoch > $10 THEN blob.locked_epoch ELSE $10 END
+            WHERE blob.state = {Kept} RETURNING id
+            """,
             await db.ToRowAsync(bucket, placement, bytes));
         return id > 0 ? id : throw S3Exception.SlowDown("The upload stalled for so long that its first bytes were cleaned up.");
     }
@@ -75,19 +92,21 @@ internal static class BlobTable
     }
 
     /// <summary>The buckets that may have a task due. A deleted one is among them while copies still use its blobs.</summary>
-    public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, Epoch endingBy, TimeSpan settling, TimeSpan grace) =>
+    public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, Renewal renewal, TimeSpan settling, TimeSpan grace) =>
         db.QueryAsync(
             $"""
-            SELECT bucket FROM blob WHERE {IsEnding}
-            UNION SELECT bucket FROM extent WHERE blob IS NULL AND created <= $2
-            UNION SELECT bucket FROM blob WHERE {IsMostlyDead} AND touched <= $2
-            UNION SELECT bucket FROM blob WHERE {IsDead} AND touched <= $3
-            UNION SELECT bucket FROM blob WHERE {IsPurging} AND purge_at <= $4
+            SELECT bucket FROM ({Ending}) ending
+            UNION SELECT bucket FROM extent WHERE blob IS NULL AND created <= $4
+            UNION SELECT bucket FROM blob WHERE {IsMostlyDead} AND touched <= $4
+            UNION SELECT bucket FROM blob WHERE {IsDead} AND touched <= $5
+            UNION SELECT bucket FROM blob WHERE {IsPurging} AND purge_at <= $6
             """,
-            static row => row.GetInt64(0), endingBy, db.Now - settling, db.Now - grace, db.Now);
+            static row => row.GetInt64(0), renewal.Deletable, renewal.Permanent, renewal.Locked, db.Now - settling, db.Now - grace, db.Now);
 
-    public static Task<List<ObjectId>> FindEndingBlobsAsync(this SqlSession db, long bucket, Epoch endingBy, int limit) => db.QueryAsync(
-        $"SELECT object_id FROM blob WHERE {IsEnding} AND bucket = $2 ORDER BY end_epoch LIMIT $3", ReadObjectId, endingBy, bucket, limit);
+    public static Task<List<EndingBlob>> FindEndingBlobsAsync(this SqlSession db, long bucket, Renewal renewal, int limit) => db.QueryAsync(
+        $"SELECT object_id, locked_epoch FROM ({Ending}) ending WHERE bucket = $4 ORDER BY end_epoch LIMIT $5",
+        static row => new EndingBlob(row.GetObjectId(0), row[1] as long?),
+        renewal.Deletable, renewal.Permanent, renewal.Locked, bucket, limit);
 
     /// <summary>Quilts that are mostly dead or due to be purged. The choice is random, so that unreadable ones block no others.</summary>
     public static Task<List<long>> FindQuiltsToRewriteAsync(this SqlSession db, long bucket, TimeSpan settling, int limit) => db.QueryAsync(
@@ -127,6 +146,14 @@ internal static class BlobTable
     public static void Revive(this SqlSession db, ObjectId id) => db.Execute(
         $"UPDATE blob SET state = CASE WHEN live > 0 THEN {Kept} ELSE {Deleting} END WHERE object_id = $1 AND state = {Gone}", id);
 
+    /// <summary>Lets a restore claim a permanent blob that the account no longer owns.</summary>
+    public static void KeepAgain(this SqlSession db, ObjectId id) =>
+        db.Execute($"UPDATE blob SET state = {Kept} WHERE object_id = $1 AND state = {Gone}", id);
+
+    /// <summary>A lock now needs this permanent blob until the given epoch, and it has been extended to <paramref name="end"/>.</summary>
+    public static void RaiseLockedEpoch(this SqlSession db, ObjectId id, long epoch, Epoch end) =>
+        db.Execute("UPDATE blob SET locked_epoch = $2, end_epoch = $3 WHERE object_id = $1 AND locked_epoch < $2", id, epoch, end);
+
     public static void SetEndEpoch(this SqlSession db, ObjectId id, Epoch end) =>
         db.Execute("UPDATE blob SET end_epoch = $2 WHERE object_id = $1", id, end);
 
@@ -138,7 +165,7 @@ internal static class BlobTable
 
     public static Task<List<BlobRow>> ScanBlobsAsync(this SqlSession db, long after, int limit) => db.QueryAsync(
         """
-        SELECT id, object_id, end_epoch, live, state, CASE WHEN purge_at IS NULL AND live > 0 AND live < size
+        SELECT id, object_id, end_epoch, live, state, CASE WHEN purge_at IS NULL AND locked_epoch IS NULL AND live > 0 AND live < size
             THEN (SELECT 1 FROM (SELECT sealed_key FROM extent WHERE blob IS NOT NULL AND blob = l.id LIMIT 1) e
                 WHERE sealed_key IS NULL) END
         FROM blob l WHERE id > $1 ORDER BY id LIMIT $2
@@ -181,7 +208,7 @@ internal static class BlobTable
     private static async ValueTask<object?[]> ToRowAsync(this SqlSession db, long bucket, Placement placement, long live)
     {
         (BlobLocation blob, long units, long size) = placement;
-        return [await db.NewIdAsync(), bucket, blob.Object, blob.Blob, units, blob.EndEpoch, size, live, db.Now];
+        return [await db.NewIdAsync(), bucket, blob.Object, blob.Blob, units, blob.EndEpoch, size, live, db.Now, placement.LockedEpoch];
     }
 
     private static ObjectId ReadObjectId(DbDataReader row) => row.GetObjectId(0);

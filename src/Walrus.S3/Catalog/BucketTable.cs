@@ -15,6 +15,9 @@ internal static class BucketTable
     public static Task<Bucket?> FindBucketAsync(this SqlSession db, string name) =>
         db.FindAsync($"{Select} WHERE b.name = $1", static row => Read(row, 0), name);
 
+    public static Task<Bucket?> FindBucketAsync(this SqlSession db, long id) =>
+        db.FindAsync($"{Select} WHERE b.id = $1", static row => Read(row, 0), id);
+
     public static async Task<Bucket> GetBucketAsync(this SqlSession db, string name) =>
         await db.FindBucketAsync(name) ?? throw S3Exception.NoSuchBucket(name);
 

@@ -48,7 +48,7 @@ internal abstract class CatalogBackup
 
             await rows(content => SnapshotFormat.SaveAsync(db, content, onlyChanges: false, progress));
             await pendingFiles(db.CopyPendingAsync);
-            return new CatalogExport(summary, await db.ListPackedAsync());
+            return new CatalogExport(summary, await db.ListPackedAsync(summary.Version));
         });
 
     /// <summary>Renames the catalog, so that a new one can take its place. Returns where it is now.</summary>

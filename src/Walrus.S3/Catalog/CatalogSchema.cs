@@ -3,18 +3,19 @@ namespace Walrus.S3.Catalog;
 /// <summary>The tables, which are the same in SQLite and PostgreSQL. docs/reference/s3.md explains them.</summary>
 internal static class CatalogSchema
 {
-    /// <summary>The tables that snapshots save, each with the column that is 0 in rows to leave out. Ids are unique across them.</summary>
+    /// <summary>The tables that snapshots save, each with the column that is 0 in rows to leave out. Only a lock shares an id.</summary>
     public static readonly IReadOnlyList<(string Table, string Filter)> SavedTables =
     [
         ("access_key", "id"), ("bucket", "id"), ("object", "id"), ("upload", "id"), ("part", "id"), ("extent", "id"), ("blob", "bucket"),
-        ("bucket_setting", "id"), ("object_version", "id"),
+        ("bucket_setting", "id"), ("object_version", "id"), ("version_lock", "id"),
     ];
 
-    // The first migration made so many of them, and the third made the rest.
+    // The first migration made so many of them, the third made two more, and the fourth one.
     private const int FirstSavedTables = 7;
 
     // Append a step for each change, and never edit a released one. A new column needs a default, so that older snapshots still load.
-    private static readonly Func<ISqlEngine, string>[] Migrations = [CreateTables, static _ => AddReclaiming, AddSettingsAndVersions];
+    private static readonly Func<ISqlEngine, string>[] Migrations =
+        [CreateTables, static _ => AddReclaiming, AddSettingsAndVersions, AddPermanentLocks];
 
     private const string AddReclaiming = """
         ALTER TABLE state ADD COLUMN snapshot_token text;
@@ -37,11 +38,17 @@ internal static class CatalogSchema
             WHEN (current_setting('walrus.knows_settings', true) IS DISTINCT FROM 'on') EXECUTE FUNCTION refuse_older_writer();
         """;
 
+    // Every write updates this column. The first release's maintenance would move files out of permanent quilts.
+    private const string FenceOlderMaintenance = """
+        CREATE TRIGGER fence BEFORE UPDATE OF last_id ON state FOR EACH STATEMENT
+            WHEN (current_setting('walrus.knows_settings', true) IS DISTINCT FROM 'on') EXECUTE FUNCTION refuse_older_writer();
+        """;
+
     public static int Version => Migrations.Length;
 
     /// <summary>The saved tables of a database that has not been migrated beyond this version.</summary>
     public static (string Table, string Filter)[] SavedTablesOf(long version) =>
-        [.. SavedTables.Take(version < 3 ? FirstSavedTables : int.MaxValue)];
+        [.. SavedTables.Take(version switch { < 3 => FirstSavedTables, 3 => FirstSavedTables + 2, _ => int.MaxValue })];
 
     /// <summary>Lets a write pass the fence against older releases.</summary>
     public static void AnnounceRelease(SqlSession db, ISqlEngine engine)
@@ -53,6 +60,7 @@ internal static class CatalogSchema
     /// <summary>Brings the tables up to date, and refuses those of another owner. The session holds the write lock.</summary>
     public static async Task MigrateAsync(SqlSession db, ISqlEngine engine, string owner)
     {
+        AnnounceRelease(db, engine);
         await db.RunScriptAsync($"{engine.CreateSchema} CREATE TABLE IF NOT EXISTS migration (version bigint PRIMARY KEY)");
         long found = await db.NumberAsync("SELECT max(version) FROM migration");
         if (found > Version)
@@ -72,6 +80,18 @@ internal static class CatalogSchema
                 + "Give it the matching buckets.key, or another database.");
         }
     }
+
+    private static string AddPermanentLocks(ISqlEngine engine) => $"""
+        ALTER TABLE blob ADD COLUMN locked_epoch bigint;
+        CREATE INDEX blob_locked ON blob (end_epoch) WHERE locked_epoch > end_epoch;
+        CREATE TABLE version_lock (
+            id {engine.Id}, bucket bigint NOT NULL, pending bigint, locked_until bigint NOT NULL, first_record bigint, last_record bigint);
+        CREATE INDEX version_lock_pending ON version_lock (pending) WHERE pending IS NOT NULL;
+        CREATE INDEX version_lock_ending ON version_lock (locked_until) WHERE pending IS NULL;
+        {(engine.IsRemote ? FenceOlderMaintenance : "")}
+        {engine.TrackChanges("version_lock", "id")};
+        {LockTable.AddMissingRows}
+        """;
 
     private static string AddSettingsAndVersions(ISqlEngine engine) => $"""
         ALTER TABLE object ADD COLUMN attributes text;

@@ -55,11 +55,11 @@ internal static class ExtentCopies
         return count;
     }
 
-    /// <summary>An extent that fills a blob by itself never moves, so it is left out.</summary>
-    public static Task<List<PackedExtent>> ListPackedAsync(this SqlSession db) => db.QueryAsync(
-        """
+    /// <summary>An extent that fills a blob by itself never moves, nor does one in a permanent quilt, so these are left out.</summary>
+    public static Task<List<PackedExtent>> ListPackedAsync(this SqlSession db, long schemaVersion) => db.QueryAsync(
+        $"""
         SELECT e.id, e.length, e.created, l.object_id FROM extent e JOIN blob l ON l.id = e.blob
-        WHERE e.blob IS NOT NULL AND e.first_column IS NOT NULL ORDER BY e.blob
+        WHERE e.blob IS NOT NULL AND e.first_column IS NOT NULL {(schemaVersion < 4 ? "" : "AND l.locked_epoch IS NULL")} ORDER BY e.blob
         """,
         static row => new PackedExtent(row.GetInt64(0), row.GetInt64(1), row.GetInt64(2), (byte[])row[3]));
 

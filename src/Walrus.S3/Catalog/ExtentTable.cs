@@ -37,10 +37,15 @@ internal static class ExtentTable
         return segments;
     }
 
-    /// <summary>Points an extent to a new copy of its bytes, unless it has been deleted in the meantime.</summary>
+    /// <summary>
+    /// Points an extent to a new copy of its bytes, unless it has been deleted or locked in the meantime. It leaves a permanent blob only
+    /// for another one, and only if the caller has seen it there.
+    /// </summary>
     public static async Task MoveExtentAsync(this SqlSession db, long bucket, Extent extent, Placement placement)
     {
-        if (await db.QueryAsync("SELECT blob FROM extent WHERE id = $1", static row => row[0] as long?, extent.Id) is not [var old])
+        const string Movable = $"SELECT e.blob FROM extent e {JoinBlob} WHERE e.id = $1 AND (l.locked_epoch IS NULL OR l.object_id = $2)";
+        object seen = placement.LockedEpoch is not null && extent.Location is { } place ? place.Object : Array.Empty<byte>();
+        if (await db.QueryAsync(Movable, static row => row[0] as long?, extent.Id, seen) is not [var old])
             return;
 
         QuiltColumns? columns = placement.Location.Columns;

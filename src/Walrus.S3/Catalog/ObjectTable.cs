@@ -35,6 +35,7 @@ internal static class ObjectTable
 
     private const string Content = "o.headers, o.parts, o.upload";
     private const string OfCurrent = $"{SummaryColumns}, {IsLatest}, {Content}", OfOld = $"{SummaryColumns}, o.superseded, {Content}";
+    private const string NewestOld = "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 ORDER BY key, age LIMIT 1";
     private const string Stored =
         "id, bucket, key, modified, size, etag, algorithm, checksum, attributes, version_id, headers, parts, upload, first_extent";
 
@@ -107,21 +108,45 @@ internal static class ObjectTable
         string? version = bucket.Settings.Versioning == Versioning.Enabled
             ? $"{id:x16}{RandomNumberGenerator.GetHexString(8, true)}"
             : null;
-        ObjectAttributes attributes = summary.Attributes;
-        if (!summary.IsMarker && attributes.Retention is null && bucket.Settings.DefaultRetention is { } retention)
-            attributes = attributes with { Retention = retention.From(summary.ModifiedSecond) };
+        ObjectAttributes attributes = summary.IsMarker ? summary.Attributes : bucket.WithDefaults(summary.Attributes, summary.ModifiedSecond);
+        summary = summary with { Id = id, Version = version, Attributes = attributes, Superseded = null };
+        await db.InsertAsync(bucket, stored with { Summary = summary });
+        return summary;
+    }
 
-        const string Values = "$1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14";
-        db.Execute(
-            summary.IsMarker
-                ? $"INSERT INTO object_version ({Stored}, age) VALUES ({Values}, -$1)"
-                : $"INSERT INTO object ({Stored}) VALUES ({Values})",
-            id, bucket.Id, summary.Key.ToUtf8(), summary.Modified, summary.Size, summary.ETag, summary.Algorithm.Name, summary.Checksum,
-            attributes.Encode(), version, StoredHeaders.Encode(stored.Headers), Part.Encode(stored.Parts), stored.Upload,
-            FirstExtentOf(stored));
-        db.CountBytes(bucket, summary.Size);
-        summary = summary with { Id = id, Version = version, Attributes = attributes };
-        await db.NoteIfExposedAsync(bucket, summary);
+    /// <summary>
+    /// Puts a locked version back from its record, at its old place among the versions of its key. If the database still has it, it keeps
+    /// its tags, ACL and hold. If another version has taken its id, it gets a new name.
+    /// </summary>
+    public static async Task<ObjectSummary> RestoreVersionAsync(this SqlSession db, Bucket bucket, StoredObject recorded, DateTimeOffset now)
+    {
+        ObjectSummary summary = recorded.Summary;
+        if (await db.FindRestoredAsync(bucket, summary) is { Summary: var kept } known)
+        {
+            ObjectAttributes attributes = kept.Attributes with
+            {
+                IsSealed = summary.Attributes.IsSealed,
+                CustomerKeyCheck = summary.Attributes.CustomerKeyCheck,
+                Retention = (kept.Attributes.CompliantUntil > summary.Attributes.CompliantUntil ? kept : summary).Attributes.Retention,
+            };
+            summary = summary with { Id = kept.Id, Version = kept.Version, Superseded = kept.Superseded, Attributes = attributes };
+            StoredObject unlocked = known with { Summary = kept with { Attributes = ObjectAttributes.None } };
+            await db.DeleteVersionAsync(bucket, unlocked, now, bypassesGovernance: false);
+        }
+        else if (await db.FindVersionsAsync([summary.Id]) is not []
+            || await db.FindVersionAsync(bucket, summary.Key, summary.Version ?? NullVersion) is not null)
+        {
+            long id = await db.NewIdAsync();
+            summary = summary with { Id = id, Version = $"{id:x16}{SuffixOf(summary)}" };
+        }
+
+        KeyState state = await db.FindKeyAsync(bucket, summary.Key);
+        bool isLatest = summary.Id > (state.Current?.Summary.Id ?? await db.NumberAsync(NewestOld, bucket.Id, summary.Key.ToUtf8()));
+        if (isLatest)
+            await db.MakeWayAsync(state, summary.Modified);
+        summary = summary with { Superseded = isLatest ? null : summary.Superseded ?? now };
+        await db.InsertAsync(bucket, recorded with { Summary = summary });
+        db.MarkPending(summary.Id);
         return summary;
     }
 
@@ -143,8 +168,7 @@ internal static class ObjectTable
         if (version.Summary.Superseded is not null || bucket.Settings.Versioning == Versioning.Off)
             return;
 
-        const string Newest = "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 ORDER BY key, age LIMIT 1";
-        if (await db.NumberAsync(Newest, bucket.Id, version.Summary.Key.ToUtf8()) is > 0 and var id)
+        if (await db.NumberAsync(NewestOld, bucket.Id, version.Summary.Key.ToUtf8()) is > 0 and var id)
         {
             db.Execute($"INSERT INTO object ({Stored}) SELECT {Stored} FROM object_version WHERE id = $1 AND etag <> ''", id);
             db.Execute("DELETE FROM object_version WHERE id = $1 AND etag <> ''", id);
@@ -158,6 +182,7 @@ internal static class ObjectTable
         db.Execute(
             $"UPDATE {TableOf(version)} SET attributes = $2, parts = $3, first_extent = $4 WHERE id = $1",
             version.Summary.Id, version.Summary.Attributes.Encode(), Part.Encode(version.Parts), FirstExtentOf(version));
+        db.NoteLock(bucket, version.Summary);
         await db.NoteIfExposedAsync(bucket, version.Summary);
     }
 
@@ -172,6 +197,42 @@ internal static class ObjectTable
             Superseded = row.IsDBNull(at + 9) ? null : row.GetTime(at + 9),
         };
     }
+
+    private static async Task InsertAsync(this SqlSession db, Bucket bucket, StoredObject stored)
+    {
+        const string Values = "$1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14";
+        ObjectSummary summary = stored.Summary;
+        object?[] row =
+        [
+            summary.Id, bucket.Id, summary.Key.ToUtf8(), summary.Modified, summary.Size, summary.ETag, summary.Algorithm.Name, summary.Checksum,
+            summary.Attributes.Encode(), summary.Version, StoredHeaders.Encode(stored.Headers), Part.Encode(stored.Parts), stored.Upload,
+            FirstExtentOf(stored),
+        ];
+        if (summary is { Superseded: null, IsMarker: false })
+            db.Execute($"INSERT INTO object ({Stored}) VALUES ({Values})", row);
+        else
+            db.Execute($"INSERT INTO object_version ({Stored}, age, superseded) VALUES ({Values}, -$1, $15)", [.. row, summary.Superseded]);
+        db.CountBytes(bucket, summary.Size);
+        db.NoteLock(bucket, summary);
+        await db.NoteIfExposedAsync(bucket, summary);
+    }
+
+    /// <summary>The row of a recorded version, under its own name or under the one that an earlier restore gave it.</summary>
+    private static async Task<StoredObject?> FindRestoredAsync(this SqlSession db, Bucket bucket, ObjectSummary recorded)
+    {
+        StoredObject? named = await db.FindVersionAsync(bucket, recorded.Key, recorded.Version ?? NullVersion);
+        if (named is not null && (recorded.Version is not null || named.Summary.Modified == recorded.Modified))
+            return named;
+        if (named is null && await db.FindVersionsAsync([recorded.Id]) is [])
+            return null;
+
+        const string Test = "o.bucket = $1 AND o.key = $2 AND o.modified = $3 AND substr(o.version_id, 17) = $4";
+        return await db.FindAsync(
+            $"SELECT {OfCurrent} FROM object o WHERE {Test} UNION ALL SELECT {OfOld} FROM object_version o WHERE {Test} LIMIT 1",
+            static row => Read(row, 0), bucket.Id, recorded.Key.ToUtf8(), recorded.Modified, SuffixOf(recorded));
+    }
+
+    private static string SuffixOf(ObjectSummary version) => version.Version?[16..] ?? "00000000";
 
     /// <summary>Without versioning, a new version replaces the version "null". Any other latest version becomes an old one.</summary>
     private static async Task MakeWayAsync(this SqlSession db, KeyState state, DateTimeOffset now)

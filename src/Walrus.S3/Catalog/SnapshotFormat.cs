@@ -47,12 +47,16 @@ internal static class SnapshotFormat
 
         // TRUNCATE would block the requests that look here and are then refused.
         db.Execute("DELETE FROM change");
-        await LoadChainAsync(db, source, new RowCounter(progress));
+        bool lacksLocks = await LoadChainAsync(db, source, new RowCounter(progress));
         await db.RunScriptAsync(resume);
+        if (lacksLocks)
+            await db.RunScriptAsync(LockTable.AddMissingRows);
     }
 
-    private static async Task LoadChainAsync(SqlSession db, Stream source, RowCounter rows)
+    /// <summary>Returns whether a part of the chain is from the release that had locks, but no records of them.</summary>
+    private static async Task<bool> LoadChainAsync(SqlSession db, Stream source, RowCounter rows)
     {
+        bool lacksLocks = false;
         GZipStream compressed = new(source, CompressionMode.Decompress, leaveOpen: true);
         using BinaryReader reader = new(new BufferedStream(compressed, BufferBytes));
         while (reader.BaseStream.ReadByte() is >= 0 and var version)
@@ -63,6 +67,7 @@ internal static class SnapshotFormat
                     $"The snapshot has version {version}, but this server knows only {CatalogSchema.Version}. Run the newer release.");
             }
 
+            lacksLocks |= version == 3;
             db.LastId = reader.ReadInt64();
             foreach (long[] ids in ReadRows(reader, reader.ReadString()).Select(static row => (long)row[0]!).Chunk(IdsPerStatement))
             {
@@ -76,6 +81,8 @@ internal static class SnapshotFormat
                 await db.InsertRowsAsync(table, columns, ReadRows(reader, columns).Select(rows.Add));
             }
         }
+
+        return lacksLocks;
     }
 
     private static async Task WriteRowsAsync(SqlSession db, string query, BinaryWriter writer, RowCounter rows)

@@ -4,6 +4,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Http;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
@@ -39,9 +40,9 @@ internal sealed class BlobAccount(S3Options options, LedgerReplica replica, Acco
 
     public ulong CostPerEpoch(long units) => ulong.CreateSaturating((UInt128)units * Prices.Storage);
 
-    /// <summary>The cost of writing so many units, and of keeping them for the longest lifetime.</summary>
-    public ulong CostOfStoring(long units) =>
-        ulong.CreateSaturating((UInt128)CostPerEpoch(units) * MaxEpochs + (UInt128)units * Prices.Write);
+    /// <summary>The cost of writing so many units, and of keeping them, by default for the longest lifetime.</summary>
+    public ulong CostOfStoring(long units, uint? epochs = null) =>
+        ulong.CreateSaturating((UInt128)CostPerEpoch(units) * (epochs ?? MaxEpochs) + (UInt128)units * Prices.Write);
 
     /// <summary>The epochs for which the balance pays for so many units; null if they cost nothing.</summary>
     public ulong? EpochsCovered(long units) => CostPerEpoch(units) is > 0 and var cost ? Balance / cost : null;
@@ -57,6 +58,10 @@ internal sealed class BlobAccount(S3Options options, LedgerReplica replica, Acco
 
     /// <summary>Whether the blob can be read, whichever account pays for it.</summary>
     public bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
+
+    /// <summary>The certified objects of a blob that have not ended, whoever owns them. Burned ones are among them.</summary>
+    public IEnumerable<BlobObjectInfo> ListCertifiedObjects(BlobId blob) =>
+        replica.Read(machine => machine.FindBlob(blob))?.Objects.Values.Where(static known => known.CertifiedEpoch is not null) ?? [];
 
     public bool IsDenied(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Denied is not null);
 

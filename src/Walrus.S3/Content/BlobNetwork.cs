@@ -12,6 +12,7 @@ using Walrus.Gateway;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Publishing;
 using Walrus.Grains.Ledger;
+using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Objects;
 using Walrus.S3.Model;
@@ -37,7 +38,10 @@ internal sealed class BlobNetwork
     // A file in a quilt starts with a header and its name.
     private const int NameLength = 12, FileOverhead = 32;
 
+    private const int MaxNamedFileBytes = 256 << 20;
+
     private readonly BlobAccount _account;
+    private readonly LockTerms _terms;
     private readonly RedStuffParameters _parameters;
     private readonly Blocklist? _blocked;
     private readonly Lazy<Publisher> _publisher, _serialPublisher;
@@ -47,10 +51,10 @@ internal sealed class BlobNetwork
     private long _refusedBytes;
 
     public BlobNetwork(
-        IServiceProvider services, S3Options options, BlobAccount account, SpareSpace spare, LedgerFounding founding,
+        IServiceProvider services, S3Options options, BlobAccount account, SpareSpace spare, LockTerms terms, LedgerFounding founding,
         ILogger<Blocklist> logger)
     {
-        (_account, _parameters) = (account, new RedStuffParameters(founding.Genesis.Shards));
+        (_account, _terms, _parameters) = (account, terms, new RedStuffParameters(founding.Genesis.Shards));
         GatewayOptions gateway = new(options.Gateway)
         {
             Account = options.Key.Account,
@@ -85,6 +89,8 @@ internal sealed class BlobNetwork
     /// <summary>The most plain bytes in one blob.</summary>
     public long ExtentBytes { get; }
 
+    public long MaxBlobBytes => _parameters.MaxBlobSize;
+
     /// <summary>One column of a quilt holds its index.</summary>
     public int FilesPerQuilt => _parameters.SecondarySymbols - 1;
 
@@ -103,7 +109,7 @@ internal sealed class BlobNetwork
         List<T> group = [];
         foreach (T file in files)
         {
-            if (group.Count > 0 && !FitsOneQuilt([.. group.Append(file).Select(member => lengthOf(member) + FileOverhead)]))
+            if (group.Count > 0 && !FitsOneQuilt([.. group.Append(file).Select(lengthOf)]))
             {
                 yield return group;
                 group = [];
@@ -116,26 +122,47 @@ internal sealed class BlobNetwork
             yield return group;
     }
 
-    /// <summary>Stores one file as a blob, or several as a quilt, for the longest lifetime. Returns when it is certified.</summary>
-    public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, CancellationToken cancellationToken)
+    /// <summary>Columns are equally long and no two files share one, so a large file among small ones would blow the quilt up.</summary>
+    public bool FitsOneQuilt(IReadOnlyCollection<long> lengths)
     {
-        QuiltInput[] inputs = [.. files.Select(static file => new QuiltInput(RandomNumberGenerator.GetHexString(NameLength), file))];
-        Quilt? quilt = files.Count > 1 ? Quilt.Build(_parameters, inputs) : null;
-        BlobObject blob = await PublishAsync(_publisher.Value, quilt ?? files[0], isSnapshot: false, cancellationToken);
-        long bytes = files.Sum(static file => file.Length);
-        return [.. inputs.Select(input => Place(blob, bytes, quilt?.Index.Find(input.Identifier)!.Columns))];
+        long column = Math.Min(2 * (lengths.Sum() + lengths.Count * FileOverhead) + MetadataCost, ExtentBytes) / _parameters.SecondarySymbols;
+        return lengths.Sum(length => (length + FileOverhead + column - 1) / column) <= FilesPerQuilt;
     }
 
+    /// <summary>
+    /// Stores one file as a blob, or several as a quilt, and returns when it is certified. With the epoch of a lock it is permanent. Without
+    /// one it is deletable, and has the longest lifetime.
+    /// </summary>
+    public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, long? lockedEpoch, CancellationToken cancellationToken)
+    {
+        if (files is [var only])
+            return [await StoreBlobAsync(_publisher.Value, only, lockedEpoch, cancellationToken)];
+
+        QuiltInput[] inputs = [.. files.Select(static file => new QuiltInput(RandomNumberGenerator.GetHexString(NameLength), file))];
+        return await StoreQuiltAsync(inputs, lockedEpoch, BlobAttributes.Empty, cancellationToken);
+    }
+
+    /// <summary>Stores a permanent quilt that <see cref="RecordHistory"/> will find.</summary>
+    public Task<Placement[]> StoreRecordsAsync(QuiltInput[] files, long lockedEpoch, CancellationToken cancellationToken) =>
+        StoreQuiltAsync(files, lockedEpoch, BlobAttributes.Empty.With(RecordHistory.Attribute, "1"), cancellationToken);
+
+    /// <summary>Registers a blob once more, as a permanent one. The source is read only for nodes that lack it.</summary>
+    public Task<BlobObject> StoreAgainAsync(
+        VerifiedBlobMetadata metadata, IBlobSource source, long lockedEpoch, CancellationToken cancellationToken) => PublishAsync(
+        request => _publisher.Value.StoreAgainAsync(metadata, source, request, cancellationToken), source.Length, RequestFor(lockedEpoch),
+        isSnapshot: false, cancellationToken);
+
     /// <summary>Stores a blob that another will follow, and frees its slivers first.</summary>
-    public async Task<Placement> StoreInSeriesAsync(IBlobSource blob, CancellationToken cancellationToken) =>
-        Place(await PublishAsync(_serialPublisher.Value, blob, isSnapshot: false, cancellationToken), blob.Length);
+    public Task<Placement> StoreInSeriesAsync(IBlobSource blob, long? lockedEpoch, CancellationToken cancellationToken) =>
+        StoreBlobAsync(_serialPublisher.Value, blob, lockedEpoch, cancellationToken);
 
     public async Task<Placement> StoreSnapshotAsync(IBlobSource blob, CancellationToken cancellationToken) =>
-        Place(await PublishAsync(_publisher.Value, blob, isSnapshot: true, cancellationToken), blob.Length);
+        Place(await PublishAsync(_publisher.Value, blob, _request, isSnapshot: true, cancellationToken), blob.Length);
 
-    /// <summary>Describes a blob whose files have so many bytes in all, or one of these files.</summary>
-    public static Placement Place(BlobObject blob, long bytes, QuiltColumns? columns = null) => new(
-        new BlobLocation(blob.BlobId, blob.Id, columns, blob.End.Value), RedStuffParameters.StorageUnits((long)blob.Storage.Size), bytes);
+    /// <summary>Describes a blob whose files have so many bytes in all.</summary>
+    public static Placement Place(BlobObject blob, long bytes) => new(
+        new BlobLocation(blob.BlobId, blob.Id, Columns: null, blob.End.Value),
+        RedStuffParameters.StorageUnits((long)blob.Storage.Size), bytes);
 
     /// <summary>Copies a range of a blob, or of a file in a quilt. Every byte is verified first.</summary>
     public async Task ReadAsync(BlobLocation location, ByteRange range, bool isWhole, ByteSink sink, CancellationToken cancellationToken)
@@ -156,27 +183,73 @@ internal sealed class BlobNetwork
         }
     }
 
+    public Task<VerifiedBlobMetadata> FindMetadataAsync(BlobId blob, CancellationToken cancellationToken) =>
+        _aggregator.Value.FindAsync(blob, cancellationToken);
+
+    /// <summary>Reads the index of a quilt, and one of its files by name.</summary>
+    /// <exception cref="InvalidDataException">The quilt has no such file, or it is too large.</exception>
+    public async Task<(QuiltIndex Index, byte[] File)> ReadFileAsync(BlobId quilt, string name, CancellationToken cancellationToken)
+    {
+        VerifiedBlobMetadata metadata = await FindMetadataAsync(quilt, cancellationToken);
+        QuiltIndex index = (await _aggregator.Value.ListAsync(metadata, cancellationToken)).Index;
+        QuiltColumns columns = index.Find(name)?.Columns ?? throw new InvalidDataException($"The quilt {quilt} has no file '{name}'.");
+        using QuiltFileRead file = await _aggregator.Value.OpenFileAsync(metadata, columns, isPart: false, cancellationToken);
+        byte[] bytes = file.Length <= MaxNamedFileBytes ? new byte[file.Length] : throw new InvalidDataException($"'{name}' is too large.");
+        using MemoryStream destination = new(bytes);
+        await file.CopyToAsync(destination, cancellationToken);
+        return (index, bytes);
+    }
+
     public bool IsBlocked(BlobId blob) => _blocked?.Contains(blob) == true || _account.IsDenied(blob);
 
-    private async Task<BlobObject> PublishAsync(
-        Publisher publisher, IBlobSource source, bool isSnapshot, CancellationToken cancellationToken)
+    public long UnitsOfBlob(long length) => RedStuffParameters.StorageUnits(_parameters.EncodedLength(length));
+
+    /// <summary>Spare space lasts for the longest lifetime, which a permanent blob would waste.</summary>
+    private StoreRequest RequestFor(long? lockedEpoch) =>
+        lockedEpoch is { } epoch ? _request with { Permanent = true, Epochs = _terms.LifetimeFor(epoch), Space = null } : _request;
+
+    private async Task<Placement> StoreBlobAsync(Publisher publisher, IBlobSource source, long? lockedEpoch, CancellationToken cancellationToken)
     {
-        await _account.RequireFundsAsync(_account.CostOfStoring(UnitsOfBlob(source.Length)), "that is the cost of this store");
+        BlobObject blob = await PublishAsync(publisher, source, RequestFor(lockedEpoch), isSnapshot: false, cancellationToken);
+        return Place(blob, source.Length) with { LockedEpoch = lockedEpoch };
+    }
+
+    private async Task<Placement[]> StoreQuiltAsync(
+        QuiltInput[] files, long? lockedEpoch, BlobAttributes attributes, CancellationToken cancellationToken)
+    {
+        Quilt quilt = Quilt.Build(_parameters, files);
+        StoreRequest request = RequestFor(lockedEpoch) with { Attributes = attributes };
+        BlobObject blob = await PublishAsync(_publisher.Value, quilt, request, isSnapshot: false, cancellationToken);
+        Placement whole = Place(blob, files.Sum(static file => file.Contents.Length)) with { LockedEpoch = lockedEpoch };
+        return Array.ConvertAll(files, file => whole.At(quilt.Index.Find(file.Identifier)!.Columns));
+    }
+
+    private Task<BlobObject> PublishAsync(
+        Publisher publisher, IBlobSource source, StoreRequest request, bool isSnapshot, CancellationToken cancellationToken) => PublishAsync(
+        next => publisher.StoreAsync(source, next, publisher.Now(), cancellationToken), source.Length, request, isSnapshot, cancellationToken);
+
+    private async Task<BlobObject> PublishAsync(
+        Func<StoreRequest, Task<PublishOutcome>> store, long length, StoreRequest request, bool isSnapshot, CancellationToken cancellationToken)
+    {
+        await _account.RequireFundsAsync(_account.CostOfStoring(UnitsOfBlob(length), request.Epochs), "that is the cost of this store");
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                PublishOutcome outcome = await publisher.StoreAsync(source, _request, publisher.Now(), cancellationToken);
+                PublishOutcome outcome = await store(request);
                 return (outcome is PublishOutcome.NewlyCreated created ? _account.Find(created.Blob.Id) : null)
                     ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");
             }
             catch (LedgerRefusedException full) when (full.Reason == Reason.EStorageExceeded)
             {
-                long bytes = _parameters.EncodedLength(source.Length);
+                long bytes = _parameters.EncodedLength(length);
                 bool retries = attempt < MaxAttempts && await MakeSpaceAsync(bytes, isSnapshot, cancellationToken);
                 Volatile.Write(ref _refusedBytes, retries ? 0 : bytes);
                 if (!retries)
                     throw S3Exception.QuotaExceeded("The network has no free space left.");
+
+                // Only the account's spare space may be left.
+                request = request with { Epochs = _request.Epochs, Space = _request.Space };
             }
         }
     }
@@ -187,15 +260,6 @@ internal sealed class BlobNetwork
         while (!_account.HasSpaceFor(bytes) && await _reclaimer.Value.ReclaimAsync(forSnapshot, cancellationToken))
             hasFreed = true;
         return hasFreed || _account.HasSpaceFor(bytes);
-    }
-
-    private long UnitsOfBlob(long length) => RedStuffParameters.StorageUnits(_parameters.EncodedLength(length));
-
-    /// <summary>Columns are equally long and no two files share one, so a large file among small ones would blow the quilt up.</summary>
-    private bool FitsOneQuilt(long[] lengths)
-    {
-        long column = Math.Min(2 * lengths.Sum() + MetadataCost, ExtentBytes) / _parameters.SecondarySymbols;
-        return lengths.Sum(length => (length + column - 1) / column) <= FilesPerQuilt;
     }
 
     private sealed class SinkStream(ByteSink sink) : Stream

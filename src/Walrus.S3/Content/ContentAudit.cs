@@ -12,7 +12,8 @@ namespace Walrus.S3.Content;
 internal sealed record BlobTrouble(bool IsLost, string Reason);
 
 /// <summary>One run of checks whether the ledger and the nodes still have blobs.</summary>
-internal sealed class ContentAudit(BlobAccount account, BlobNetwork network, ReadingCommittees committees, StorageNodeClients nodes)
+internal sealed class ContentAudit(
+    BlobAccount account, BlobNetwork network, LockTerms terms, ReadingCommittees committees, StorageNodeClients nodes)
 {
     // A node that has failed once is not asked again: each question would wait for the same timeout.
     private readonly ConcurrentDictionary<ObjectId, bool> _unreachable = [];
@@ -33,7 +34,7 @@ internal sealed class ContentAudit(BlobAccount account, BlobNetwork network, Rea
     private BlobTrouble? CheckLifetime(ObjectId id) => account.Find(id) switch
     {
         _ when !account.Holds(id) => new BlobTrouble(IsLost: false, "the S3 account does not own the blob, so it cannot extend it"),
-        { End: var end } when end <= account.Epoch.Plus(account.MaxEpochs / 4) =>
+        { End: var end } blob when end <= account.Epoch.Plus(blob.Deletable ? account.MaxEpochs / 4 : terms.Margin / 2) =>
             new BlobTrouble(IsLost: false, $"the blob was not extended, and ends in epoch {end}"),
         _ => null,
     };

@@ -14,7 +14,7 @@ namespace Walrus.S3.Content;
 /// </summary>
 internal sealed class ContentStore(
     S3Options options, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, QuiltBatcher quilts,
-    SpoolSpace space, NetworkClock clock)
+    LockTerms terms, SpoolSpace space, NetworkClock clock)
 {
     private const long MaxQuiltFileBytes = 16 << 20, MaxBodyBytes = 1L << 40;
 
@@ -25,12 +25,17 @@ internal sealed class ContentStore(
 
     private DateTimeOffset Now => clock.GetUtcNow();
 
-    /// <summary>Starts to store a body of at most <paramref name="length"/> bytes.</summary>
-    public async Task<Upload> StartAsync(Bucket bucket, long length, bool encrypts, CancellationToken cancellationToken)
+    /// <summary>The bucket of a body, and the epoch in which its lock ends if it goes straight into permanent blobs.</summary>
+    internal sealed record Target(Bucket Bucket, bool Encrypts, long? LockedEpoch);
+
+    /// <summary>Starts to store a body of at most <paramref name="length"/> bytes, for a version with these attributes.</summary>
+    public async Task<Upload> StartAsync(Bucket bucket, long length, ObjectAttributes version, CancellationToken cancellationToken)
     {
         if (length > MaxBodyBytes)
             throw new S3Exception(400, "EntityTooLarge", "One request may store 1 TiB at most. Use a multipart upload.");
-        StoreBudget.Admission admission = await budget.AdmitAsync(length);
+        bool encrypts = bucket.Encrypts(version);
+        Target target = new(bucket, encrypts, encrypts && version.CompliantUntil is { } until ? terms.EpochAfter(until) : null);
+        StoreBudget.Admission admission = await budget.AdmitAsync(length, isLocked: target.LockedEpoch is not null);
         if (_uploads.TryEnter() is not { } slot)
         {
             admission.Dispose();
@@ -39,7 +44,7 @@ internal sealed class ContentStore(
 
         // Blobs of equal size are encoded in the same memory.
         long blobs = (length - 1) / network.ExtentBytes + 1;
-        return new Upload(this, bucket, encrypts, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
+        return new Upload(this, target, blobBytes: Math.Max((length + blobs - 1) / blobs, 1), admission, slot, cancellationToken);
     }
 
     /// <summary>Tells maintenance that an upload still needs these blobs, which no object names yet.</summary>
@@ -53,18 +58,18 @@ internal sealed class ContentStore(
 
     private ExtentBuffer CreateBuffer(bool encrypts, int memoryBytes) => new(space, encrypts ? options.Key : null, memoryBytes);
 
-    private async Task<NewExtent> StoreFullAsync(Bucket bucket, ExtentBuffer buffer, CancellationToken cancellationToken)
+    private async Task<NewExtent> StoreFullAsync(Target target, ExtentBuffer buffer, CancellationToken cancellationToken)
     {
         await using (buffer)
         {
             Extent extent = await buffer.CloseAsync();
-            NewExtent stored = new(extent, buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, cancellationToken));
-            await ProtectAsync(bucket, [stored], cancellationToken);
+            NewExtent stored = new(extent, buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, target.LockedEpoch, cancellationToken));
+            await ProtectAsync(target.Bucket, [stored], cancellationToken);
             return stored;
         }
     }
 
-    private async Task<NewExtent> StoreLastAsync(Bucket bucket, ExtentBuffer buffer, bool isInline, CancellationToken cancellationToken)
+    private async Task<NewExtent> StoreLastAsync(Target target, ExtentBuffer buffer, bool isInline, CancellationToken cancellationToken)
     {
         Extent extent = await buffer.CloseAsync();
         if (isInline)
@@ -75,8 +80,8 @@ internal sealed class ContentStore(
         }
 
         return new NewExtent(extent, buffer.Length, buffer.Length <= MaxQuiltFileBytes
-            ? await quilts.StoreAsync(bucket.Id, buffer.Bytes)
-            : (await network.StoreAsync([buffer.Bytes], cancellationToken))[0]);
+            ? await quilts.StoreAsync(new QuiltBatcher.File(target.Bucket.Id, buffer.Bytes, target.LockedEpoch))
+            : (await network.StoreAsync([buffer.Bytes], target.LockedEpoch, cancellationToken))[0]);
     }
 
     private void RequireHeld(NewExtent[] extents)
@@ -90,11 +95,11 @@ internal sealed class ContentStore(
     /// verified by then.
     /// </summary>
     internal sealed class Upload(
-        ContentStore store, Bucket bucket, bool encrypts, long blobBytes, StoreBudget.Admission admission, IDisposable slot,
+        ContentStore store, Target target, long blobBytes, StoreBudget.Admission admission, IDisposable slot,
         CancellationToken cancellationToken) : IAsyncDisposable
     {
         private readonly List<Task<NewExtent>> _stores = [];
-        private ExtentBuffer _buffer = store.CreateBuffer(encrypts, FirstBufferMemory);
+        private ExtentBuffer _buffer = store.CreateBuffer(target.Encrypts, FirstBufferMemory);
         private DateTimeOffset _protected = store.Now;
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
@@ -104,8 +109,8 @@ internal sealed class ContentStore(
                 if (_buffer.Length == blobBytes)
                 {
                     await (_stores.LastOrDefault() ?? Task.CompletedTask);
-                    _stores.Add(store.StoreFullAsync(bucket, _buffer, cancellationToken));
-                    _buffer = store.CreateBuffer(encrypts, BlobSpool.DefaultMemoryThreshold);
+                    _stores.Add(store.StoreFullAsync(target, _buffer, cancellationToken));
+                    _buffer = store.CreateBuffer(target.Encrypts, BlobSpool.DefaultMemoryThreshold);
                 }
 
                 count = (int)Math.Min(bytes.Length, blobBytes - _buffer.Length);
@@ -115,7 +120,7 @@ internal sealed class ContentStore(
             if (_stores.Count > 0 && store.Now - _protected > BlobNetwork.GracePeriod / 6)
             {
                 _protected = store.Now;
-                await store.ProtectAsync(bucket, await Task.WhenAll(_stores), cancellationToken);
+                await store.ProtectAsync(target.Bucket, await Task.WhenAll(_stores), cancellationToken);
             }
         }
 
@@ -126,7 +131,7 @@ internal sealed class ContentStore(
             if (_buffer.Length == 0)
                 return new NewContent(Stored: [], Shared: []);
 
-            NewExtent last = await store.StoreLastAsync(bucket, _buffer, admission.IsInline, cancellationToken);
+            NewExtent last = await store.StoreLastAsync(target, _buffer, admission.IsInline, cancellationToken);
             store.RequireHeld(earlier);
             admission.CountAsStored();
             return new NewContent([.. earlier, last], Shared: []);

@@ -14,7 +14,6 @@ internal sealed class FrameCipher : IDisposable
     public const int FrameBytes = 64 << 10, SealedFrameBytes = FrameBytes + TagBytes;
 
     private const int TagBytes = 16;
-    private const string Purpose = "extent";
 
     private readonly PooledBytes _frame = PooledBytes.Rent(SealedFrameBytes);
     private readonly AesGcm _cipher;
@@ -31,11 +30,11 @@ internal sealed class FrameCipher : IDisposable
     public static (FrameCipher Cipher, byte[] SealedKey) CreateEncryptor(MasterKey master, ByteSink sink)
     {
         byte[] key = RandomNumberGenerator.GetBytes(32);
-        return (new FrameCipher(key, encrypts: true, firstFrame: 0, sink), master.Seal(Purpose, key));
+        return (new FrameCipher(key, encrypts: true, firstFrame: 0, sink), master.SealExtentKey(key));
     }
 
     public static FrameCipher CreateDecryptor(MasterKey master, byte[] sealedKey, long firstFrame, ByteSink sink) =>
-        new(master.Open(Purpose, sealedKey), encrypts: false, firstFrame, sink);
+        new(master.OpenExtentKey(sealedKey), encrypts: false, firstFrame, sink);
 
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
     {

@@ -4,25 +4,42 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>
-/// Stores files of one bucket that arrive together as one quilt. No file waits for company: while the processors are busy with earlier
-/// stores, the next batch gathers by itself.
-/// </summary>
-internal sealed class QuiltBatcher(BlobNetwork network, IHostApplicationLifetime lifetime)
+/// <summary>Stores files that arrive together as one quilt. Locked files share a quilt only with each other.</summary>
+internal sealed class QuiltBatcher(BlobNetwork network, IHostApplicationLifetime lifetime) : Batcher<QuiltBatcher.File, Placement>
+{
+    internal sealed record File(long Bucket, IBlobSource Bytes, long? LockedEpoch);
+
+    protected override bool BelongTogether(File first, File other) =>
+        first.Bucket == other.Bucket && first.LockedEpoch.HasValue == other.LockedEpoch.HasValue;
+
+    protected override int CountFitting(IEnumerable<File> files) =>
+        network.GroupIntoQuilts(files, static file => file.Bytes.Length).First().Count;
+
+    protected override Task<Placement[]> StoreBatchAsync(File[] batch) => network.StoreAsync(
+        Array.ConvertAll(batch, static file => file.Bytes), batch.Max(static file => file.LockedEpoch), lifetime.ApplicationStopped);
+}
+
+/// <summary>No item waits for company: while the processors are busy with earlier stores, the next batch gathers by itself.</summary>
+internal abstract class Batcher<TItem, TResult>
 {
     private readonly Lock _lock = new();
-    private readonly List<WaitingFile> _waiting = [];
+    private readonly List<Waiting> _waiting = [];
     private int _workers;
 
-    private sealed record WaitingFile(long Bucket, IBlobSource Bytes, TaskCompletionSource<Placement> Stored);
-
-    /// <summary>Cannot be cancelled, because the batch reads the bytes until it is done.</summary>
-    public Task<Placement> StoreAsync(long bucket, IBlobSource bytes)
+    private sealed class Waiting(TItem item)
     {
-        WaitingFile file = new(bucket, bytes, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        public TItem Item => item;
+
+        public TaskCompletionSource<TResult> Stored { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    /// <summary>Cannot be cancelled, because the batch reads the item until it is done.</summary>
+    public Task<TResult> StoreAsync(TItem item)
+    {
+        Waiting waiting = new(item);
         lock (_lock)
         {
-            _waiting.Add(file);
+            _waiting.Add(waiting);
             if (_workers < Math.Clamp(Environment.ProcessorCount, 2, 4))
             {
                 _workers++;
@@ -30,8 +47,15 @@ internal sealed class QuiltBatcher(BlobNetwork network, IHostApplicationLifetime
             }
         }
 
-        return file.Stored.Task;
+        return waiting.Stored.Task;
     }
+
+    protected abstract bool BelongTogether(TItem first, TItem other);
+
+    /// <summary>How many of these items, from the first on, make one batch. At least one does.</summary>
+    protected abstract int CountFitting(IEnumerable<TItem> items);
+
+    protected abstract Task<TResult[]> StoreBatchAsync(TItem[] batch);
 
     private async Task WorkAsync()
     {
@@ -39,28 +63,29 @@ internal sealed class QuiltBatcher(BlobNetwork network, IHostApplicationLifetime
         {
             try
             {
-                Placement[] placements = await network.StoreAsync(
-                    [.. batch.Select(static file => file.Bytes)], lifetime.ApplicationStopped);
-                foreach ((WaitingFile file, Placement placement) in batch.Zip(placements))
-                    file.Stored.SetResult(placement);
+                foreach ((Waiting waiting, TResult result) in batch.Zip(await StoreBatchAsync([.. batch.Select(static next => next.Item)])))
+                    waiting.Stored.SetResult(result);
             }
             catch (Exception failure)
             {
-                batch.ForEach(file => file.Stored.SetException(failure));
+                batch.ForEach(waiting => waiting.Stored.SetException(failure));
             }
         }
     }
 
-    private List<WaitingFile>? TakeBatch()
+    private List<Waiting>? TakeBatch()
     {
         lock (_lock)
         {
-            IEnumerable<WaitingFile> sameBucket = _waiting.Where(file => file.Bucket == _waiting[0].Bucket);
-            List<WaitingFile>? batch = network.GroupIntoQuilts(sameBucket, static file => file.Bytes.Length).FirstOrDefault();
-            if (batch is null)
+            if (_waiting is not [var first, ..])
+            {
                 _workers--;
-            else
-                _waiting.RemoveAll(batch.Contains);
+                return null;
+            }
+
+            IEnumerable<Waiting> alike = _waiting.Where(other => BelongTogether(first.Item, other.Item));
+            List<Waiting> batch = [.. alike.Take(CountFitting(alike.Select(static waiting => waiting.Item)))];
+            _waiting.RemoveAll(batch.Contains);
             return batch;
         }
     }

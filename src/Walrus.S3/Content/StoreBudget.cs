@@ -38,12 +38,12 @@ internal sealed class StoreBudget(S3Options options, CatalogDatabase catalog, Bl
     }
 
     /// <summary>Admits a body of this length, or refuses it. Dispose the result when the store has ended.</summary>
-    public async Task<Admission> AdmitAsync(long length)
+    public async Task<Admission> AdmitAsync(long length, bool isLocked)
     {
         if (_usage is null)
             await MeasureAsync();
 
-        Admission admission = Add(length);
+        Admission admission = Add(length, isLocked);
         try
         {
             await account.RequireFundsAsync(BalanceFor(Reserve), $"a store must leave enough to keep all objects for {Reserve.Days} days");
@@ -56,13 +56,16 @@ internal sealed class StoreBudget(S3Options options, CatalogDatabase catalog, Bl
         }
     }
 
-    private Admission Add(long length)
+    private Admission Add(long length, bool isLocked)
     {
         lock (_lock)
         {
             bool hasRoom = _usage!.PendingBytes + _usage.PendingFiles * RowBytes < options.MaxPendingBytes;
             bool isInline = hasRoom && length <= options.Settings.InlineBytes;
-            Admission admission = new(this, length, isInline, Units: isInline ? 0 : network.UnitsFor(length));
+
+            // A lock cannot be taken back, so the funds for its record are checked first.
+            long units = (isInline ? 0 : network.UnitsFor(length)) + (isLocked ? network.UnitsFor(0) : 0);
+            Admission admission = new(this, length, isInline, units);
             _unitsInFlight += admission.Units;
             return admission;
         }

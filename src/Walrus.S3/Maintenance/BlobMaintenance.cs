@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Time;
 using Walrus.Http;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
@@ -21,7 +22,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class BlobMaintenance(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, ContentReader reader, SpoolSpace space, S3Metrics metrics,
-    ILogger<BlobMaintenance> logger)
+    LockTerms terms, NetworkClock clock, ILogger<BlobMaintenance> logger)
 {
     private const int QuiltsPerBatch = 10, BlobsPerBatch = TransactionLimits.MaxCommands;
 
@@ -31,15 +32,20 @@ internal sealed partial class BlobMaintenance(
 
     private readonly ConcurrencyLimiter _deleting = Limiters.Create(1, waiting: int.MaxValue);
 
-    private Epoch HalfLifeAhead => account.Epoch.Plus(account.MaxEpochs / 2);
+    public Task<List<long>> FindBusyBucketsAsync() => catalog.ReadAsync<List<long>>(async db =>
+    [
+        .. await db.FindBusyBucketsAsync(terms.FindRenewal(), SettlingTime, BlobNetwork.GracePeriod),
+        .. await db.FindBucketsWithDueLocksAsync(clock.Underlying.GetUtcNow()),
+    ]);
 
-    public Task<List<long>> FindBusyBucketsAsync() =>
-        catalog.QueryAsync(db => db.FindBusyBucketsAsync(HalfLifeAhead, SettlingTime, BlobNetwork.GracePeriod));
-
-    /// <summary>Extends the blobs that have less than half of the longest lifetime left, those that end first before the others.</summary>
+    /// <summary>
+    /// Extends deletable blobs that have less than half of the longest lifetime left, and permanent ones by their <see cref="LockTerms"/>.
+    /// Those that end first come first.
+    /// </summary>
     public async Task<int> ExtendAsync(long bucket, CancellationToken cancellationToken)
     {
-        List<ObjectId> ending = await catalog.QueryAsync(db => db.FindEndingBlobsAsync(bucket, HalfLifeAhead, BlobsPerBatch));
+        Renewal renewal = terms.FindRenewal();
+        List<EndingBlob> ending = await catalog.QueryAsync(db => db.FindEndingBlobsAsync(bucket, renewal, BlobsPerBatch));
         if (ending.Count == 0)
             return 0;
 
@@ -47,13 +53,14 @@ internal sealed partial class BlobMaintenance(
         await account.CatchUpAsync(cancellationToken);
         long units = BucketUsage.Sum((await catalog.QueryAsync(BlobTable.MeasureUsageAsync)).Values).Units;
         ulong affordable = Math.Max(account.EpochsCovered(units) / 2 ?? ulong.MaxValue, 1);
-        uint lastEnd = account.Epoch.Value + account.MaxEpochs;
         IEnumerable<Command> extensions =
-            from blob in ending.Where(account.Holds).Select(account.Find).OfType<BlobObject>()
-            where blob.End <= HalfLifeAhead
-            select new ExtendBlob(blob.Id, (uint)Math.Min(affordable, lastEnd - blob.End.Value));
+            from row in ending
+            let blob = account.FindHeld(row.Object)
+            let end = row.LockedEpoch is { } locked ? terms.EndFor(locked) : account.Epoch.Plus(account.MaxEpochs)
+            where blob is not null && (blob.Deletable ? blob.End <= renewal.Deletable : blob.End < end)
+            select new ExtendBlob(blob.Id, (uint)Math.Min(affordable, end.Value - blob.End.Value));
         await account.SubmitAsync([.. extensions], cancellationToken);
-        await CopyFromLedgerAsync(ending, cancellationToken);
+        await CopyFromLedgerAsync(ending.ConvertAll(static row => row.Object), cancellationToken);
         return ending.Count;
     }
 
@@ -68,6 +75,9 @@ internal sealed partial class BlobMaintenance(
                 else if (await db.MarkGoneAsync(id) > 0)
                     ReportLoss(id);
             }
+
+            if (!blobs.All(account.Holds))
+                db.MarkLostRecordsPending();
         },
         cancellationToken);
 
@@ -78,7 +88,7 @@ internal sealed partial class BlobMaintenance(
             async db => (await db.ListPendingAsync(bucket, db.Now - SettlingTime, QuiltsPerBatch * network.FilesPerQuilt), db.Now));
         bool isOverdue = files is [var oldest, ..] && now - oldest.Created >= MaxWaitForFullQuilt;
         int count = isOverdue ? files.Count : files.Count - files.Count % network.FilesPerQuilt;
-        await MoveAsync(bucket, files[..count], cancellationToken);
+        await MoveAsync(bucket, files[..count], lockedEpoch: null, cancellationToken);
         return count;
     }
 
@@ -87,7 +97,7 @@ internal sealed partial class BlobMaintenance(
     {
         List<ExtentSummary> files = await catalog.ReadAsync(
             async db => await db.ListExtentsInAsync(await db.FindQuiltsToRewriteAsync(bucket, SettlingTime, QuiltsPerBatch)));
-        return await MoveAsync(bucket, files, cancellationToken);
+        return await MoveAsync(bucket, files, lockedEpoch: null, cancellationToken);
     }
 
     /// <summary>Deletes blobs that nothing has named for the grace period, and that the last snapshot does not name either.</summary>
@@ -121,8 +131,11 @@ internal sealed partial class BlobMaintenance(
         Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
     }
 
-    /// <summary>Sorted by length, the files of a quilt fill their columns about equally. Returns how many were moved.</summary>
-    private async Task<int> MoveAsync(long bucket, List<ExtentSummary> files, CancellationToken cancellationToken)
+    /// <summary>
+    /// Moves files into new quilts, which are permanent if a lock's epoch is given. Sorted by length, the files of a quilt fill their columns
+    /// about equally. Returns how many were moved.
+    /// </summary>
+    public async Task<int> MoveAsync(long bucket, List<ExtentSummary> files, long? lockedEpoch, CancellationToken cancellationToken)
     {
         int moved = 0;
         Dictionary<BlobId, Exception> unreadable = [];
@@ -131,7 +144,7 @@ internal sealed partial class BlobMaintenance(
         {
             List<Extent> extents = await catalog.QueryAsync(db => db.FindExtentsAsync(group.Select(static file => file.Id)));
             extents.RemoveAll(extent => extent.Location is { } location && network.IsBlocked(location.Blob));
-            List<(Extent Extent, Placement Placement)> copies = await StoreCopiesAsync(extents, unreadable, cancellationToken);
+            List<(Extent Extent, Placement Placement)> copies = await StoreCopiesAsync(extents, lockedEpoch, unreadable, cancellationToken);
             await catalog.WriteAsync(
                 async db =>
                 {
@@ -150,7 +163,7 @@ internal sealed partial class BlobMaintenance(
 
     /// <summary>The bytes move as they are, still encrypted.</summary>
     private async Task<List<(Extent, Placement)>> StoreCopiesAsync(
-        List<Extent> extents, Dictionary<BlobId, Exception> unreadable, CancellationToken cancellationToken)
+        List<Extent> extents, long? lockedEpoch, Dictionary<BlobId, Exception> unreadable, CancellationToken cancellationToken)
     {
         List<(Extent Extent, IBlobSource Bytes)> copies = [];
         List<BlobSpool> spools = [];
@@ -170,7 +183,7 @@ internal sealed partial class BlobMaintenance(
 
             if (copies.Count == 0)
                 return [];
-            Placement[] placements = await network.StoreAsync([.. copies.Select(static copy => copy.Bytes)], cancellationToken);
+            Placement[] placements = await network.StoreAsync([.. copies.Select(static copy => copy.Bytes)], lockedEpoch, cancellationToken);
             return [.. copies.Select(static copy => copy.Extent).Zip(placements)];
         }
         finally

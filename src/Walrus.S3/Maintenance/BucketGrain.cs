@@ -25,8 +25,9 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 /// <remarks>It activates at its caller, because only processes with the role s3 have the database and the key.</remarks>
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
-    BlobMaintenance blobs, ObjectMaintenance objects, Reconciler reconciler, CatalogSnapshots snapshots, S3Health health, S3Metrics metrics,
-    LedgerReplica replica, NetworkClock clock, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    BlobMaintenance blobs, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
+    S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock, IHostApplicationLifetime lifetime)
+    : Grain, IBucketGrain
 {
     /// <summary>The name of this task in metrics.</summary>
     public const string Extend = "prolong";
@@ -50,6 +51,7 @@ internal sealed class BucketGrain(
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }
 
+        done += await RunAsync("lock", () => locks.SecureDueAsync(bucket, stopping), RetryPause);
         done += await RunAsync("walk", () => objects.WalkAsync(bucket, stopping), RetryPause);
         done += await RunAsync("pack", () => blobs.PackAsync(bucket, stopping), RetryPause);
         done += await RunAsync("rewrite", () => blobs.RewriteAsync(bucket, stopping), RetryPause);

@@ -27,6 +27,9 @@ internal sealed class CatalogSnapshots(
     // Each increment is a blob to pay for.
     private const int MaxIncrements = 96;
 
+    // Versions that were locked after a snapshot can come back under their old ids, so new rows skip this many.
+    private const long IdsSinceSnapshot = 1L << 32;
+
     // Half the grace period, so that the death of a blob is saved by the time it is due to be deleted.
     private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;
     private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
@@ -96,6 +99,13 @@ internal sealed class CatalogSnapshots(
         await catalog.WriteAsync(db => db.KeepSnapshotsAsync(needed.Values), cancellationToken);
     }
 
+    /// <summary>The newest snapshot, if the database is older than that.</summary>
+    public async Task<SnapshotLabel?> FindNewerAsync(CancellationToken cancellationToken)
+    {
+        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        return IsCurrent(await catalog.QueryAsync(SnapshotState.ReadAsync), newest) ? null : newest!.Label;
+    }
+
     /// <summary>Replaces an outdated database with the newest snapshot, in one transaction.</summary>
     public async Task RestoreAsync(CancellationToken cancellationToken)
     {
@@ -111,6 +121,7 @@ internal sealed class CatalogSnapshots(
             {
                 RequireOutdated(await SnapshotState.ReadAsync(db), newest);
                 await SnapshotFormat.LoadAsync(db, file, rows => Volatile.Write(ref _restoredRows, rows));
+                db.LastId += IdsSinceSnapshot;
                 SnapshotState.RecordLoaded(db, newest.Label.Number, newest.Blob.Id, newest.Label.Taken);
             },
             CancellationToken.None);

@@ -53,6 +53,22 @@ internal sealed class ObjectMaintenance(
         return page.Count;
     }
 
+    /// <summary>Stores a version of a public bucket again, encrypted.</summary>
+    public async Task EncryptAsync(Bucket bucket, StoredObject version, CancellationToken cancellationToken)
+    {
+        ObjectAttributes encrypted = version.Summary.Attributes with { IsSealed = true };
+        List<NewContent> copies = [];
+        foreach (Part part in version.Parts)
+        {
+            await using ContentStore.Upload upload = await store.StartAsync(bucket, part.Size, encrypted, cancellationToken);
+            await reader.CopyToAsync(await catalog.QueryAsync(db => db.LocateAsync(part.Segments)), upload.WriteAsync, cancellationToken);
+            copies.Add(await upload.FinishAsync());
+            await store.ProtectAsync(bucket, copies.SelectMany(static copy => copy.Stored), cancellationToken);
+        }
+
+        await catalog.WriteAsync(db => ReplaceContentAsync(db, bucket, version.Summary.Id, copies), cancellationToken);
+    }
+
     /// <summary>A bucket is walked four times a day, and at once when its settings change.</summary>
     private bool IsDue(Bucket bucket) => _walks.GetValueOrDefault(bucket.Id) is not { Position: null } last
         || last.Revision != bucket.Settings.Revision || (Now - last.Started).Duration() >= options.Settings.Day / 4;
@@ -98,20 +114,8 @@ internal sealed class ObjectMaintenance(
     {
         try
         {
-            if (await catalog.QueryAsync(db => db.FindVersionsAsync([exposed.Id])) is not [var version])
-                return null;
-
-            List<NewContent> copies = [];
-            foreach (Part part in version.Parts)
-            {
-                await using ContentStore.Upload upload = await store.StartAsync(bucket, part.Size, encrypts: true, cancellationToken);
-                await reader.CopyToAsync(
-                    await catalog.QueryAsync(db => db.LocateAsync(part.Segments)), upload.WriteAsync, cancellationToken);
-                copies.Add(await upload.FinishAsync());
-                await store.ProtectAsync(bucket, copies.SelectMany(static copy => copy.Stored), cancellationToken);
-            }
-
-            await catalog.WriteAsync(db => ReplaceContentAsync(db, bucket, exposed.Id, copies), cancellationToken);
+            if (await catalog.QueryAsync(db => db.FindVersionsAsync([exposed.Id])) is [var version])
+                await EncryptAsync(bucket, version, cancellationToken);
             return null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

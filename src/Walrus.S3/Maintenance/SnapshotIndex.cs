@@ -68,7 +68,9 @@ internal sealed class SnapshotIndex(S3Options options, BlobAccount account)
                 return link;
             }
 
-            link = Find(ObjectId.Parse(successor));
+            // Whoever has had the key can make this attribute say anything.
+            SnapshotLink? next = ObjectId.TryParse(successor, out ObjectId id) ? Find(id) : null;
+            link = next?.Rank.CompareTo(link.Rank) > 0 ? next : null;
         }
 
         return (await ListHeadsAsync(cancellationToken)).LastOrDefault();
@@ -82,7 +84,7 @@ internal sealed class SnapshotIndex(S3Options options, BlobAccount account)
         Stack<SnapshotLink> chain = [];
         for (; head is not null; head = chain.Peek().Previous)
         {
-            if (Find(head) is not { } link)
+            if (Find(head) is not { } link || chain.Any(known => known.Blob.Id == link.Blob.Id))
                 return [];
             chain.Push(link);
         }
@@ -110,9 +112,9 @@ internal sealed class SnapshotIndex(S3Options options, BlobAccount account)
         try
         {
             byte[] label = options.Key.Open(PurposeOf(blob.Id), Convert.FromBase64String(value));
-            return new SnapshotLink(blob, JsonSerializer.Deserialize<SnapshotLabel>(label)!);
+            return JsonSerializer.Deserialize<SnapshotLabel>(label) is { } found ? new SnapshotLink(blob, found) : null;
         }
-        catch (Exception forged) when (forged is CryptographicException or FormatException)
+        catch (Exception forged) when (forged is CryptographicException or FormatException or JsonException)
         {
             // Any account can send this one a blob object with any attributes.
             return null;

@@ -15,9 +15,16 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
     private const int KeysPerPage = 500, BlobsAtOnce = 8;
 
     private static readonly BlobTrouble NoExtent = new(IsLost: true, "the database does not say where its bytes are");
+    private static readonly BlobTrouble NoRecord = new(IsLost: false, "the network does not enforce its lock yet");
 
     /// <summary>The extents of a version or of an open upload. A missing extent is null.</summary>
-    private sealed record Entry(string Key, string? Version, string? Upload, Extent?[] Extents);
+    private sealed record Entry(string Key, string? Version, string? Upload, Extent?[] Extents)
+    {
+        /// <summary>The files with the records of its lock.</summary>
+        public Extent?[] Records { get; init; } = [];
+
+        public bool LacksRecord { get; init; }
+    }
 
     /// <summary>Yields one batch for each page of keys, so that a long run shows progress.</summary>
     public async IAsyncEnumerable<S3VerifiedBody> VerifyAsync(
@@ -32,8 +39,9 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
         {
             await foreach (List<Entry> page in ReadPagesAsync(bucket))
             {
-                IEnumerable<BlobLocation> unseen = page.SelectMany(static entry => entry.Extents).Select(static extent => extent?.Location)
-                    .OfType<BlobLocation>().DistinctBy(static blob => blob.Object).Where(blob => !verdicts.ContainsKey(blob.Object));
+                IEnumerable<BlobLocation> unseen = page.SelectMany(static entry => entry.Extents.Concat(entry.Records))
+                    .Select(static extent => extent?.Location).OfType<BlobLocation>()
+                    .DistinctBy(static blob => blob.Object).Where(blob => !verdicts.ContainsKey(blob.Object));
                 await Parallel.ForEachAsync(
                     unseen, parallel, async (blob, stop) => verdicts[blob.Object] = await audit.CheckAsync(blob, stop));
                 S3FindingBody[] findings = [.. page.Select(entry => Judge(bucket, entry, verdicts)).OfType<S3FindingBody>()];
@@ -45,13 +53,20 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
     /// <summary>The worst trouble of any extent. A file that still waits in the database is safe.</summary>
     private static S3FindingBody? Judge(Bucket bucket, Entry entry, ConcurrentDictionary<ObjectId, BlobTrouble?> verdicts)
     {
-        IEnumerable<S3FindingBody> findings =
-            from extent in entry.Extents
-            let trouble = extent is null ? NoExtent : extent.Location is { } blob ? verdicts[blob.Object] : null
-            where trouble is not null
-            let blobId = extent?.Location?.Blob.ToString()
-            select new S3FindingBody(bucket.Name, entry.Key, entry.Upload, trouble.IsLost, blobId, trouble.Reason, entry.Version);
-        return findings.MaxBy(static finding => finding.IsLost);
+        S3FindingBody?[] findings =
+        [
+            .. entry.Extents.Select(extent => Describe(extent, TroubleOf(extent))),
+            .. entry.Records.Select(file => TroubleOf(file) is { } trouble
+                ? Describe(file, new BlobTrouble(IsLost: false, $"its lock's record: {trouble.Reason}"))
+                : null),
+            Describe(extent: null, entry.LacksRecord ? NoRecord : null),
+        ];
+        return findings.OfType<S3FindingBody>().MaxBy(static finding => finding.IsLost);
+
+        BlobTrouble? TroubleOf(Extent? extent) => extent is null ? NoExtent : extent.Location is { } blob ? verdicts[blob.Object] : null;
+
+        S3FindingBody? Describe(Extent? extent, BlobTrouble? trouble) => trouble is null ? null : new(
+            bucket.Name, entry.Key, entry.Upload, trouble.IsLost, extent?.Location?.Blob.ToString(), trouble.Reason, entry.Version);
     }
 
     private async IAsyncEnumerable<List<Entry>> ReadPagesAsync(Bucket bucket)
@@ -77,8 +92,13 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
         long[] ids = [.. page.Where(static version => !version.IsMarker).Select(static version => version.Id)];
         List<StoredObject> objects = [.. (await db.FindVersionsAsync(ids)).OrderBy(stored => Array.IndexOf(ids, stored.Summary.Id))];
         Dictionary<long, Extent> extents = await FindExtentsAsync(db, objects.SelectMany(static stored => stored.Segments));
-        return [.. objects.Select(stored =>
-            new Entry(stored.Summary.Key, stored.Summary.Version, Upload: null, Select(extents, stored.Segments)))];
+        ILookup<long, LockRow> locks = (await db.FindLocksAsync(ids)).ToLookup(static row => row.Id);
+        var records = (await db.FindExtentsAsync(locks.SelectMany(static rows => rows.First().Records))).ToDictionary(static file => file.Id);
+        return objects.ConvertAll(stored => new Entry(stored.Summary.Key, stored.Summary.Version, Upload: null, Select(extents, stored.Segments))
+        {
+            Records = [.. locks[stored.Summary.Id].SelectMany(static row => row.Records).Select(records.GetValueOrDefault)],
+            LacksRecord = locks[stored.Summary.Id].Any(row => row.Pending <= db.Now - LockTable.RequestTime),
+        });
     }
 
     private static async Task<List<Entry>> ReadUploadsAsync(SqlSession db, Bucket bucket, string key, string token)

@@ -24,6 +24,10 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
     /// <summary>Whether the network shows the bytes of a version that is no longer public.</summary>
     public bool Exposes(ObjectSummary version) => !version.IsMarker && !Encrypts(version.Attributes) && !Publishes(version.Attributes);
 
+    /// <summary>The attributes that a new version gets at this time.</summary>
+    public ObjectAttributes WithDefaults(ObjectAttributes sent, DateTimeOffset now) =>
+        sent.Retention is null && Settings.DefaultRetention is { } retention ? sent with { Retention = retention.From(now) } : sent;
+
     public void RequireRoomFor(long bytes)
     {
         if (bytes > 0 && Settings.Quota is { } quota && bytes > quota - Used)

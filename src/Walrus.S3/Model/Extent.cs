@@ -19,7 +19,13 @@ internal sealed record BlobLocation(BlobId Blob, ObjectId Object, QuiltColumns? 
 internal sealed record Extent(long Id, long Length, byte[]? SealedKey, byte[]? Data, BlobLocation? Location);
 
 /// <summary>The place of a file in a blob that was just certified. <c>BlobBytes</c> is the sum of all files in that blob.</summary>
-internal sealed record Placement(BlobLocation Location, long Units, long BlobBytes);
+internal sealed record Placement(BlobLocation Location, long Units, long BlobBytes)
+{
+    /// <summary>The epoch in which the locks on a permanent blob have ended; null for a deletable blob.</summary>
+    public long? LockedEpoch { get; init; }
+
+    public Placement At(QuiltColumns? columns) => this with { Location = Location with { Columns = columns } };
+}
 
 /// <summary>An extent that is not in the catalog yet. It has either data or a placement.</summary>
 internal sealed record NewExtent(Extent Extent, long PlainLength, Placement? Placement);

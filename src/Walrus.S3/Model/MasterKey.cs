@@ -10,7 +10,11 @@ namespace Walrus.S3.Model;
 /// </summary>
 internal sealed class MasterKey(byte[] secret)
 {
+    /// <summary>The length of a sealed key.</summary>
+    public const int SealedKeyBytes = SaltBytes + TagBytes + 32;
+
     private const int SaltBytes = 24, TagBytes = 16;
+    private const string ExtentPurpose = "extent", FormerKeyPurpose = "former key";
 
     // Every value has a key of its own, derived from a random salt.
     private static readonly byte[] ZeroNonce = new byte[12];
@@ -41,6 +45,26 @@ internal sealed class MasterKey(byte[] secret)
         return value;
     }
 
+    public byte[] SealExtentKey(byte[] key) => Seal(ExtentPurpose, key);
+
+    /// <summary>Opens the key of an extent, through the former master keys in front of it.</summary>
+    public byte[] OpenExtentKey(ReadOnlySpan<byte> box)
+    {
+        MasterKey key = this;
+        for (; box.Length > SealedKeyBytes; box = box[SealedKeyBytes..])
+            key = new MasterKey(key.Open(FormerKeyPurpose, box[..SealedKeyBytes]));
+        return key.Open(ExtentPurpose, box);
+    }
+
+    /// <summary>
+    /// Lets this key open the key of an extent that a former one has sealed. It cannot simply seal it again, because a customer's key may be
+    /// wrapped around it.
+    /// </summary>
+    public byte[] TakeOver(byte[] sealedKey, MasterKey former) =>
+        former.Account.Address == Account.Address ? sealedKey : [.. former.SealedBy(this), .. sealedKey];
+
+    private byte[] SealedBy(MasterKey successor) => successor.Seal(FormerKeyPurpose, secret);
+
     private byte[] Derive(string purpose, ReadOnlySpan<byte> salt) =>
         HMACSHA256.HashData(secret.AsSpan(), [.. Encoding.UTF8.GetBytes($"walrus s3 {purpose}\0"), .. salt]);
 }
@@ -51,6 +75,7 @@ internal sealed class MasterKey(byte[] secret)
 internal sealed class CustomerKey(byte[] key)
 {
     private const string CheckPurpose = "customer check", ExtentPurpose = "customer extent";
+    private const int WrappedBytes = MasterKey.SealedKeyBytes + 40;
 
     private readonly MasterKey _key = new(key);
 
@@ -74,5 +99,7 @@ internal sealed class CustomerKey(byte[] key)
 
     public Extent Wrap(Extent extent) => extent with { SealedKey = _key.Seal(ExtentPurpose, extent.SealedKey) };
 
-    public Extent Unwrap(Extent extent) => extent with { SealedKey = _key.Open(ExtentPurpose, extent.SealedKey) };
+    /// <summary>Former master keys stay in front of the extent's key.</summary>
+    public Extent Unwrap(Extent extent) =>
+        extent with { SealedKey = [.. extent.SealedKey![..^WrappedBytes], .. _key.Open(ExtentPurpose, extent.SealedKey.AsSpan(^WrappedBytes))] };
 }

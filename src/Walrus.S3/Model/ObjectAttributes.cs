@@ -49,6 +49,9 @@ internal sealed record ObjectAttributes
 
     public bool? LegalHold { get; init; }
 
+    /// <summary>The date of a retention in compliance mode, even if it has passed.</summary>
+    public DateTimeOffset? CompliantUntil => Retention is { Mode: LockMode.Compliance } ? Retention.Until : null;
+
     public static ObjectAttributes Decode(string? document) =>
         document is null ? None : JsonSerializer.Deserialize(document, StoredJson.Default.ObjectAttributes)!;
 

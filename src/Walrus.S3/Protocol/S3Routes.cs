@@ -18,7 +18,7 @@ internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request
 internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
-    ManagementEndpoints management)
+    ManagementEndpoints management, LockEndpoints locks)
 {
     public S3Operation Find(S3Request request)
     {
@@ -91,6 +91,7 @@ internal sealed class S3Routes(
         ("GET", "retention") => Route("GetObjectRetention", S3Action.GetObjectRetention, ObjectSettingEndpoints.GetRetentionAsync),
         ("PUT", "retention") =>
             Route("PutObjectRetention", S3Action.PutObjectRetention, versions.PutRetentionAsync) with { AsksPolicyItself = true },
+        ("GET", "walrus-receipt") => Route("GetLockReceipt", S3Action.GetObject, locks.GetReceiptAsync),
         ("GET", "legal-hold") => Route("GetObjectLegalHold", S3Action.GetObjectLegalHold, ObjectSettingEndpoints.GetHoldAsync),
         ("PUT", "legal-hold") =>
             Route("PutObjectLegalHold", S3Action.PutObjectLegalHold, versions.PutHoldAsync) with { AsksPolicyItself = true },
@@ -110,6 +111,8 @@ internal sealed class S3Routes(
         ("GET", ["extents"]) => Route("ReadExtents", S3Action.Administer, management.ReadExtentsAsync),
         ("GET", ["restore"]) => Route("RestoreProgress", S3Action.Administer, management.GetProgressAsync) with { NeedsCatalog = false },
         ("POST", ["restore"]) => Route("Restore", S3Action.Administer, management.RestoreAsync) with { NeedsCatalog = false },
+        ("GET", ["restore-locked"]) => Route("RestoreProgress", S3Action.Administer, locks.GetProgressAsync) with { NeedsCatalog = false },
+        ("POST", ["restore-locked"]) => Route("RestoreLocked", S3Action.Administer, locks.RestoreAsync) with { NeedsCatalog = false },
         _ => null,
     };
 

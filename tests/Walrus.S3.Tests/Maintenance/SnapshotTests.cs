@@ -188,7 +188,7 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     /// <summary>The process that has a SQLite file restarts. PostgreSQL is replaced under a running one.</summary>
-    private static async Task LoseDatabaseAsync(TestBucket bucket)
+    internal static async Task LoseDatabaseAsync(TestBucket bucket)
     {
         S3Options options = bucket.Service<S3Options>();
         if (options.PostgresConnection is null)

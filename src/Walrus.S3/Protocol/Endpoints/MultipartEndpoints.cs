@@ -6,6 +6,7 @@ using Walrus.Client.S3;
 using Walrus.Grains.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
@@ -13,7 +14,8 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Multipart uploads. Each part is stored when it arrives, at any gateway; completing only moves rows.</summary>
-internal sealed class MultipartEndpoints(S3Options options, CatalogDatabase catalog, PartReceiver receiver, NetworkClock clock)
+internal sealed class MultipartEndpoints(
+    S3Options options, CatalogDatabase catalog, PartReceiver receiver, VersionLocker locker, NetworkClock clock)
 {
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
@@ -95,6 +97,7 @@ internal sealed class MultipartEndpoints(S3Options options, CatalogDatabase cata
         PartList list = new(Parse(await request.Body.ReadDocumentAsync(checksumCoversBody: false), "CompleteMultipartUpload"));
         ObjectSummary stored = await catalog.WriteAsync(db => CompleteAsync(db, request, list), request.Aborted);
         NewObject.Describe(request, stored, options.Settings.Day);
+        await request.KeepAliveAsync(locker.SecureAsync(stored, request.Aborted), clock.Underlying);
         await request.AnswerAsync(
             "CompleteMultipartUploadResult",
             Field("Location", request.Origin + SignatureV4.EncodePath(request.Path)),

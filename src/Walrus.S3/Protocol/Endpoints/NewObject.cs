@@ -34,8 +34,10 @@ internal static class NewObject
         RequireMayLock(request, S3Action.PutObjectRetention, retention is not null);
         RequireMayLock(request, S3Action.PutObjectLegalHold, hold == true);
 
+
+        // A permanent blob could not be recalled when the object stops being public.
         bool asksForKey = EncryptionHeaders.AsksForServerKey(request) || attributes.CustomerKeyCheck is not null
-            || bucket.Settings.EncryptsAll;
+            || bucket.Settings.EncryptsAll || bucket.WithDefaults(attributes, request.Now).CompliantUntil is not null;
         return new ObjectMetadata(headers, attributes with { IsSealed = bucket.IsPublic && (asksForKey || !bucket.Publishes(attributes)) });
     }
 

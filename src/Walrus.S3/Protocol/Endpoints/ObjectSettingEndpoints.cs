@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
@@ -8,7 +9,7 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>The ACL, tags, retention and legal hold of one version. Changing them makes no new version.</summary>
-internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog)
+internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLocker locker)
 {
     public static Task GetAclAsync(S3Request request)
     {
@@ -50,17 +51,18 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog)
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    public Task PutRetentionAsync(S3Request request)
+    public async Task PutRetentionAsync(S3Request request)
     {
         Retention? retention = LockDocument.ReadRetention(request.Document, request.Now);
 
         // A policy's conditions find the new values where a store would have them.
         LockDocument.WriteHeaders(request.Http.Request.Headers, retention, hold: null);
-        return ChangeAsync(request, S3Action.PutObjectRetention, (bucket, version) =>
+        ObjectSummary changed = await ChangeAsync(request, S3Action.PutObjectRetention, (bucket, version) =>
         {
             LockDocument.RequireLock(bucket);
             return version.Summary.Attributes.WithRetention(retention, request.Now, request.BypassesGovernance(request.Key, version));
         });
+        await locker.SecureAsync(changed, request.Aborted);
     }
 
     public Task PutHoldAsync(S3Request request)
@@ -84,7 +86,7 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog)
     private static S3Exception NoLock(string kind) => new(404, "NoSuchObjectLockConfiguration", $"The version has no {kind}.");
 
     /// <summary>Authorizes against the version that the transaction finds, and with the values that the document has.</summary>
-    private async Task ChangeAsync(S3Request request, S3Action action, Func<Bucket, StoredObject, ObjectAttributes> change)
+    private async Task<ObjectSummary> ChangeAsync(S3Request request, S3Action action, Func<Bucket, StoredObject, ObjectAttributes> change)
     {
         ObjectSummary changed = await catalog.WriteAsync(
             async db =>
@@ -101,5 +103,6 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog)
             },
             request.Aborted);
         request.WriteVersion(changed);
+        return changed;
     }
 }

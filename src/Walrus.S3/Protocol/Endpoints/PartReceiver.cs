@@ -121,6 +121,6 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
     private async Task<ContentStore.Upload> StartAsync(S3Request request, ObjectAttributes target, long length)
     {
         await snapshots.RequireClaimAsync(request.Aborted);
-        return await store.StartAsync(request.Bucket, length, request.Bucket.Encrypts(target), request.Aborted);
+        return await store.StartAsync(request.Bucket, length, request.Bucket.WithDefaults(target, request.Now), request.Aborted);
     }
 }

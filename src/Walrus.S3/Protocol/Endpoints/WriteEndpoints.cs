@@ -2,6 +2,7 @@ using System.Xml.Linq;
 using Walrus.Client.Reading;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
@@ -9,9 +10,10 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>
-/// Stores and copies objects. The bytes are durable first; then one transaction checks the conditions and changes the name.
+/// Stores and copies objects. The bytes are durable first; then one transaction checks the conditions and changes the name. A lock
+/// in compliance mode reaches the network last, so that a store that is refused leaves no record.
 /// </summary>
-internal sealed class WriteEndpoints(S3Options options, CatalogDatabase catalog, PartReceiver parts, NetworkClock clock)
+internal sealed class WriteEndpoints(S3Options options, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
 {
     private const string MetadataDirective = "x-amz-metadata-directive", TaggingDirective = "x-amz-tagging-directive";
 
@@ -29,7 +31,7 @@ internal sealed class WriteEndpoints(S3Options options, CatalogDatabase catalog,
         ChecksumAlgorithm algorithm = request.Body.Algorithm ?? ChecksumAlgorithm.Default;
         RequireReplaceable(request, request.Bucket, request.Found.Object, request.Body.Length ?? 0);
         NewPart part = await parts.ReceiveAsync(request, metadata.Attributes, algorithm, lengths);
-        ObjectSummary stored = await CommitAsync(request, part, algorithm, metadata);
+        ObjectSummary stored = await SecureAsync(request, CommitAsync(request, part, algorithm, metadata));
 
         NewObject.Describe(request, stored, options.Settings.Day);
         request.Response.Headers.ETag = stored.ETag;
@@ -56,7 +58,7 @@ internal sealed class WriteEndpoints(S3Options options, CatalogDatabase catalog,
         Task<ObjectSummary> copying = source.CanShareWith(request, metadata.Attributes) && algorithm == original.Algorithm
             ? ShareAsync(request, source.Object, metadata)
             : StoreCopyAsync();
-        ObjectSummary stored = await request.KeepAliveAsync(copying, clock.Underlying);
+        ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, copying), clock.Underlying);
         if (!request.Response.HasStarted)
             NewObject.Describe(request, stored, options.Settings.Day);
         XElement?[] checksum = [Field(algorithm.Element, stored.Checksum), Field("ChecksumType", stored.ChecksumType)];
@@ -99,6 +101,9 @@ internal sealed class WriteEndpoints(S3Options options, CatalogDatabase catalog,
         await BucketSettingEndpoints.RequireUsersAsync(db, attributes.Acl, state.Bucket.Owner, attributes.Owner);
         return await db.PutObjectAsync(state, stored);
     }
+
+    private async Task<ObjectSummary> SecureAsync(S3Request request, Task<ObjectSummary> storing) =>
+        await locker.SecureAsync(await storing, request.Aborted);
 
     private Task<ObjectSummary> CommitAsync(S3Request request, NewPart part, ChecksumAlgorithm algorithm, ObjectMetadata metadata) =>
         catalog.WriteAsync(

@@ -30,7 +30,8 @@ internal sealed class S3Request
         "abac", "accelerate", "acl", "analytics", "attributes", "cors", "delete", "encryption", "events", "intelligent-tiering",
         "inventory", "legal-hold", "lifecycle", "location", "logging", "metadataConfiguration", "metadataTable", "metrics", "notification",
         "object-lock", "ownershipControls", "policy", "policyStatus", "publicAccessBlock", "replication", "requestPayment", "restore",
-        "retention", "select", "session", "tagging", "torrent", "uploadId", "uploads", "versioning", "versions", "walrus", "website",
+        "retention", "select", "session", "tagging", "torrent", "uploadId", "uploads", "versioning", "versions", "walrus",
+        "walrus-receipt", "website",
     ];
 
     public S3Request(HttpContext http, IReadOnlyList<string> domains, DateTimeOffset now)

@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json;
+using Walrus.Cli.Network;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Client.S3;
+using Walrus.Client.Text;
+
+namespace Walrus.Cli.S3;
+
+/// <summary><c>walrus s3 restore</c>: brings back the newest snapshot, or the versions that are locked in compliance mode.</summary>
+internal sealed class RestoreCommand(CommandConsole console)
+{
+    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(3);
+
+    private readonly Option<string> _locked =
+        Flag.Create("--locked", "Restore the versions in compliance mode from their permanent records. Needs no snapshot.");
+
+    private readonly Option<string> _oldKey = new("--old-key")
+    {
+        Description = "The buckets.key that locked them, if the server has a new one.",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string> _before = new Option<string>("--before")
+    {
+        Description = "Ignore the records from this time on, and restore what was locked then. UTC unless it has an offset.",
+        HelpName = "TIME",
+    }.Accept(static text => ParseTime(text) is not null, "a time such as 2030-01-31T12:00:00Z");
+
+    private readonly Option<string> _discard = Flag.Create("--discard-snapshot", "Give up the snapshot, and all objects that only it names.");
+
+    public Command Create()
+    {
+        Command command = new("restore", "Rebuilds a lost or outdated database from the newest snapshot.") { _locked, _oldKey, _before, _discard };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(_locked) is null && Array.Find([_oldKey, _before, _discard], other => result.GetResult(other) is not null) is { } given)
+                result.AddError($"{given.Name} needs --locked.");
+        });
+        return command.Calls(console, async (s3, parsed, cancellationToken) => parsed.Has(_locked)
+            ? await RestoreLockedAsync(s3, parsed, cancellationToken)
+            : S3Command.Describe(await WatchAsync(
+                s3.RestoreAsync(cancellationToken), () => s3.GetRestoreProgressAsync(ofLocked: false, cancellationToken),
+                static rows => rows > 0 ? $"Restored {rows:N0} rows" : "Reading the snapshot")));
+    }
+
+    private static DateTimeOffset? ParseTime(string? text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time : null;
+
+    private static void WriteText(S3LockedRestoreBody result, TextWriter output)
+    {
+        foreach (string line in result.Failures.Select(static line => $"Failed: {line}").Concat(result.Renamed.Select(static line => $"Renamed: {line}")))
+            output.WriteLine(line.Visible());
+        new FieldReport()
+            .Add("buckets", result.Buckets).Add("versions", result.Versions).Add("not yet paid for", result.Unpaid).Add("failed", result.Failed)
+            .Add("forged records", result.Forgeries).WriteText(output);
+    }
+
+    private async Task<IReport> RestoreLockedAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        byte[]? oldKey = parsed.GetValue(_oldKey) is { } path ? AccountKey.ReadSeed(path, _oldKey.Name) : null;
+        S3LockedRestoreBody result = await WatchAsync(
+            s3.RestoreLockedAsync(new S3LockedRestoreOrder(oldKey, ParseTime(parsed.GetValue(_before)), parsed.Has(_discard)), cancellationToken),
+            () => s3.GetRestoreProgressAsync(ofLocked: true, cancellationToken),
+            static versions => versions > 0 ? $"Locked {versions:N0} versions again" : "Reading the ledger and the records");
+        if (result.FirstForgery is { } first)
+        {
+            await console.Error.WriteLineAsync(
+                $"Warning: someone else has used the key, at the latest at {first.UtcDateTime:s}Z. The forged records that were found were "
+                + "ignored, but a forged new version looks like a real one. Restore with --before into an empty database to leave those out.");
+        }
+
+        Report report = new(output => WriteText(result, output), json => JsonSerializer.Serialize(json, result, S3Json.Default.S3LockedRestoreBody));
+        if (result is { Failed: 0, Unpaid: 0 })
+            return report;
+
+        console.Write(report, parsed.Has(SharedOptions.Json));
+        throw result.Unpaid > 0
+            ? new CommandFailedException(
+                $"{result.Unpaid} versions can be read, but nothing extends their blobs yet. {result.UnpaidReason}",
+                "The server keeps trying. `walrus s3 verify` lists them.")
+            : new CommandFailedException("Some versions could not be restored.", "Run the command again when all nodes are up.");
+    }
+
+    private async Task<T> WatchAsync<T>(Task<T> restoring, Func<Task<S3RestoreBody>> ask, Func<long, string> describe)
+    {
+        while (await Task.WhenAny(restoring, Task.Delay(ProgressPeriod, console.Clock, CancellationToken.None)) != restoring)
+        {
+            // A server of an earlier release reports no progress, and any other failure ends the restore too.
+            Task<S3RestoreBody> asking = ask();
+            if (await Task.WhenAny(restoring, asking) == asking && asking.IsCompletedSuccessfully)
+                await console.Error.WriteLineAsync(describe((await asking).Rows));
+        }
+
+        return await restoring;
+    }
+}

@@ -1,0 +1,107 @@
+using System.CommandLine;
+using System.Text.Json;
+using Walrus.Cli.Network;
+using Walrus.Cli.Options;
+using Walrus.Cli.Output;
+using Walrus.Client.LightClient;
+using Walrus.Client.S3;
+using Walrus.Core;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Proofs;
+
+namespace Walrus.Cli.Verification;
+
+/// <summary><c>walrus verify receipt FILE</c>: whether the blobs in the receipt of a locked S3 version are permanent. It asks nobody.</summary>
+internal static class VerifyReceiptCommand
+{
+    private const string Forged = "The receipt is not valid: it is forged or damaged.";
+
+    public static Command Create(CommandConsole console)
+    {
+        Argument<string> file = SharedOptions.File("The receipt, from `walrus s3 receipt`.");
+        Option<string> genesis = new("--genesis") { Description = "File with the network's genesis.", HelpName = "FILE", Required = true };
+        Command command = new("receipt", "Checks offline that the blobs of a locked S3 version are permanent.") { file, genesis };
+        command.SetAction(parsed => Gateway.Run(_ =>
+        {
+            S3ReceiptBody receipt = Read(parsed.GetRequiredValue(file));
+            console.Write(Verify(receipt, EvidenceFiles.Read<Genesis>(parsed.GetRequiredValue(genesis), "genesis")), parsed.Has(SharedOptions.Json));
+            return Task.CompletedTask;
+        }));
+        return command;
+    }
+
+    private static S3ReceiptBody Read(string path)
+    {
+        if (!File.Exists(path))
+            throw new CommandFailedException($"There is no file '{path}'.", "Check the path.");
+
+        S3ReceiptBody? receipt;
+        try
+        {
+            using FileStream content = File.OpenRead(path);
+            receipt = content.Length <= S3ReceiptBody.MaxBytes ? JsonSerializer.Deserialize(content, S3Json.Default.S3ReceiptBody) : null;
+        }
+        catch (JsonException)
+        {
+            receipt = null;
+        }
+
+        return receipt switch
+        {
+            { Format: > S3ReceiptBody.CurrentFormat } =>
+                throw new CommandFailedException($"The receipt has the format {receipt.Format}.", "Check it with a newer release."),
+            { Format: S3ReceiptBody.CurrentFormat, Blobs: not null, Records.Length: > 0, Proofs: not null } => receipt,
+            _ => throw new CommandFailedException($"'{path}' is not a receipt.", "`walrus s3 receipt` writes one."),
+        };
+    }
+
+    /// <summary>The names are the server's word, so the report keeps them apart from what is proven.</summary>
+    private static FieldReport Verify(S3ReceiptBody receipt, Genesis genesis)
+    {
+        var client = LightClient.FromGenesis(genesis);
+        (AvailabilityStatement Statement, Epoch End)[] proven = Array.ConvertAll(receipt.Proofs, proof => Verify(proof, client));
+        string[] named = [.. receipt.Blobs.Union(receipt.Records)];
+        foreach (string blob in named.Except(proven.Select(static blob => blob.Statement.BlobId.ToString())))
+            throw new CommandFailedException($"The receipt has no proof of the blob {blob}.", Forged);
+
+        // The epoch of a proof may have ended right after it.
+        long atLeast = proven.Min(blob => long.CreateSaturating(
+            blob.Statement.Time.ToUnixTimeMilliseconds() + (blob.End.Value - blob.Statement.Epoch.Value - 1.0) * genesis.EpochDurationMs));
+        return new FieldReport()
+            .Add("permanentBlobs", named)
+            .Add("permanentUntilEpoch", proven.Min(static blob => blob.End.Value))
+            .Add("permanentAtLeastUntil", Format(DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(atLeast, LastTime))))
+            .Add("provenAt", Format(proven.Max(static blob => blob.Statement.Time)))
+            .Add("networkId", NetworkId.Of(genesis).ToString())
+            .Add("claimedObject", $"{receipt.Bucket}/{receipt.Key}")
+            .Add("claimedVersionId", receipt.VersionId)
+            .Add("claimedRetainUntil", Format(receipt.RetainUntil));
+    }
+
+    private static long LastTime => DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    /// <summary>A deletable copy that ends later says nothing about the permanent one, so this reads the permanent end itself.</summary>
+    private static (AvailabilityStatement, Epoch) Verify(byte[] bytes, LightClient client)
+    {
+        try
+        {
+            AvailabilityProof proof = BcsFormat.FromBytes<AvailabilityProof>(bytes);
+            AvailabilityStatement statement = client.Verify(proof, proof.Evidence.BlobId);
+            return proof.Evidence.Value is { Invalid: false, PermanentEnd: { } end } && end > statement.Epoch
+                ? (statement, end)
+                : throw new CommandFailedException($"The blob {statement.BlobId} is not permanent.", "Its proof is valid: the ledger says so.");
+        }
+        catch (InvalidProofException invalid) when (invalid.Fault == ProofFault.WrongNetwork)
+        {
+            throw new CommandFailedException(invalid.Message, "Choose the genesis of the receipt's network with --genesis.");
+        }
+        catch (Exception invalid) when (invalid is InvalidProofException or ProtocolException)
+        {
+            throw new CommandFailedException(invalid.Message, Forged);
+        }
+    }
+
+    private static string Format(DateTimeOffset time) => $"{time.UtcDateTime:s}Z";
+}

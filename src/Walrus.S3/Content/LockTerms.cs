@@ -1,0 +1,33 @@
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Content;
+
+/// <summary>
+/// How long permanent blobs are paid for. Their space cannot be used again, so they are paid up to their locks' date, not for the longest
+/// lifetime. A version outlives its lock until someone deletes it, so they also keep a margin ahead of the present.
+/// </summary>
+internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
+{
+    /// <summary>The epochs that a permanent blob always has left, while the server runs and has funds.</summary>
+    public uint Margin => (uint)Math.Min(Math.Max(EpochsIn(StoreBudget.Reserve), 2), Math.Max(account.MaxEpochs / 2, 1));
+
+    /// <summary>The first epoch in which a lock with this date has certainly ended. The current epoch may end at any moment.</summary>
+    public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Underlying.GetUtcNow()) + 1;
+
+    /// <summary>The epochs to buy now for a blob whose locks end in this epoch.</summary>
+    public uint LifetimeFor(long lockedEpoch) => (uint)Math.Min(Math.Max(lockedEpoch - account.Epoch.Value, 2 * Margin), account.MaxEpochs);
+
+    /// <summary>The end that such a blob should have now.</summary>
+    public Epoch EndFor(long lockedEpoch) => account.Epoch.Plus(LifetimeFor(lockedEpoch));
+
+    /// <summary>A lock beyond the longest lifetime is extended whenever an eighth of that has passed.</summary>
+    public Renewal FindRenewal()
+    {
+        (Epoch now, uint max) = (account.Epoch, account.MaxEpochs);
+        return new Renewal(now.Plus(max / 2), now.Plus(Math.Min(Margin, max - 1)), now.Plus(max - Math.Max(max / 8, 1)));
+    }
+
+    private long EpochsIn(TimeSpan time) => Math.Max((long)Math.Ceiling(time / account.EpochDuration), 0);
+}

@@ -1,0 +1,105 @@
+using System.Threading.RateLimiting;
+using Walrus.Client.Reading;
+using Walrus.Client.Writing;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
+using Walrus.Http;
+using Walrus.Ledger.Blobs;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Transactions;
+using Walrus.S3.Model;
+using Walrus.Storage.Spooling;
+
+namespace Walrus.S3.Content;
+
+/// <summary>Makes blobs that the network already has permanent, and pays for them up to a lock's date.</summary>
+internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, LockTerms terms, SpoolSpace space)
+{
+    // Versions that share a quilt are often locked at the same time, and must not each pay for it.
+    private readonly ConcurrencyLimiter[] _registering = [.. Enumerable.Range(0, 8).Select(static _ => Limiters.Create(1, int.MaxValue))];
+    private readonly ConcurrencyLimiter _extending = Limiters.Create(1, waiting: int.MaxValue);
+
+    /// <summary>Whether the bytes are in a permanent blob that the account can extend.</summary>
+    public bool Holds(BlobLocation? location) => location is not null && account.FindHeld(location.Object) is { Deletable: false };
+
+    /// <summary>The permanent object of a blob that serves best: the account's own, or else any, even a burned one.</summary>
+    public BlobObjectInfo? Find(BlobId blob) => account.ListCertifiedObjects(blob).Where(static known => !known.Deletable)
+        .MaxBy(known => (account.Holds(known.Id), known.End.Value));
+
+    /// <summary>Describes a permanent blob of this size, whoever owns it; null if the network has none.</summary>
+    public Placement? Place(BlobId blob, long size, long lockedEpoch) => Find(blob) is { } found
+        ? new Placement(new BlobLocation(blob, found.Id, Columns: null, found.End.Value), network.UnitsOfBlob(size), size)
+        {
+            LockedEpoch = lockedEpoch,
+        }
+        : null;
+
+    /// <summary>Gives the account a permanent object of a certified blob. The bytes travel only if nodes lack them.</summary>
+    public async Task<Placement> AdoptAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
+    {
+        using RateLimitLease turn = await _registering[(uint)blob.GetHashCode() % _registering.Length].AcquireAsync(1, cancellationToken);
+        BlobObject? owned = Find(blob) is { } known ? account.FindHeld(known.Id) : null;
+        owned ??= await RegisterAsync(blob, lockedEpoch, cancellationToken);
+        return BlobNetwork.Place(owned, (long)owned.Size) with { LockedEpoch = lockedEpoch };
+    }
+
+    /// <summary>Extends the account's blob objects, each up to its locks' epoch or as far as the network sells.</summary>
+    public async Task ExtendAsync(IReadOnlyDictionary<ObjectId, long> lockedEpochs, CancellationToken cancellationToken)
+    {
+        if (!lockedEpochs.Any(blob => FindExtension(blob.Key, blob.Value) is not null))
+            return;
+
+        using RateLimitLease turn = await _extending.AcquireAsync(1, cancellationToken);
+        await account.CatchUpAsync(cancellationToken);
+        ExtendBlob[] extensions = [.. lockedEpochs.Select(blob => FindExtension(blob.Key, blob.Value)).OfType<ExtendBlob>()];
+        double cost = lockedEpochs.Sum(blob => CostOf(blob.Key, FindExtension(blob.Key, blob.Value)));
+        await account.RequireFundsAsync(ulong.CreateSaturating(cost), "that is the cost of this lock");
+        foreach (ExtendBlob[] some in extensions.Chunk(TransactionLimits.MaxCommands))
+            await account.SubmitAsync(some, cancellationToken);
+    }
+
+    private ExtendBlob? FindExtension(ObjectId id, long lockedEpoch)
+    {
+        BlobObject blob = account.FindHeld(id) ?? throw S3Exception.SlowDown($"The S3 account has just lost the blob object {id}.");
+        Epoch wanted = terms.EndFor(lockedEpoch);
+        return blob.End.Value < lockedEpoch && blob.End < wanted ? new ExtendBlob(id, wanted.Value - blob.End.Value) : null;
+    }
+
+    private double CostOf(ObjectId id, ExtendBlob? extension) =>
+        (double)(extension?.Epochs ?? 0) * account.CostPerEpoch(RedStuffParameters.StorageUnits((long)(account.Find(id)?.Storage.Size ?? 0)));
+
+    private async Task<BlobObject> RegisterAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
+    {
+        VerifiedBlobMetadata metadata = await network.FindMetadataAsync(blob, cancellationToken);
+        AbsentBytes absent = new(metadata.UnencodedLength);
+        try
+        {
+            return await network.StoreAgainAsync(metadata, absent, lockedEpoch, cancellationToken);
+        }
+        catch (Exception lacking) when (absent.WasNeeded && lacking is IOException or InsufficientConfirmationsException)
+        {
+            // The second attempt uses the registration of the first.
+            await using BlobSpool bytes = new(space);
+            await network.ReadAsync(
+                new BlobLocation(blob, Object: default, Columns: null, EndEpoch: 0), new ByteRange(0, absent.Length), isWhole: true,
+                part => bytes.WriteAsync(part, cancellationToken), cancellationToken);
+            return await network.StoreAgainAsync(metadata, bytes, lockedEpoch, cancellationToken);
+        }
+    }
+
+    private sealed class AbsentBytes(long length) : IBlobSource
+    {
+        public long Length => length;
+
+        public bool WasNeeded { get; private set; }
+
+        public void Read(long offset, Span<byte> destination)
+        {
+            WasNeeded = true;
+            throw new IOException("A node lacks slivers of the blob.");
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using Walrus.Core;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Journals;
+using Walrus.Ledger.Transactions;
+using Walrus.Storage.Journals;
+
+namespace Walrus.S3.Content;
+
+/// <summary>
+/// The permanent blobs that an account has ever registered, from the ledger's blocks. The holder of its key can burn their objects, give
+/// them away or strip their attributes, but cannot change what it signed earlier.
+/// </summary>
+internal sealed class RecordHistory
+{
+    /// <summary>The transaction that certifies a quilt with lock records sets this attribute.</summary>
+    public const string Attribute = "s3-locks";
+
+    /// <summary>The size of each blob.</summary>
+    public Dictionary<BlobId, long> Registered { get; } = [];
+
+    /// <summary>The quilts with lock records, in the order of their certification and with its time.</summary>
+    public OrderedDictionary<BlobId, DateTimeOffset> Records { get; } = [];
+
+    public static async Task<RecordHistory> ReadAsync(ILedgerJournal journal, Address account, CancellationToken cancellationToken)
+    {
+        RecordHistory history = new();
+        ulong height = 0;
+        await foreach (JournalRecord entry in journal.ReadAsync(0, cancellationToken))
+        {
+            if (BcsFormat.FromBytes<JournalEntry>(entry.Bytes.Span) is not JournalEntry.Appended { Block: Block block })
+                continue;
+            if (block.Header.Height != ++height)
+                throw S3Exception.ServiceUnavailable($"This process lacks block {height}. Use one that has the ledger's whole history.");
+
+            foreach (SignedTransaction signed in block.Transactions.Where(signed => signed.Transaction.Sender == account))
+                history.Note(signed.Transaction, DateTimeOffset.FromUnixTimeMilliseconds((long)block.Header.TimestampMs));
+        }
+
+        return history;
+    }
+
+    /// <summary>The transaction may have aborted. That does no harm: only blobs that are certified now are read.</summary>
+    private void Note(Transaction transaction, DateTimeOffset time)
+    {
+        foreach (RegisterBlob registered in transaction.Commands.OfType<RegisterBlob>().Where(static command => !command.Deletable))
+            Registered.TryAdd(registered.BlobId, long.CreateSaturating(registered.Size));
+
+        if (transaction.Commands is [CertifyBlob certified, .., ReplaceAttributes labelled] && labelled.Attributes.Find(Attribute) is not null
+            && FindBlob(certified.Certificate) is { } blob && Registered.ContainsKey(blob))
+            Records.TryAdd(blob, time);
+    }
+
+    private static BlobId? FindBlob(Certificate certificate)
+    {
+        try
+        {
+            return (ProtocolMessage.ParsePrefix(certificate.Message.Span).Body as StorageConfirmation)?.BlobId;
+        }
+        catch (ProtocolException)
+        {
+            // The ledger has refused this certificate too.
+            return null;
+        }
+    }
+}

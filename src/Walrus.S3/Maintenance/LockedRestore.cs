@@ -1,0 +1,167 @@
+using System.Collections.Concurrent;
+using System.Threading.RateLimiting;
+using Walrus.Client.S3;
+using Walrus.Grains.Time;
+using Walrus.Http;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.Storage.Journals;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// <c>walrus s3 restore --locked</c>: adds the versions in compliance mode to the database, from the network and a key alone. It deletes
+/// nothing, so it can be repeated. All versions can be read before any is paid for again, which works even with an empty account.
+/// </summary>
+internal sealed class LockedRestore(
+    S3Options options, CatalogDatabase catalog, CatalogSnapshots snapshots, ILedgerJournal journal, BlobAccount account, BlobNetwork network,
+    PermanentBlobs permanent, LockTerms terms, VersionLocker locker, NetworkClock clock)
+{
+    private const int MaxLines = 100;
+
+    private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
+    private long _secured;
+
+    /// <summary>The versions that the current or last restore has locked again.</summary>
+    public long Secured => Volatile.Read(ref _secured);
+
+    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+
+    public async Task<S3LockedRestoreBody> RunAsync(S3LockedRestoreOrder order, CancellationToken cancellationToken)
+    {
+        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
+        Volatile.Write(ref _secured, 0);
+        MasterKey key = order.OldKey is { } old ? new MasterKey(old) : options.Key;
+        SnapshotLabel? newer = await snapshots.FindNewerAsync(cancellationToken);
+        if (newer is not null && !order.DiscardsSnapshot)
+        {
+            throw new S3Exception(
+                409, "SnapshotIsNewer", $"The network has a snapshot from {newer.Taken:u}, which also names objects without a lock.");
+        }
+
+        RecordHistory history = await RecordHistory.ReadAsync(journal, key.Account.Address, cancellationToken);
+        if (history.Records.Count == 0)
+            throw new S3Exception(404, "NoSuchLockRecord", $"The account {key.Account.Address} has never locked a version in compliance mode.");
+
+        await account.CatchUpAsync(cancellationToken);
+        RecordSearch search = new(network, permanent, terms, history, key, Now);
+        List<FoundVersion> found = await search.FindAsync(order.Before, cancellationToken);
+        if (newer is not null && found.Count > 0)
+            await catalog.WriteAsync(SnapshotState.RecordRestored, cancellationToken);
+
+        List<(FoundVersion Found, ObjectSummary Version)> restored = await AddAllAsync(found, key, search.Problems, cancellationToken);
+        string? failure = await SecureAllAsync(restored.Select(static added => added.Version.Id), cancellationToken);
+        IEnumerable<string> renamed =
+            from added in restored
+            let record = added.Found.Record
+            where added.Version.Version != record.Version
+            select $"{record.BucketName}/{record.Key}: {record.Version ?? ObjectTable.NullVersion} is now {added.Version.Version}";
+        return new S3LockedRestoreBody(
+            restored.DistinctBy(static added => added.Found.Record.BucketName).Count(), restored.Count, restored.Count - Secured, failure,
+            search.Forgeries.Count, search.Forgeries.Min(static time => (DateTimeOffset?)time), [.. renamed.Take(MaxLines)],
+            search.Problems.Count, [.. search.Problems.Take(MaxLines)]);
+    }
+
+    private async Task<List<(FoundVersion, ObjectSummary)>> AddAllAsync(
+        List<FoundVersion> found, MasterKey key, List<string> problems, CancellationToken cancellationToken)
+    {
+        // A version's name contains its row's id, so no new row may take one of these.
+        long highest = found.Select(static version => version.Record.Id).DefaultIfEmpty().Max();
+        await catalog.WriteAsync(async db => db.LastId = Math.Max(await db.NewIdAsync(), highest), cancellationToken);
+
+        List<(FoundVersion, ObjectSummary)> restored = [];
+        foreach (FoundVersion[] page in found.Chunk(VersionLocker.LocksAtOnce))
+        {
+            // Writes run in the order in which they are made.
+            Task<ObjectSummary>[] writes = [.. page.Select(version => catalog.WriteAsync(db => AddAsync(db, version, key), cancellationToken))];
+            foreach ((FoundVersion version, Task<ObjectSummary> write) in page.Zip(writes))
+            {
+                try
+                {
+                    restored.Add((version, await write));
+                }
+                catch (S3Exception refusal)
+                {
+                    problems.Add($"{version.Record.BucketName}/{version.Record.Key}: {refusal.Message}");
+                }
+            }
+        }
+
+        return restored;
+    }
+
+    private async Task<ObjectSummary> AddAsync(SqlSession db, FoundVersion found, MasterKey key)
+    {
+        Bucket bucket = await PrepareBucketAsync(db, found.Record);
+        StoredObject recorded = found.Record.ToVersion();
+        Dictionary<long, Segment> extents = [];
+        foreach ((RecordedExtent extent, Placement place) in found.Record.Extents.Zip(found.Places))
+        {
+            db.KeepAgain(place.Location.Object);
+            Extent row = new(Id: 0, extent.Length, options.Key.TakeOver(extent.SealedKey, key), Data: null, Location: null);
+            extents[extent.Id] = (await db.AddContentAsync(bucket.Id, new NewContent([new NewExtent(row, row.Length, place)], Shared: [])))[0];
+        }
+
+        Part[] parts = [.. recorded.Parts.Select(part => part with { Segments = [.. part.Segments.Select(Renumber)] })];
+        ObjectAttributes attributes = recorded.Summary.Attributes with
+        {
+            IsSealed = bucket.IsPublic,
+            Acl = bucket.Settings.IsOpen ? [new Grant(Grantee.User, Permission.FullControl, bucket.Owner)] : null,
+        };
+        StoredObject version = recorded with { Summary = recorded.Summary with { Attributes = attributes }, Parts = parts };
+
+        // A part can use an extent more than once.
+        await db.RetainAsync(version.Segments);
+        db.Release(extents.Values);
+        return await db.RestoreVersionAsync(bucket, version, Now);
+
+        Segment Renumber(Segment segment) => segment with { Extent = extents[segment.Extent].Extent };
+    }
+
+    /// <summary>A missing bucket comes back private, without its other settings.</summary>
+    private async Task<Bucket> PrepareBucketAsync(SqlSession db, LockRecord record)
+    {
+        Bucket? bucket = await db.FindBucketAsync(record.BucketName);
+        if (bucket is null)
+            await db.InsertBucketAsync(new Bucket(Id: 0, record.BucketName, record.BucketOwner, IsPublic: false, Now));
+        else if (bucket.Owner != record.BucketOwner)
+            throw S3Exception.AccessDenied($"It was locked by '{record.BucketOwner}', but the bucket now belongs to '{bucket.Owner}'.");
+        else if (bucket.Settings.HasLock)
+            return bucket;
+
+        bucket = await db.GetBucketAsync(record.BucketName);
+        await db.SaveSettingsAsync(bucket, bucket.Settings with { Versioning = Versioning.Enabled, HasLock = true });
+        return await db.GetBucketAsync(record.BucketName);
+    }
+
+    /// <summary>Registers the blobs again where that is needed, and writes new records. Returns the first failure.</summary>
+    private async Task<string?> SecureAllAsync(IEnumerable<long> versions, CancellationToken cancellationToken)
+    {
+        ConcurrentQueue<string> failures = [];
+        foreach (long[] page in versions.Chunk(VersionLocker.LocksAtOnce))
+        {
+            long before = Secured;
+            await Task.WhenAll(page.Select(SecureAsync));
+
+            // The cause, such as an empty account, would stop the others too. Maintenance takes them up later.
+            if (Secured == before)
+                break;
+        }
+
+        return failures.FirstOrDefault();
+
+        async Task SecureAsync(long version)
+        {
+            try
+            {
+                await locker.SecureAsync(version, cancellationToken);
+                Interlocked.Increment(ref _secured);
+            }
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                failures.Enqueue(failure.Message);
+            }
+        }
+    }
+}

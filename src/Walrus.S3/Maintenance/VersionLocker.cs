@@ -1,0 +1,167 @@
+using System.Diagnostics.CodeAnalysis;
+using Walrus.Client.Reading;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Maintenance;
+
+/// <summary>
+/// Takes a lock in compliance mode from the database to the network: the version's bytes move into permanent blobs, these are paid up to
+/// its date, and a record of it is certified. A request does this before it answers, and maintenance finishes what a failure left undone.
+/// </summary>
+internal sealed class VersionLocker(
+    CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms, RecordWriter records,
+    BlobMaintenance blobs, ObjectMaintenance objects, ContentReader reader, NetworkClock clock)
+{
+    /// <summary>So many locks at a time fill their quilts.</summary>
+    public const int LocksAtOnce = 200;
+
+    // Encrypting, moving and recording are one step each. More are needed only if others change the version at the same time.
+    private const int MaxSteps = 8;
+
+    // The record of a small file, with the most metadata and tags.
+    private const int SmallRecordBytes = 16 << 10;
+
+    /// <summary>A lock that is pending or has ended, with the extents of its version and of its records so far.</summary>
+    private sealed record Work(LockRow Lock, StoredObject? Version, List<Extent> Extents, List<Extent> Records);
+
+    // Dates go by the machine's clock.
+    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+
+    /// <summary>Returns when the network enforces the version's lock, or at once if that is not in compliance mode.</summary>
+    public async Task<ObjectSummary> SecureAsync(ObjectSummary version, CancellationToken cancellationToken)
+    {
+        if (version.Attributes.CompliantUntil is not null)
+            await SecureAsync(version.Id, cancellationToken);
+        return version;
+    }
+
+    public async Task SecureAsync(long version, CancellationToken cancellationToken)
+    {
+        for (int step = 0; step < MaxSteps; step++)
+        {
+            Work? work = await catalog.ReadAsync(db => FindWorkAsync(db, version));
+            if (work is null || await TakeStepAsync(work, cancellationToken))
+                return;
+        }
+
+        throw S3Exception.SlowDown("The version's bytes kept moving while it was being locked.");
+    }
+
+    /// <summary>Secures locks that were left pending, and lets go of the records of those that have ended. Returns how many.</summary>
+    public async Task<int> SecureDueAsync(long bucket, CancellationToken cancellationToken)
+    {
+        List<long> due = await catalog.QueryAsync(db => db.FindDueLocksAsync(bucket, Now, LocksAtOnce));
+        Task[] tasks = [.. due.Select(version => SecureAsync(version, cancellationToken))];
+        await Task.WhenAll(tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A lock that fails holds up no other, but it is still a failure.
+        int done = tasks.Count(static task => task.IsCompletedSuccessfully);
+        if (done == 0)
+            await Task.WhenAll(tasks);
+        return done;
+    }
+
+    private async Task<Work?> FindWorkAsync(SqlSession db, long id)
+    {
+        if (await db.FindLocksAsync(id) is not [var row])
+            return null;
+
+        StoredObject? version = (await db.FindVersionsAsync([id])).SingleOrDefault();
+        if (row.Pending is null && IsLocked(version))
+            return null;
+
+        List<Extent> extents = await db.FindExtentsAsync(version?.Segments.Select(static segment => segment.Extent) ?? []);
+        extents.Sort(static (left, right) => left.Id.CompareTo(right.Id));
+        return new Work(row, version, extents, await db.FindExtentsAsync(row.Records));
+    }
+
+    private bool IsLocked([NotNullWhen(true)] StoredObject? version) => version?.Summary.Attributes.CompliantUntil > Now;
+
+    /// <summary>A version that a restore has brought back after its date still needs blobs that the account can extend.</summary>
+    private async Task EndLockAsync(Work work, CancellationToken cancellationToken)
+    {
+        IEnumerable<Extent> unowned = work.Extents.Where(
+            extent => extent.Location is { } place && !account.Holds(place.Object) && permanent.Find(place.Blob) is not null);
+        await AdoptAsync(work.Lock.Bucket, unowned, lockedEpoch: 0, cancellationToken);
+        await catalog.WriteAsync(
+            async db =>
+            {
+                if (await db.FindLocksAsync(work.Lock.Id) is [var row] && !IsLocked((await db.FindVersionsAsync([row.Id])).SingleOrDefault()))
+                    db.DeleteLock(row);
+            },
+            cancellationToken);
+    }
+
+    /// <summary>Returns true when nothing is left to do.</summary>
+    private async Task<bool> TakeStepAsync(Work work, CancellationToken cancellationToken)
+    {
+        // Another gateway may have stored a blob a moment ago.
+        if (work.Extents.Concat(work.Records).Any(extent => extent.Location is { } blob && !account.Holds(blob.Object)))
+            await account.CatchUpAsync(cancellationToken);
+
+        if (!IsLocked(work.Version) || await catalog.QueryAsync(db => db.FindBucketAsync(work.Lock.Bucket)) is not { } bucket)
+        {
+            await EndLockAsync(work, cancellationToken);
+            return true;
+        }
+
+        // A permanent blob cannot be recalled when its object stops being public.
+        ObjectAttributes attributes = work.Version.Summary.Attributes;
+        List<Extent> loose = work.Extents.FindAll(extent => !permanent.Holds(extent.Location));
+        if (!bucket.Encrypts(attributes))
+            await objects.EncryptAsync(bucket, work.Version, cancellationToken);
+        else if (loose is [] || (loose is [var only] && FitsBesideRecord(only)))
+            return await RecordAsync(bucket, work, loose.SingleOrDefault(), cancellationToken);
+        else
+            await MakePermanentAsync(bucket.Id, loose, terms.EpochAfter(attributes.CompliantUntil!.Value), cancellationToken);
+        return false;
+    }
+
+    private bool FitsBesideRecord(Extent extent) =>
+        !CanStay(extent) && extent.Length <= S3Settings.MaxInlineBytes && network.FitsOneQuilt([extent.Length, SmallRecordBytes]);
+
+    /// <summary>A blob that holds nothing else, or that is permanent under another owner, only needs to be registered again.</summary>
+    private bool CanStay(Extent extent) => extent.Location is { } place && (place.Columns is null || permanent.Find(place.Blob) is not null);
+
+    private async Task MakePermanentAsync(long bucket, List<Extent> loose, long lockedEpoch, CancellationToken cancellationToken)
+    {
+        if (loose.Any(extent => extent.Location is { } place && network.IsBlocked(place.Blob)))
+            throw S3Exception.AccessDenied("This object's blob is blocked.");
+
+        ILookup<bool, Extent> staying = loose.ToLookup(CanStay);
+        await AdoptAsync(bucket, staying[true], lockedEpoch, cancellationToken);
+        IEnumerable<ExtentSummary> moving = staying[false].Select(static file => new ExtentSummary(file.Id, file.Length, Created: default));
+        await blobs.MoveAsync(bucket, [.. moving], lockedEpoch, cancellationToken);
+    }
+
+    private Task AdoptAsync(long bucket, IEnumerable<Extent> extents, long lockedEpoch, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(
+            extents, new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancellationToken },
+            async (extent, stop) =>
+            {
+                Placement blob = await permanent.AdoptAsync(extent.Location!.Blob, lockedEpoch, stop);
+                await catalog.WriteAsync(db => db.MoveExtentAsync(bucket, extent, blob.At(extent.Location.Columns)), stop);
+            });
+
+    private async Task<bool> RecordAsync(Bucket bucket, Work work, Extent? smallFile, CancellationToken cancellationToken)
+    {
+        if (smallFile is { Data: null })
+        {
+            using MemoryStream bytes = new();
+            await reader.CopyStoredAsync(
+                smallFile, new ByteRange(0, smallFile.Length), part => bytes.WriteAsync(part, cancellationToken), cancellationToken);
+            smallFile = smallFile with { Data = bytes.ToArray() };
+        }
+
+        Extent? first = work.Records.Where(file => permanent.Holds(file.Location)).MinBy(static file => file.Id);
+        IEnumerable<ObjectId> needed = work.Extents.Where(extent => extent.Id != smallFile?.Id).Append(first).OfType<Extent>()
+            .Select(static extent => extent.Location!.Object);
+        var record = LockRecord.Of(
+            bucket, work.Version!, work.Extents.Select(extent => RecordedExtent.Of(extent, extent.Id == smallFile?.Id)));
+        return await records.StoreAsync(new NewRecord(bucket.Id, record, [.. needed.Distinct()], first?.Id, smallFile));
+    }
+}

@@ -1,0 +1,123 @@
+using Walrus.Client.S3;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Objects;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+/// <summary>Locks in compliance mode, as the ledger sees them. An epoch has 30 days unless a test says otherwise.</summary>
+public sealed class ComplianceTests(Networks networks)
+{
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Every_way_to_lock_ends_in_permanent_blobs_before_the_answer(Database database)
+    {
+        TestBucket bucket = await (await networks.CreateBucketAsync(database, isPublic: true)).EnableLockAsync();
+        Dictionary<string, byte[]> objects = await bucket.LockInEveryWayAsync(days: 300);
+        await bucket.PutAsync("governed", TestBucket.Bytes(70_000), Locks.Header(300, "GOVERNANCE"));
+
+        foreach ((string key, byte[] bytes) in objects)
+        {
+            S3ReceiptBody receipt = await bucket.GetReceiptAsync(key);
+            Assert.All(receipt.Blobs.Concat(receipt.Records), blob => Assert.Equal(11u, bucket.PermanentEpochsOf(blob)));
+            await bucket.AssertHoldsAsync(key, bytes);
+        }
+
+        // A small file shares one blob with its record, and even in a public bucket that blob does not show it.
+        S3ReceiptBody small = await bucket.GetReceiptAsync("small");
+        Assert.Equal(small.Records, small.Blobs);
+        foreach (string key in new[] { "small", "later small", "later medium" })
+        {
+            byte[] blob = await bucket.Network.Client.ReadAsync(BlobId.Parse((await bucket.LocateAsync(key)).BlobIds[0]));
+            Assert.Equal(-1, blob.AsSpan().IndexOf(objects[key].AsSpan(0, 16)));
+        }
+
+        Assert.Null(bucket.PermanentEpochsOf((await bucket.LocateAsync("governed")).BlobIds[0]));
+        (await bucket.SendAsync("GET governed?walrus-receipt")).Is("400 InvalidRequest");
+        (await (bucket with { Key = null }).SendAsync("GET small?walrus-receipt")).Is("403 AccessDenied");
+    }
+
+    [Fact]
+    public async Task Blobs_are_paid_up_to_the_date_and_never_rewritten()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        await bucket.PutAsync("short", TestBucket.Bytes(70_000), Locks.Header(days: 1));
+        await bucket.PutAsync("long", [1], Locks.Header(days: 3000));
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(file => bucket.PutAsync($"{file}", [(byte)file], Locks.Header(days: 40))));
+        Assert.Equal([4u, 53u], await EpochsAsync("short", "long"));
+
+        (await bucket.RetainAsync("short", days: 290)).Is("200");
+        S3ReceiptBody extended = await bucket.GetReceiptAsync("short");
+        Assert.Equal(2, extended.Records.Length);
+        Assert.All(extended.Blobs.Concat(extended.Records), blob => Assert.Equal(11u, bucket.PermanentEpochsOf(blob)));
+
+        // A lock beyond the longest lifetime follows it. A blob whose lock has ended keeps a margin, since its object still exists.
+        string[] before = (await bucket.LocateAsync("0")).BlobIds;
+        await network.Clock.AdvanceEpochsAsync(6);
+        Assert.Equal([5u, 53u, 4u], await EpochsAsync("short", "long", "0"));
+        Assert.Equal(before, (await bucket.LocateAsync("0")).BlobIds);
+        Assert.Empty(await bucket.VerifyAsync());
+
+        async Task<uint?[]> EpochsAsync(params string[] keys) =>
+            await Task.WhenAll(keys.Select(async key => bucket.PermanentEpochsOf((await bucket.LocateAsync(key)).BlobIds[0])));
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Maintenance_finishes_a_lock_repairs_it_and_lets_go_when_it_ends(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        CatalogDatabase catalog = bucket.Service<CatalogDatabase>();
+        string version = (await bucket.PutAsync("key", TestBucket.Bytes(1000))).Headers["x-amz-version-id"];
+
+        // A release without records has locked it, or the process has died right after the commit.
+        await SetDateAsync("2200-01-01");
+        await catalog.WriteAsync(static db => db.RunScriptAsync(LockTable.AddMissingRows), CancellationToken.None);
+        Assert.Equal(["key at risk"], await bucket.VerifyAsync());
+        await bucket.WaitAsync(minutes: 2);
+        Assert.Empty(await bucket.VerifyAsync());
+        BlobObject locked = Assert.Single(bucket.OwnedBlobs());
+        Assert.False(locked.Deletable);
+
+        await bucket.Service<BlobAccount>().SubmitAsync([new BurnBlob(locked.Id)], CancellationToken.None);
+        Assert.Equal(["key at risk"], await bucket.VerifyAsync());
+        await bucket.WaitAsync(minutes: 10);
+        Assert.Empty(await bucket.VerifyAsync());
+        Assert.Empty(bucket.Problems());
+        Assert.Contains(bucket.OwnedBlobs(), blob => blob.BlobId == locked.BlobId);
+
+        await SetDateAsync("2001-01-01");
+        await catalog.WriteAsync(static db => db.Execute("UPDATE version_lock SET locked_until = 1"), CancellationToken.None);
+        await bucket.WaitAsync(minutes: 60);
+        Assert.Equal(locked.BlobId, Assert.Single(bucket.OwnedBlobs()).BlobId);
+        await bucket.AssertHoldsAsync("key", TestBucket.Bytes(1000));
+        await bucket.DeleteAsync($"key?versionId={version}");
+        await bucket.WaitAsync(minutes: 60);
+        Assert.Empty(bucket.OwnedBlobs());
+
+        Task SetDateAsync(string date) => catalog.WriteAsync(
+            db => db.Execute("UPDATE object SET attributes = $1", $$$"""{"Retention":{"Mode":"Compliance","Until":"{{{date}}}T00:00:00Z"}}"""),
+            CancellationToken.None);
+    }
+
+    [Fact]
+    public async Task A_store_is_not_acknowledged_without_a_quorum()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        await bucket.PutAsync("unlocked", [1]);
+        await Task.WhenAll(network.Nodes[0].StopAsync(), network.Nodes[1].StopAsync());
+
+        await bucket.PutAsync("unlocked", [2]);
+        (await bucket.SendAsync("PUT locked", [3], Locks.Header(days: 1))).Is("503 SlowDown");
+        (await bucket.RetainAsync("unlocked", days: 1)).Is("503 SlowDown");
+
+        await Task.WhenAll(network.Nodes[0].StartAsync(), network.Nodes[1].StartAsync());
+        await bucket.WaitAsync(minutes: 5);
+        foreach (string key in new[] { "locked", "unlocked" })
+            Assert.NotNull(bucket.PermanentEpochsOf((await bucket.LocateAsync(key)).BlobIds[0]));
+    }
+}

@@ -1,0 +1,156 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Walrus.Client.S3;
+using Walrus.Core.Encoding;
+using Walrus.Core.Quilts;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Objects;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+/// <summary>Restores under the same key. The ransom test of the client tests has real processes, and a new key.</summary>
+public sealed class LockedRestoreTests(Networks networks)
+{
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Locked_versions_come_back_without_database_snapshot_or_blob_objects(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        Dictionary<string, byte[]> objects = await bucket.LockInEveryWayAsync(days: 100);
+        string old = (await bucket.GetAsync("small")).Headers["x-amz-version-id"];
+        await bucket.PutAsync("small", objects["small"] = [7], Locks.Header(days: 1));
+        (await bucket.RetainAsync("small", days: 200)).Is("200");
+        objects[$"small?versionId={old}"] = TestBucket.Bytes(1000);
+        Dictionary<string, string> described = [];
+        foreach (string target in objects.Keys)
+            described[target] = await DescribeAsync(bucket, target);
+        await bucket.DeleteAsync("large");
+
+        await DestroyBlobsAsync(bucket);
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+
+        // The second restore finds everything in its place.
+        for (int run = 0; run < 2; run++)
+        {
+            S3LockedRestoreBody result = await RestoreAsync(bucket, new());
+            Assert.Equal((1, objects.Count, 0, 0, 0), (result.Buckets, result.Versions, result.Unpaid, result.Failed, result.Forgeries));
+            Assert.Equal(objects.Count, (await bucket.GetAsync("?versions")).All("VersionId").Length);
+        }
+
+        // By then, the blobs' first registrations have ended.
+        await network.Clock.AdvanceEpochsAsync(9);
+        foreach ((string target, byte[] bytes) in objects)
+        {
+            await bucket.AssertHoldsAsync(target, bytes);
+            Assert.Equal(described[target], await DescribeAsync(bucket, target));
+        }
+
+        Assert.Empty(await bucket.VerifyAsync());
+        Assert.Empty(bucket.Problems());
+        (await bucket.SendAsync($"DELETE small?versionId={old}")).Is("403 AccessDenied");
+    }
+
+    [Fact]
+    public async Task The_earliest_record_wins_and_later_ones_can_be_left_out()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        await bucket.PutAsync("key", [1], Locks.Header(days: 10));
+        string described = await DescribeAsync(bucket, "key");
+        await bucket.WaitAsync(minutes: 1);
+        DateTimeOffset theft = network.Clock.Now;
+        await bucket.PutAsync("planted", [2], Locks.Header(days: 9000));
+
+        MasterKey key = bucket.Service<S3Options>().Key;
+        (LockRecord real, LockRecord planted) = (await ReadRecordAsync("key"), await ReadRecordAsync("planted"));
+        LockRecord[] forged =
+        [
+            real with { Extents = planted.Extents, Parts = planted.Parts, Until = planted.Until },
+            real with { Id = long.MaxValue, Version = null, Key = "last id" },
+            real with { Key = "header", Headers = new() { ["a"] = "b\nc" } },
+            real with { Key = "no extents", Extents = [] },
+            real with { BucketName = "_walrus" },
+        ];
+        foreach (byte[] file in new[] { LockRecord.Seal(key, forged), key.Seal("lock records", "[{}]"u8), RandomNumberGenerator.GetBytes(99) })
+        {
+            await bucket.Service<BlobNetwork>().StoreRecordsAsync(
+                [new QuiltInput(LockRecord.FileName, new MemoryBlobSource(file))], lockedEpoch: 0, CancellationToken.None);
+        }
+
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore-locked")).Is("409 SnapshotIsNewer");
+        (await bucket.SendAsync("POST /_walrus/restore-locked", """{"befor": 1}"""u8.ToArray())).Is("400 InvalidArgument");
+        (await SendAsync(bucket, new(OldKey: new byte[32], DiscardsSnapshot: true))).Is("404 NoSuchLockRecord");
+        (await bucket.SendAsync("GET /")).Is("503 ServiceUnavailable");
+
+        Assert.Equal(0, (await RestoreAsync(bucket, new(Before: theft, DiscardsSnapshot: true))).Forgeries);
+        Assert.Equal(["key"], await bucket.ListAsync());
+
+        S3LockedRestoreBody all = await RestoreAsync(bucket, new());
+        Assert.Equal((2, 7, 0), (all.Versions, all.Forgeries, all.Failed));
+        Assert.InRange(all.FirstForgery!.Value, theft, network.Clock.Now.AddSeconds(1));
+        Assert.Equal(["key", "planted"], await bucket.ListAsync());
+        await bucket.AssertHoldsAsync("key", [1]);
+        Assert.Equal(described, await DescribeAsync(bucket, "key"));
+
+        async Task<LockRecord> ReadRecordAsync(string name)
+        {
+            var quilt = Core.Identifiers.BlobId.Parse((await bucket.GetReceiptAsync(name)).Records[0]);
+            return LockRecord.Open(key, (await bucket.Service<BlobNetwork>().ReadFileAsync(quilt, LockRecord.FileName, default)).File)[0]!;
+        }
+    }
+
+    [Fact]
+    public async Task A_restore_adds_to_a_snapshot_and_to_newer_objects()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        await bucket.PutAsync("saved", [1], Locks.Header(days: 10));
+        await bucket.SetAsync("saved?tagging", "Tagging", "<TagSet><Tag><Key>set</Key><Value>later</Value></Tag></TagSet>");
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+        string unsaved = (await bucket.PutAsync("key", [2], Locks.Header(days: 10))).Headers["x-amz-version-id"];
+
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
+        await bucket.PutAsync("key", [3]);
+        Assert.Empty((await RestoreAsync(bucket, new())).Renamed);
+        await bucket.AssertHoldsAsync("key", [3]);
+        await bucket.AssertHoldsAsync($"key?versionId={unsaved}", [2]);
+        Assert.Equal(["later"], (await bucket.GetAsync("saved?tagging")).All("Value"));
+
+        // In a database that began anew, another version can have the same id.
+        await bucket.Service<CatalogDatabase>().WriteAsync(
+            db => db.Execute("UPDATE object_version SET key = $1 WHERE version_id = $2", "other".ToUtf8(), unsaved), CancellationToken.None);
+        string renamed = Assert.Single((await RestoreAsync(bucket, new())).Renamed);
+        Assert.Equal([renamed], (await RestoreAsync(bucket, new())).Renamed);
+        await bucket.AssertHoldsAsync($"key?versionId={renamed[^24..]}", [2]);
+        await bucket.AssertHoldsAsync($"other?versionId={unsaved}", [2]);
+    }
+
+    private static async Task DestroyBlobsAsync(TestBucket bucket)
+    {
+        foreach ((int index, BlobObject blob) in bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Index())
+        {
+            Command command = blob.Deletable ? new DeleteBlob(blob.Id)
+                : index % 2 == 0 ? new BurnBlob(blob.Id)
+                : new TransferObject(blob.Id, bucket.Network.Holder.Address);
+            await bucket.Service<BlobAccount>().SubmitAsync([command], CancellationToken.None);
+        }
+    }
+
+    private static Task<Reply> SendAsync(TestBucket bucket, S3LockedRestoreOrder order) =>
+        bucket.SendAsync("POST /_walrus/restore-locked", JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3LockedRestoreOrder));
+
+    private static async Task<S3LockedRestoreBody> RestoreAsync(TestBucket bucket, S3LockedRestoreOrder order) =>
+        (await SendAsync(bucket, order)).Is("200").Json(S3Json.Default.S3LockedRestoreBody);
+
+    /// <summary>All headers of a version, except those that change with every request or extension.</summary>
+    private static async Task<string> DescribeAsync(TestBucket bucket, string target) => string.Join('\n',
+        (await bucket.SendAsync($"HEAD {target}", headers: "x-amz-checksum-mode: ENABLED")).Is("200").Headers
+            .Where(static header => header.Key is not ("Date" or "x-amz-request-id" or "x-walrus-end-epoch"))
+            .Select(static header => $"{header}").Order(StringComparer.Ordinal));
+}
