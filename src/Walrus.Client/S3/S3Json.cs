@@ -8,7 +8,7 @@ internal static class S3Extensions
     /// <summary>In a presigned link: the origin whose pages may use it, whatever the bucket's CORS rules say.</summary>
     public const string OriginParameter = "walrus-origin";
 
-    /// <summary>In the answer to <c>GET ?acl</c>: nobody has set an ACL, so the answer shows the default.</summary>
+    /// <summary>In the answer to <c>GET ?acl</c>: no ACL was set, so the answer shows the default.</summary>
     public const string DefaultAclHeader = "x-walrus-default-acl";
 }
 

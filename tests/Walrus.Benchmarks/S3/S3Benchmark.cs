@@ -12,6 +12,8 @@ internal static class S3Benchmark
         ["small"] = MeasureSmallAsync,
         ["sync"] = TreeSync.MeasureAsync,
         ["list"] = MillionNames.MeasureAsync,
+        ["versions"] = Ratios.MeasureVersionsAsync,
+        ["baseline"] = Ratios.MeasureBaselineAsync,
         ["large"] = MeasureLargeAsync,
         ["memory"] = MeasureMemoryAsync,
     };
@@ -32,7 +34,7 @@ internal static class S3Benchmark
         // The servers inherit it.
         Environment.SetEnvironmentVariable("Walrus__S3Port", $"{options.Port}");
         Console.WriteLine($"10 nodes, {options.Shards} shards, {Environment.ProcessorCount} processors\n\n| | measured | beside | goal | |\n|---|---|---|---|---|");
-        foreach (string row in options.Rows)
+        foreach (string row in options.Rows.Where(row => row != "baseline" || options.Baseline is not null))
         {
             DirectoryInfo folder = Directory.CreateDirectory(Path.Combine(options.Folder, $"walrus-s3-benchmark-{Path.GetRandomFileName()}"));
             try

@@ -9,6 +9,8 @@ internal sealed record S3BenchmarkOptions
 
     public string Server { get; private init; } = Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll");
 
+    public string? Baseline { get; private init; }
+
     public string Aws { get; private init; } = "aws";
 
     public string Folder { get; private init; } = Path.GetTempPath();
@@ -23,12 +25,13 @@ internal sealed record S3BenchmarkOptions
     {
         ["--rows", string rows] => options with { Rows = Array.ConvertAll(rows.Split(','), Row) },
         ["--server", string file] => options with { Server = file },
+        ["--baseline", string file] => options with { Baseline = file },
         ["--aws", string program] => options with { Aws = program },
         ["--folder", string folder] => options with { Folder = folder },
         ["--shards", string number] => options with { Shards = Number(number) },
         ["--upload-gb", string number] => options with { UploadGigabytes = Number(number) },
         ["--port", string number] => options with { Port = Number(number) },
-        _ => throw new ArgumentException($"s3 does not know '{string.Join(' ', pair)}'. It takes --rows, --server, --aws, --folder, --shards, --upload-gb and --port, each with a value."),
+        _ => throw new ArgumentException($"s3 does not know '{string.Join(' ', pair)}'. It takes --rows, --server, --baseline, --aws, --folder, --shards, --upload-gb and --port, each with a value."),
     });
 
     private static int Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Walrus.Client.S3;
 using Walrus.Cluster.Tests.Hosts;
@@ -27,12 +28,19 @@ internal sealed record Request(RequestKind Kind, TestHost Gateway, TimeSpan Star
 
 /// <summary>
 /// A light load on every gateway: blob stores and reads, and S3 stores, reads and deletes of a few contended keys. New requests start at
-/// a fixed rate, whether or not earlier ones hang. Every operation is recorded.
+/// a fixed rate, whether or not earlier ones hang. Every operation is recorded. The bucket keeps versions, a lifecycle
+/// rule deletes the old ones, and some are locked in compliance mode.
 /// </summary>
 internal sealed class RecordedLoad : IAsyncDisposable
 {
     private const string Bucket = "/contended";
     private const int Keys = 3;
+
+    private const string Lifecycle = """
+        <LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>
+        <NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>
+        <Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration></Rule></LifecycleConfiguration>
+        """;
 
     // Larger than the files that S3 keeps in its database.
     private const int LargeFile = 70_000;
@@ -64,14 +72,18 @@ internal sealed class RecordedLoad : IAsyncDisposable
     public static async Task<RecordedLoad> StartAsync(HostCluster cluster)
     {
         RecordedLoad load = new(cluster);
-        using HttpRequestMessage create = load._signers[cluster.Gateways[0]].CreateRequest(HttpMethod.Put, Bucket);
+        S3Signer signer = load._signers[cluster.Gateways[0]];
+        using HttpRequestMessage
+            create = signer.CreateRequest(HttpMethod.Put, Bucket, headers: new() { ["x-amz-bucket-object-lock-enabled"] = "true" }),
+            expire = signer.CreateRequest(HttpMethod.Put, Bucket, new() { ["lifecycle"] = "" }, body: Encoding.UTF8.GetBytes(Lifecycle));
         (await cluster.Http.SendAsync(create)).EnsureSuccessStatusCode();
+        (await cluster.Http.SendAsync(expire)).EnsureSuccessStatusCode();
         // The first requests compile much code. Under the load, others would pile up behind them.
         foreach (TestHost gateway in cluster.Gateways)
         {
             await load.StoreBlobAsync(gateway);
             await load.ReadSomeBlobAsync(gateway);
-            await load.WriteKeyAsync(gateway, KeyOf(0), RandomNumberGenerator.GetBytes(LargeFile));
+            await load.WriteKeyAsync(gateway, KeyOf(0), RandomNumberGenerator.GetBytes(LargeFile), locks: true);
             await load.ReadKeyAsync(gateway, KeyOf(0));
         }
 
@@ -170,16 +182,22 @@ internal sealed class RecordedLoad : IAsyncDisposable
         return Random.Shared.Next(10) switch
         {
             0 => WriteKeyAsync(gateway, key, content: null),
+            1 when Random.Shared.Next(2) == 0 => WriteKeyAsync(gateway, key, RandomNumberGenerator.GetBytes(100), locks: true),
             1 => WriteKeyAsync(gateway, key, RandomNumberGenerator.GetBytes(LargeFile)),
             < 5 => WriteKeyAsync(gateway, key, RandomNumberGenerator.GetBytes(100)),
             _ => ReadKeyAsync(gateway, key),
         };
     }
 
-    private async Task WriteKeyAsync(TestHost gateway, string key, byte[]? content)
+    private async Task WriteKeyAsync(TestHost gateway, string key, byte[]? content, bool locks = false)
     {
         HttpMethod method = content is null ? HttpMethod.Delete : HttpMethod.Put;
-        using HttpRequestMessage write = _signers[gateway].CreateRequest(method, key, body: content);
+        Dictionary<string, string> headers = !locks ? [] : new()
+        {
+            ["x-amz-object-lock-mode"] = "COMPLIANCE",
+            ["x-amz-object-lock-retain-until-date"] = $"{TimeProvider.System.GetUtcNow().AddMinutes(2).UtcDateTime:s}Z",
+        };
+        using HttpRequestMessage write = _signers[gateway].CreateRequest(method, key, headers: headers, body: content);
         (Request request, _) = await SendAsync(RequestKind.S3Write, gateway, write);
         TimeSpan? end = request.Succeeded ? request.End : null;
         Record(key, new Operation(IsWrite: true, content is null ? null : Fingerprint(content), request.Start, end));

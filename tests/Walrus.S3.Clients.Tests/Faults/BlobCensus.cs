@@ -10,12 +10,15 @@ internal sealed record Piece(string Blob, string? Patch);
 /// <summary>Compares the blobs that S3's account pays for with those that keys name. It asks the ledger and the nodes, not S3's own records.</summary>
 internal static class BlobCensus
 {
-    /// <summary>Returns a summary.</summary>
-    public static async Task<string> CheckAsync(Place place, IReadOnlyCollection<Piece> pieces)
+    /// <summary>Returns a summary. <paramref name="locked"/> has the blobs that the receipts of locked versions name.</summary>
+    public static async Task<string> CheckAsync(Place place, IReadOnlyCollection<Piece> pieces, IReadOnlySet<string> locked)
     {
         List<LedgerBlob> owned = await new OwnedObjects(place.Ledger, place.Account).GetBlobsAsync().ToListAsync();
         int snapshots = owned.RemoveAll(static blob => blob.Attributes.Any(static attribute => attribute.Key == "s3-snapshot"));
-        ILookup<string, string?> named = pieces.ToLookup(static piece => piece.Blob, static piece => piece.Patch);
+        Assert.Equal(locked.Order(), owned.Where(static blob => !blob.Deletable).Select(static blob => blob.BlobId.ToString()).Distinct().Order());
+        int permanent = owned.RemoveAll(static blob => !blob.Deletable);
+        ILookup<string, string?> named = pieces.Where(piece => !locked.Contains(piece.Blob))
+            .ToLookup(static piece => piece.Blob, static piece => piece.Patch);
         Assert.NotEqual(0, snapshots);
         Assert.All(owned, blob => Assert.True(named.Contains(blob.BlobId.ToString()), "No key names this blob."));
         Assert.Equal(named.Select(static blob => blob.Key).Order(), owned.Select(static blob => blob.BlobId.ToString()).Order());
@@ -24,7 +27,8 @@ internal static class BlobCensus
         foreach (IGrouping<string, string?> quilt in named.Where(static blob => blob.First() is not null))
             shares.Add(await MeasureLiveShareAsync(place.Gateway, quilt));
         Assert.InRange(shares.Min(), 0.5, 1);
-        return $"{pieces.Count} pieces in {owned.Count} blobs; {shares.Count} are quilts, at least {shares.Min():P0} alive; {snapshots} blobs of snapshots";
+        return $"{pieces.Count} pieces in {owned.Count} blobs; {shares.Count} are quilts, at least {shares.Min():P0} alive; "
+            + $"{permanent} permanent blobs; {snapshots} blobs of snapshots";
     }
 
     private static async Task<double> MeasureLiveShareAsync(HttpClient gateway, IGrouping<string, string?> quilt)

@@ -2,17 +2,20 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Http.Json;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.S3.Transfer;
 using Walrus.Client.Http;
+using Walrus.Client.S3;
 
 namespace Walrus.S3.Clients.Tests;
 
 /// <summary>
 /// Stores, overwrites and deletes at random, and knows what each key may hold: its last acknowledged value, or a later one whose request
 /// failed. Every key has one writer, which checks it before each change, so that no overwrite hides a loss.
+/// The bucket keeps versions, a lifecycle rule deletes the old ones, and some are locked in compliance mode.
 /// </summary>
 internal sealed class ChangeLoad : IDisposable
 {
@@ -29,6 +32,7 @@ internal sealed class ChangeLoad : IDisposable
     private readonly Random[] _dice;
     private readonly ConcurrentDictionary<string, Value?[]> _possible = new();
     private readonly ConcurrentDictionary<string, int> _failures = new();
+    private readonly ConcurrentBag<(string Key, string Version, Value Value)> _locked = [];
     private int _acknowledged;
 
     private ChangeLoad(Place place, Random dice) =>
@@ -39,7 +43,15 @@ internal sealed class ChangeLoad : IDisposable
     public static async Task<ChangeLoad> CreateAsync(Place place, Random dice)
     {
         ChangeLoad load = new(place, dice);
-        await load._sdk.PutBucketAsync(Bucket);
+        await load._sdk.PutBucketAsync(new PutBucketRequest { BucketName = Bucket, ObjectLockEnabledForBucket = true });
+        LifecycleRule rule = new()
+        {
+            Status = LifecycleRuleStatus.Enabled,
+            Filter = new LifecycleFilter(),
+            NoncurrentVersionExpiration = new LifecycleRuleNoncurrentVersionExpiration { NoncurrentDays = 1 },
+            Expiration = new LifecycleRuleExpiration { ExpiredObjectDeleteMarker = true },
+        };
+        await load._sdk.PutLifecycleConfigurationAsync(Bucket, new LifecycleConfiguration { Rules = [rule] });
         return load;
     }
 
@@ -67,6 +79,36 @@ internal sealed class ChangeLoad : IDisposable
             await _sdk.AbortMultipartUploadAsync(Bucket, upload.Key, upload.UploadId);
     }
 
+    /// <summary>Returns when the only old versions are locked ones.</summary>
+    public async Task WaitForLifecycleAsync()
+    {
+        using CancellationTokenSource limit = new(MaxOutage);
+        using PeriodicTimer look = new(TimeSpan.FromSeconds(2));
+        while (await ListVersionsAsync().AnyAsync(async (version, _) => version.IsLatest != true && await FindReceiptAsync(version) is null))
+            await look.WaitForNextTickAsync(limit.Token);
+    }
+
+    /// <summary>Reads every version whose lock was acknowledged. Returns the blobs of all locked ones, since a failed store may count.</summary>
+    public async Task<IReadOnlySet<string>> VerifyLocksAsync()
+    {
+        Dictionary<string, S3ReceiptBody> receipts = [];
+        await foreach (S3ObjectVersion version in ListVersionsAsync())
+        {
+            if (await FindReceiptAsync(version) is { } receipt)
+                receipts.Add(version.VersionId, receipt);
+        }
+
+        Assert.NotEmpty(_locked);
+        foreach ((string key, string version, Value value) in _locked)
+        {
+            Assert.Contains(version, receipts.Keys);
+            using HttpResponseMessage answer = await SendAsync(key, HttpVerb.GET, range: null, version);
+            Assert.Equal(value.CreateBytes(), await answer.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync());
+        }
+
+        return receipts.Values.SelectMany(static receipt => receipt.Blobs.Concat(receipt.Records)).ToHashSet();
+    }
+
     /// <summary>Reads every key, compares the listing, and returns where the bytes are.</summary>
     public async Task<IReadOnlyCollection<Piece>> VerifyAsync()
     {
@@ -85,7 +127,7 @@ internal sealed class ChangeLoad : IDisposable
         return pieces;
     }
 
-    public override string ToString() => $"{Acknowledged} acknowledged, failed: {string.Join(' ', _failures)}";
+    public override string ToString() => $"{Acknowledged} acknowledged, {_locked.Count} locked, failed: {string.Join(' ', _failures)}";
 
     public void Dispose()
     {
@@ -100,7 +142,9 @@ internal sealed class ChangeLoad : IDisposable
             Value? current = _possible.ContainsKey(key) ? await CheckAsync(key, dice.Next(10) == 0 ? HttpVerb.GET : HttpVerb.HEAD) : null;
             Value? next = current is not null && dice.Next(3) == 0 ? null : Value.Draw(dice);
             _possible[key] = [current, next];
-            await (next is null ? _sdk.DeleteObjectAsync(Bucket, key) : StoreAsync(key, next));
+            await (next is null ? _sdk.DeleteObjectAsync(Bucket, key)
+                : next.Size < TwoParts && dice.Next(50) == 0 ? StoreLockedAsync(key, next)
+                : StoreAsync(key, next));
             _possible[key] = [next];
             return true;
         }
@@ -132,6 +176,32 @@ internal sealed class ChangeLoad : IDisposable
         });
     }
 
+    private async Task StoreLockedAsync(string key, Value value)
+    {
+        PutObjectResponse stored = await _sdk.PutObjectAsync(new PutObjectRequest
+        {
+            BucketName = Bucket,
+            Key = key,
+            InputStream = new MemoryStream(value.CreateBytes()),
+            Metadata = { [ValueHeader] = value.ToString() },
+            ObjectLockMode = ObjectLockMode.Compliance,
+            ObjectLockRetainUntilDate = DateTime.UtcNow.AddDays(1),
+        });
+        _locked.Add((key, stored.VersionId, value));
+    }
+
+    private IAsyncEnumerable<S3ObjectVersion> ListVersionsAsync() =>
+        _sdk.Paginators.ListVersions(new ListVersionsRequest { BucketName = Bucket }).Versions.Where(static found => found.IsDeleteMarker != true);
+
+    /// <summary>Null if the version is not locked, or has just expired.</summary>
+    private async Task<S3ReceiptBody?> FindReceiptAsync(S3ObjectVersion version)
+    {
+        using HttpResponseMessage answer = await SendAsync(version.Key, HttpVerb.GET, range: null, version.VersionId, "walrus-receipt");
+        return answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.NotFound
+            ? null
+            : await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync(S3Json.Default.S3ReceiptBody);
+    }
+
     /// <summary>A value that was seen must stay, like one that was acknowledged.</summary>
     private async Task<Value?> CheckAsync(string key, HttpVerb verb)
     {
@@ -153,16 +223,21 @@ internal sealed class ChangeLoad : IDisposable
     }
 
     // The SDK drops the headers that it does not know.
-    private async Task<HttpResponseMessage> SendAsync(string key, HttpVerb verb, RangeHeaderValue? range)
+    private async Task<HttpResponseMessage> SendAsync(
+        string key, HttpVerb verb, RangeHeaderValue? range, string? version = null, string? subresource = null)
     {
-        string link = await _sdk.GetPreSignedURLAsync(new GetPreSignedUrlRequest
+        GetPreSignedUrlRequest wanted = new()
         {
+            VersionId = version,
             BucketName = Bucket,
             Key = key,
             Verb = verb,
             Expires = DateTime.UtcNow.AddHours(1),
             Protocol = Enum.Parse<Amazon.S3.Protocol>(new Uri(_sdk.Config.ServiceURL).Scheme, ignoreCase: true),
-        });
+        };
+        if (subresource is not null)
+            wanted.Parameters.Add(subresource, "1");
+        string link = await _sdk.GetPreSignedURLAsync(wanted);
         using HttpRequestMessage request = new(HttpMethod.Parse(verb.ToString()), link) { Headers = { Range = range } };
         return await _http.SendAsync(request);
     }

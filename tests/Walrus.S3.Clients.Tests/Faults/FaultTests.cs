@@ -4,7 +4,7 @@ namespace Walrus.S3.Clients.Tests;
 
 /// <summary>Gateway, database and nodes are one process here, and die together.</summary>
 [Trait("Category", "Campaign")]
-public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4 })
+public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4, Day = "4s" })
 {
     protected override string[][] Victims => [[OneServer.Name]];
 
@@ -12,7 +12,7 @@ public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4
 }
 
 [Trait("Category", "Campaign")]
-public sealed class TwoGatewaysFaultTests() : FaultTests(new TwoGateways { Nodes = 4, SeparatesNodes = true })
+public sealed class TwoGatewaysFaultTests() : FaultTests(new TwoGateways { Nodes = 4, SeparatesNodes = true, Day = "4s" })
 {
     // Without two of four nodes there is no quorum.
     protected override string[][] Victims =>
@@ -56,10 +56,11 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
 
         Report($"{load}");
         await load.AbortUploadsAsync();
+        await load.WaitForLifecycleAsync();
         for (int minutes = 0; minutes < 60; minutes += 3)
             await place.AdvanceAsync(minutes: 3);
         Report("An hour has passed");
-        Report(await BlobCensus.CheckAsync(place, await load.VerifyAsync()));
+        Report(await BlobCensus.CheckAsync(place, await load.VerifyAsync(), await load.VerifyLocksAsync()));
     }
 
     [Fact]

@@ -22,6 +22,9 @@ public abstract class Place : IAsyncLifetime
 
     public int Nodes { get; init; } = 10;
 
+    /// <summary>The length of a day in lifecycle rules.</summary>
+    public string Day { get; init; } = "1d";
+
     public string SecretKey { get; } = RandomNumberGenerator.GetHexString(40);
 
     /// <summary>The URL of S3, without a slash at its end.</summary>
@@ -99,7 +102,8 @@ public abstract class Place : IAsyncLifetime
     {
         (environment["Walrus__S3AccessKey"], environment["Walrus__S3SecretKey"]) = (AccessKey, SecretKey);
         _launchers[name] = () => ServerProcessHandle.StartAsync(
-            ["--data", Path.Combine(Folder, name), "--keys", Path.Combine(Folder, "keys"), "--dev", "true", .. arguments], environment);
+            ["--data", Path.Combine(Folder, name), "--keys", Path.Combine(Folder, "keys"), "--dev", "true", "--s3-day", Day, .. arguments],
+            environment);
         return StartAsync(name);
     }
 

@@ -36,7 +36,6 @@ public sealed class ComplianceTests(Networks networks)
 
         Assert.Null(bucket.PermanentEpochsOf((await bucket.LocateAsync("governed")).BlobIds[0]));
         (await bucket.SendAsync("GET governed?walrus-receipt")).Is("400 InvalidRequest");
-        (await (bucket with { Key = null }).SendAsync("GET small?walrus-receipt")).Is("403 AccessDenied");
     }
 
     [Fact]
@@ -52,6 +51,7 @@ public sealed class ComplianceTests(Networks networks)
         (await bucket.RetainAsync("short", days: 290)).Is("200");
         S3ReceiptBody extended = await bucket.GetReceiptAsync("short");
         Assert.Equal(2, extended.Records.Length);
+        (await (bucket with { Key = null }).SendAsync("GET short?walrus-receipt")).Is("403 AccessDenied");
         Assert.All(extended.Blobs.Concat(extended.Records), blob => Assert.Equal(11u, bucket.PermanentEpochsOf(blob)));
 
         // A lock beyond the longest lifetime follows it. A blob whose lock has ended keeps a margin, since its object still exists.

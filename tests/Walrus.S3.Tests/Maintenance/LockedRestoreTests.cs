@@ -3,6 +3,7 @@ using System.Text.Json;
 using Walrus.Client.S3;
 using Walrus.Core.Encoding;
 using Walrus.Core.Quilts;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.S3.Catalog;
@@ -62,7 +63,7 @@ public sealed class LockedRestoreTests(Networks networks)
         await bucket.PutAsync("key", [1], Locks.Header(days: 10));
         string described = await DescribeAsync(bucket, "key");
         await bucket.WaitAsync(minutes: 1);
-        DateTimeOffset theft = network.Clock.Now;
+        DateTimeOffset theft = bucket.Service<NetworkClock>().GetUtcNow();
         await bucket.PutAsync("planted", [2], Locks.Header(days: 9000));
 
         MasterKey key = bucket.Service<S3Options>().Key;
@@ -92,7 +93,7 @@ public sealed class LockedRestoreTests(Networks networks)
 
         S3LockedRestoreBody all = await RestoreAsync(bucket, new());
         Assert.Equal((2, 7, 0), (all.Versions, all.Forgeries, all.Failed));
-        Assert.InRange(all.FirstForgery!.Value, theft, network.Clock.Now.AddSeconds(1));
+        Assert.InRange(all.FirstForgery!.Value, theft, bucket.Service<NetworkClock>().GetUtcNow().AddSeconds(1));
         Assert.Equal(["key", "planted"], await bucket.ListAsync());
         await bucket.AssertHoldsAsync("key", [1]);
         Assert.Equal(described, await DescribeAsync(bucket, "key"));

@@ -1,0 +1,96 @@
+using Walrus.S3.Catalog;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+/// <summary>Snapshots, backups and <c>walrus s3 verify</c> cover all that buckets and versions can have.</summary>
+public sealed class CompletenessTests(Networks networks)
+{
+    private const string Tags = "<TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet>";
+
+    private static readonly (string Setting, string Root, string Content)[] Settings =
+    [
+        ("cors", "CORSConfiguration", "<CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>PUT</AllowedMethod></CORSRule>"),
+        ("lifecycle", "LifecycleConfiguration", "<Rule><Status>Enabled</Status><Filter/><Expiration><Days>9</Days></Expiration></Rule>"),
+        ("ownershipControls", "OwnershipControls", "<Rule><ObjectOwnership>BucketOwnerPreferred</ObjectOwnership></Rule>"),
+        ("publicAccessBlock", "PublicAccessBlockConfiguration", "<IgnorePublicAcls>true</IgnorePublicAcls>"),
+        ("tagging", "Tagging", Tags),
+    ];
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Every_setting_and_version_comes_back_from_a_snapshot_and_from_a_backup(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        string[] targets = await FillAsync(bucket);
+        string[] expected = await ReadAsync();
+
+        // All that follows the first snapshot is in an increment.
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+        S3Options options = bucket.Service<S3Options>();
+        CatalogBackup backup = options.PostgresConnection is { } server ? CatalogBackup.ForPostgres(server) : CatalogBackup.ForSqlite(options.Folder);
+        using MemoryStream rows = new();
+        CatalogExport export = (await backup.ExportAsync(write => write(rows), static write => write(Stream.Null), static _ => { }))!;
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
+        Assert.Equal(expected, await ReadAsync());
+
+        // A backup must not take a locked file out of its permanent quilt.
+        Assert.Empty(export.Packed);
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+        await backup.ImportAsync(export.Summary.Owner, new MemoryStream(rows.ToArray()), packed: [], static _ => { });
+        Assert.Equal(expected, await ReadAsync());
+        Assert.Empty(await bucket.VerifyAsync());
+
+        // The only version of "key" on the network is an old one behind a delete marker.
+        await network.Nodes[0].StopAsync();
+        await network.Nodes[1].StopAsync();
+        Assert.Equal(["key at risk", "locked at risk"], await bucket.VerifyAsync());
+
+        async Task<string[]> ReadAsync() =>
+        [
+            .. await Task.WhenAll(targets.Select(async target => (await bucket.GetAsync(target)).Text)),
+            .. (await bucket.GetReceiptAsync("locked")).Records,
+            (await bucket.SendAsync("PUT beyond the quota", new byte[100_000])).Is("403 QuotaExceeded").All("Message")[0],
+        ];
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Snapshots_save_every_table_that_holds_users_data(Database database)
+    {
+        string query = database == Database.Sqlite
+            ? "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite%'"
+            : "SELECT CAST(tablename AS text) FROM pg_tables WHERE schemaname = 'walrus_s3'";
+        TestBucket bucket = await networks.CreateBucketAsync(database);
+        List<string> tables = await bucket.Service<CatalogDatabase>().QueryAsync(db => db.QueryAsync(query, static row => row.GetString(0)));
+        Assert.Equal(["change", "migration", "state"], tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
+    }
+
+    /// <summary>Returns the requests that read it all.</summary>
+    private static async Task<string[]> FillAsync(TestBucket bucket)
+    {
+        for (int file = 0; file < 100; file++)
+            await bucket.PutAsync($"plain {file}", []);
+        (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
+
+        await bucket.EnableLockAsync();
+        await bucket.PutAsync("?acl", [], "x-amz-acl: authenticated-read");
+        await bucket.SetPolicyAsync("""{"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject", "Resource": "ARN/hidden"}""");
+        foreach ((string setting, string root, string content) in Settings)
+            Assert.InRange((await bucket.SendAsync($"PUT ?{setting}", $"<{root}>{content}</{root}>".ToUtf8())).Status, 200, 204);
+        (await bucket.SendAsync($"PUT /_walrus/quotas/{bucket.Name}?bytes=100000")).Is("204");
+
+        Reply stored = await bucket.PutAsync("key", new byte[70_000], $"{Locks.Header(5, "GOVERNANCE")}|x-amz-object-lock-legal-hold: ON");
+        string old = $"key?versionId={stored.Headers["x-amz-version-id"]}";
+        await bucket.PutAsync("key", [1]);
+        await bucket.DeleteAsync("key");
+        await bucket.SetAsync($"{old}&tagging", "Tagging", Tags);
+        await bucket.PutAsync($"{old}&acl", [], "x-amz-acl: authenticated-read");
+        await bucket.PutAsync("locked", [2], Locks.Header(5));
+        return
+        [
+            .. Settings.Select(static setting => $"?{setting.Setting}"), "?acl", "?policy", "?versioning", "?object-lock", "?versions",
+            old, $"{old}&tagging", $"{old}&acl", $"{old}&retention", $"{old}&legal-hold", "locked", "locked?retention",
+        ];
+    }
+}
