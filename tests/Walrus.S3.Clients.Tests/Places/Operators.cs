@@ -90,8 +90,8 @@ internal sealed class Operators : IAsyncDisposable
 
     public async Task FundAsync(Address account, ulong amount)
     {
-        using Ed25519Account treasury = OpenTreasury();
-        await SubmitAsync(treasury, new TransferWal(account, amount));
+        using Ed25519Account sponsor = OpenSponsor();
+        await SubmitAsync(sponsor, new TransferWal(account, amount));
     }
 
     public Task<TransactionEffects> SubmitAsync(Ed25519Account sender, Command command) =>
@@ -123,7 +123,8 @@ internal sealed class Operators : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private Ed25519Account OpenTreasury() => new KeyRing(Path.Combine(PathOf("founder"), "keys"), seed: null).Account("treasury");
+    private Ed25519Account OpenSponsor() =>
+        new KeyRing(Path.Combine(PathOf("founder"), "keys"), seed: null).Account(NetworkFounder.DevelopmentAccount);
 
     private async Task JoinAsync(string name)
     {
