@@ -18,7 +18,8 @@ internal static class Locks
     }
 
     public static Task<Reply> RetainAsync(this TestBucket bucket, string key, int days) => bucket.SendAsync(
-        $"PUT {key}?retention", $"<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>{DateIn(days)}</RetainUntilDate></Retention>".ToUtf8());
+        $"PUT {key}?retention",
+        $"<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>{DateIn(days)}</RetainUntilDate></Retention>".ToUtf8());
 
     /// <summary>Locks objects of every size class when they are stored, copied or completed, and afterwards. Returns their bytes.</summary>
     public static async Task<Dictionary<string, byte[]>> LockInEveryWayAsync(this TestBucket bucket, int days)
@@ -26,7 +27,8 @@ internal static class Locks
         Dictionary<string, byte[]> objects = [];
         foreach ((string key, int size) in new[] { ("empty", 0), ("small", 1000), ("medium", 300_000), ("large", 2_000_000) })
         {
-            await bucket.PutAsync(key, objects[key] = TestBucket.Bytes(size), $"{Header(days)}|x-amz-meta-name: é {key}|x-amz-tagging: a=b");
+            await bucket.PutAsync(
+                key, objects[key] = TestBucket.Bytes(size), $"{Header(days)}|x-amz-meta-name: é {key}|x-amz-tagging: a=b");
             await bucket.PutAsync($"later {key}", objects[$"later {key}"] = TestBucket.Bytes(size, seed: 1));
             (await bucket.RetainAsync($"later {key}", days)).Is("200");
         }
@@ -40,7 +42,8 @@ internal static class Locks
 
         // A receipt would finish a lock that a request had left undone.
         Assert.Equal(0, await bucket.Service<CatalogDatabase>().QueryAsync(db => db.NumberAsync(
-            "SELECT count(*) FROM version_lock v JOIN bucket b ON b.id = v.bucket WHERE pending IS NOT NULL AND b.name = $1", bucket.Name)));
+            "SELECT count(*) FROM version_lock v JOIN bucket b ON b.id = v.bucket WHERE pending IS NOT NULL AND b.name = $1",
+            bucket.Name)));
         return objects;
     }
 

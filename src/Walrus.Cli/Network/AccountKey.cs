@@ -34,7 +34,8 @@ internal static class AccountKey
             throw new CommandFailedException($"There is no key file '{path}'.", $"Check the path after {option}.");
 
         byte[] bytes = new byte[1 + Ed25519Account.SeedLength];
-        return Convert.TryFromBase64String(File.ReadAllText(path).Trim(), bytes, out int written) && written == bytes.Length && bytes[0] == 0
+        return Convert.TryFromBase64String(File.ReadAllText(path).Trim(), bytes, out int written) && written == bytes.Length
+            && bytes[0] == 0
             ? bytes[1..]
             : throw new CommandFailedException(
                 $"'{path}' is not a key file: expected the base64 form of a zero byte and {Ed25519Account.SeedLength} bytes.",

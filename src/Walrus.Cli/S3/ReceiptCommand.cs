@@ -24,9 +24,11 @@ internal static class ReceiptCommand
             S3ReceiptBody receipt = await s3.GetReceiptAsync(parts[0], parts[1], parsed.GetValue(version), cancellationToken);
             await JsonSerializer.SerializeAsync(output.Stream, receipt, S3Json.Default.S3ReceiptBody, cancellationToken);
             output.Finish();
-            return new FieldReport().Add("receipt", parsed.GetValue(file)).Add("versionId", receipt.VersionId).Add("blobs", receipt.Proofs.Length);
+            return new FieldReport().Add("receipt", parsed.GetValue(file)).Add("versionId", receipt.VersionId)
+                .Add("blobs", receipt.Proofs.Length);
         });
     }
 
-    private static string[] Split(string name) => (name.StartsWith("s3://", StringComparison.Ordinal) ? name["s3://".Length..] : name).Split('/', 2);
+    private static string[] Split(string name) =>
+        (name.StartsWith("s3://", StringComparison.Ordinal) ? name["s3://".Length..] : name).Split('/', 2);
 }

@@ -29,14 +29,17 @@ internal sealed class RestoreCommand(CommandConsole console)
         HelpName = "TIME",
     }.Accept(static text => ParseTime(text) is not null, "a time such as 2030-01-31T12:00:00Z");
 
-    private readonly Option<string> _discard = Flag.Create("--discard-snapshot", "Give up the snapshot, and all objects that only it names.");
+    private readonly Option<string> _discard = Flag.Create(
+        "--discard-snapshot", "Give up the snapshot, and all objects that only it names.");
 
     public Command Create()
     {
-        Command command = new("restore", "Rebuilds a lost or outdated database from the newest snapshot.") { _locked, _oldKey, _before, _discard };
+        Command command = new("restore", "Rebuilds a lost or outdated database from the newest snapshot.")
+            { _locked, _oldKey, _before, _discard };
         command.Validators.Add(result =>
         {
-            if (result.GetResult(_locked) is null && Array.Find([_oldKey, _before, _discard], other => result.GetResult(other) is not null) is { } given)
+            if (result.GetResult(_locked) is null
+                && Array.Find([_oldKey, _before, _discard], other => result.GetResult(other) is not null) is { } given)
                 result.AddError($"{given.Name} needs --locked.");
         });
         return command.Calls(console, async (s3, parsed, cancellationToken) => parsed.Has(_locked)
@@ -51,28 +54,31 @@ internal sealed class RestoreCommand(CommandConsole console)
 
     private static void WriteText(S3LockedRestoreBody result, TextWriter output)
     {
-        foreach (string line in result.Failures.Select(static line => $"Failed: {line}").Concat(result.Renamed.Select(static line => $"Renamed: {line}")))
+        foreach (string line in result.Failures.Select(static line => $"Failed: {line}")
+            .Concat(result.Renamed.Select(static line => $"Renamed: {line}")))
             output.WriteLine(line.Visible());
         new FieldReport()
-            .Add("buckets", result.Buckets).Add("versions", result.Versions).Add("not yet paid for", result.Unpaid).Add("failed", result.Failed)
-            .Add("forged records", result.Forgeries).WriteText(output);
+            .Add("buckets", result.Buckets).Add("versions", result.Versions).Add("not yet paid for", result.Unpaid)
+            .Add("failed", result.Failed).Add("forged records", result.Forgeries).WriteText(output);
     }
 
     private async Task<IReport> RestoreLockedAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
     {
         byte[]? oldKey = parsed.GetValue(_oldKey) is { } path ? AccountKey.ReadSeed(path, _oldKey.Name) : null;
         S3LockedRestoreBody result = await WatchAsync(
-            s3.RestoreLockedAsync(new S3LockedRestoreOrder(oldKey, ParseTime(parsed.GetValue(_before)), parsed.Has(_discard)), cancellationToken),
+            s3.RestoreLockedAsync(
+                new S3LockedRestoreOrder(oldKey, ParseTime(parsed.GetValue(_before)), parsed.Has(_discard)), cancellationToken),
             () => s3.GetRestoreProgressAsync(ofLocked: true, cancellationToken),
             static versions => versions > 0 ? $"Locked {versions:N0} versions again" : "Reading the ledger and the records");
         if (result.FirstForgery is { } first)
         {
             await console.Error.WriteLineAsync(
-                $"Warning: someone else has used the key, at the latest at {first.UtcDateTime:s}Z. The forged records that were found were "
-                + "ignored, but a forged new version looks like a real one. Restore with --before into an empty database to leave those out.");
+                $"Warning: someone else has used the key, at the latest at {first.UtcDateTime:s}Z. Forged records were ignored, "
+                + "but a forged new version looks like a real one. To leave those out, restore with --before into an empty database.");
         }
 
-        Report report = new(output => WriteText(result, output), json => JsonSerializer.Serialize(json, result, S3Json.Default.S3LockedRestoreBody));
+        Report report = new(
+            output => WriteText(result, output), json => JsonSerializer.Serialize(json, result, S3Json.Default.S3LockedRestoreBody));
         if (result is { Failed: 0, Unpaid: 0 })
             return report;
 

@@ -126,7 +126,8 @@ internal static class S3Command
         new FieldReport().Add("snapshot of", HumanText.Time(snapshot.Taken)).Add("buckets", snapshot.Buckets).Add("objects", snapshot.Objects).WriteText,
         json => JsonSerializer.Serialize(json, snapshot, S3Json.Default.S3SnapshotBody));
 
-    public static Command Calls(this Command command, CommandConsole console, Func<S3Client, ParseResult, CancellationToken, Task<IReport>> work) =>
+    public static Command Calls(
+        this Command command, CommandConsole console, Func<S3Client, ParseResult, CancellationToken, Task<IReport>> work) =>
         command.Locates(console, async (server, network, parsed, cancellationToken) =>
         {
             try

@@ -13,7 +13,9 @@ using Walrus.Ledger.Proofs;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary><c>walrus verify receipt FILE</c>: whether the blobs in the receipt of a locked S3 version are permanent. It asks nobody.</summary>
+/// <summary>
+/// <c>walrus verify receipt FILE</c>: whether the blobs in the receipt of a locked S3 version are permanent. It asks nobody.
+/// </summary>
 internal static class VerifyReceiptCommand
 {
     private const string Forged = "The receipt is not valid: it is forged or damaged.";
@@ -26,7 +28,8 @@ internal static class VerifyReceiptCommand
         command.SetAction(parsed => Gateway.Run(_ =>
         {
             S3ReceiptBody receipt = Read(parsed.GetRequiredValue(file));
-            console.Write(Verify(receipt, EvidenceFiles.Read<Genesis>(parsed.GetRequiredValue(genesis), "genesis")), parsed.Has(SharedOptions.Json));
+            console.Write(
+                Verify(receipt, EvidenceFiles.Read<Genesis>(parsed.GetRequiredValue(genesis), "genesis")), parsed.Has(SharedOptions.Json));
             return Task.CompletedTask;
         }));
         return command;
@@ -91,7 +94,8 @@ internal static class VerifyReceiptCommand
             AvailabilityStatement statement = client.Verify(proof, proof.Evidence.BlobId);
             return proof.Evidence.Value is { Invalid: false, PermanentEnd: { } end } && end > statement.Epoch
                 ? (statement, end)
-                : throw new CommandFailedException($"The blob {statement.BlobId} is not permanent.", "Its proof is valid: the ledger says so.");
+                : throw new CommandFailedException(
+                    $"The blob {statement.BlobId} is not permanent.", "Its proof is valid: the ledger says so.");
         }
         catch (InvalidProofException invalid) when (invalid.Fault == ProofFault.WrongNetwork)
         {

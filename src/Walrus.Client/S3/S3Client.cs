@@ -230,7 +230,8 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         : throw new S3ClientException("InvalidArgument", "An access key is one word of ASCII characters, without slashes or commas.");
 
     private async Task<S3SnapshotBody> RunLongAsync(string path, CancellationToken cancellationToken) => ReadJson(
-        await PostLongAsync(path, body: null, cancellationToken), S3Json.Default.S3SnapshotBody, static snapshot => snapshot.Taken != default);
+        await PostLongAsync(path, body: null, cancellationToken), S3Json.Default.S3SnapshotBody,
+        static snapshot => snapshot.Taken != default);
 
     /// <summary>Waits without a limit, but only for a server that has just answered.</summary>
     private async Task<byte[]> PostLongAsync(string path, byte[]? body, CancellationToken cancellationToken)

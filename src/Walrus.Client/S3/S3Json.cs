@@ -55,8 +55,8 @@ internal sealed record S3LockedRestoreBody(
     long Failed, string[] Failures);
 
 /// <summary>
-/// The answer of <c>GET /bucket/key?walrus-receipt</c>. <c>Blobs</c> hold the version's bytes, and <c>Records</c> its name. Each has a proof
-/// of availability in BCS; they must be verified in their order.
+/// The answer of <c>GET /bucket/key?walrus-receipt</c>. <c>Blobs</c> hold the version's bytes, and <c>Records</c> its name. Each has a
+/// proof of availability in BCS; they must be verified in their order.
 /// </summary>
 internal sealed record S3ReceiptBody(
     int Format, string Bucket, string Key, string VersionId, long Size, string ETag, DateTimeOffset RetainUntil, string[] Blobs,

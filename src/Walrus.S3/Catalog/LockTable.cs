@@ -45,7 +45,8 @@ internal static class LockTable
             version.Id, bucket.Id, db.Now, until);
     }
 
-    public static void MarkPending(this SqlSession db, long id) => db.Execute("UPDATE version_lock SET pending = $2 WHERE id = $1", id, db.Now);
+    public static void MarkPending(this SqlSession db, long id) =>
+        db.Execute("UPDATE version_lock SET pending = $2 WHERE id = $1", id, db.Now);
 
     /// <summary>A record is gone if the ledger was restored, or if someone has burned its blob object or given it away.</summary>
     public static void MarkLostRecordsPending(this SqlSession db) => db.Execute(

@@ -108,7 +108,8 @@ internal static class ObjectTable
         string? version = bucket.Settings.Versioning == Versioning.Enabled
             ? $"{id:x16}{RandomNumberGenerator.GetHexString(8, true)}"
             : null;
-        ObjectAttributes attributes = summary.IsMarker ? summary.Attributes : bucket.WithDefaults(summary.Attributes, summary.ModifiedSecond);
+        ObjectAttributes attributes =
+            summary.IsMarker ? summary.Attributes : bucket.WithDefaults(summary.Attributes, summary.ModifiedSecond);
         summary = summary with { Id = id, Version = version, Attributes = attributes, Superseded = null };
         await db.InsertAsync(bucket, stored with { Summary = summary });
         return summary;
@@ -118,7 +119,8 @@ internal static class ObjectTable
     /// Puts a locked version back from its record, at its old place among the versions of its key. If the database still has it, it keeps
     /// its tags, ACL and hold. If another version has taken its id, it gets a new name.
     /// </summary>
-    public static async Task<ObjectSummary> RestoreVersionAsync(this SqlSession db, Bucket bucket, StoredObject recorded, DateTimeOffset now)
+    public static async Task<ObjectSummary> RestoreVersionAsync(
+        this SqlSession db, Bucket bucket, StoredObject recorded, DateTimeOffset now)
     {
         ObjectSummary summary = recorded.Summary;
         if (await db.FindRestoredAsync(bucket, summary) is { Summary: var kept } known)
@@ -204,9 +206,9 @@ internal static class ObjectTable
         ObjectSummary summary = stored.Summary;
         object?[] row =
         [
-            summary.Id, bucket.Id, summary.Key.ToUtf8(), summary.Modified, summary.Size, summary.ETag, summary.Algorithm.Name, summary.Checksum,
-            summary.Attributes.Encode(), summary.Version, StoredHeaders.Encode(stored.Headers), Part.Encode(stored.Parts), stored.Upload,
-            FirstExtentOf(stored),
+            summary.Id, bucket.Id, summary.Key.ToUtf8(), summary.Modified, summary.Size, summary.ETag, summary.Algorithm.Name,
+            summary.Checksum, summary.Attributes.Encode(), summary.Version, StoredHeaders.Encode(stored.Headers),
+            Part.Encode(stored.Parts), stored.Upload, FirstExtentOf(stored),
         ];
         if (summary is { Superseded: null, IsMarker: false })
             db.Execute($"INSERT INTO object ({Stored}) VALUES ({Values})", row);

@@ -125,13 +125,14 @@ internal sealed class BlobNetwork
     /// <summary>Columns are equally long and no two files share one, so a large file among small ones would blow the quilt up.</summary>
     public bool FitsOneQuilt(IReadOnlyCollection<long> lengths)
     {
-        long column = Math.Min(2 * (lengths.Sum() + lengths.Count * FileOverhead) + MetadataCost, ExtentBytes) / _parameters.SecondarySymbols;
+        long bytes = lengths.Sum() + lengths.Count * FileOverhead;
+        long column = Math.Min(2 * bytes + MetadataCost, ExtentBytes) / _parameters.SecondarySymbols;
         return lengths.Sum(length => (length + FileOverhead + column - 1) / column) <= FilesPerQuilt;
     }
 
     /// <summary>
-    /// Stores one file as a blob, or several as a quilt, and returns when it is certified. With the epoch of a lock it is permanent. Without
-    /// one it is deletable, and has the longest lifetime.
+    /// Stores one file as a blob, or several as a quilt, and returns when it is certified. With the epoch of a lock it is permanent.
+    /// Without one it is deletable, and has the longest lifetime.
     /// </summary>
     public async Task<Placement[]> StoreAsync(IReadOnlyList<IBlobSource> files, long? lockedEpoch, CancellationToken cancellationToken)
     {
@@ -208,7 +209,8 @@ internal sealed class BlobNetwork
     private StoreRequest RequestFor(long? lockedEpoch) =>
         lockedEpoch is { } epoch ? _request with { Permanent = true, Epochs = _terms.LifetimeFor(epoch), Space = null } : _request;
 
-    private async Task<Placement> StoreBlobAsync(Publisher publisher, IBlobSource source, long? lockedEpoch, CancellationToken cancellationToken)
+    private async Task<Placement> StoreBlobAsync(
+        Publisher publisher, IBlobSource source, long? lockedEpoch, CancellationToken cancellationToken)
     {
         BlobObject blob = await PublishAsync(publisher, source, RequestFor(lockedEpoch), isSnapshot: false, cancellationToken);
         return Place(blob, source.Length) with { LockedEpoch = lockedEpoch };
@@ -225,11 +227,14 @@ internal sealed class BlobNetwork
     }
 
     private Task<BlobObject> PublishAsync(
-        Publisher publisher, IBlobSource source, StoreRequest request, bool isSnapshot, CancellationToken cancellationToken) => PublishAsync(
-        next => publisher.StoreAsync(source, next, publisher.Now(), cancellationToken), source.Length, request, isSnapshot, cancellationToken);
+        Publisher publisher, IBlobSource source, StoreRequest request, bool isSnapshot, CancellationToken cancellationToken) =>
+        PublishAsync(
+            next => publisher.StoreAsync(source, next, publisher.Now(), cancellationToken), source.Length, request, isSnapshot,
+            cancellationToken);
 
     private async Task<BlobObject> PublishAsync(
-        Func<StoreRequest, Task<PublishOutcome>> store, long length, StoreRequest request, bool isSnapshot, CancellationToken cancellationToken)
+        Func<StoreRequest, Task<PublishOutcome>> store, long length, StoreRequest request, bool isSnapshot,
+        CancellationToken cancellationToken)
     {
         await _account.RequireFundsAsync(_account.CostOfStoring(UnitsOfBlob(length), request.Epochs), "that is the cost of this store");
         for (int attempt = 1; ; attempt++)

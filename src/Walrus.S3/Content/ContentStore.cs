@@ -63,7 +63,8 @@ internal sealed class ContentStore(
         await using (buffer)
         {
             Extent extent = await buffer.CloseAsync();
-            NewExtent stored = new(extent, buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, target.LockedEpoch, cancellationToken));
+            NewExtent stored = new(
+                extent, buffer.Length, await network.StoreInSeriesAsync(buffer.Bytes, target.LockedEpoch, cancellationToken));
             await ProtectAsync(target.Bucket, [stored], cancellationToken);
             return stored;
         }

@@ -69,7 +69,8 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
     }
 
     private double CostOf(ObjectId id, ExtendBlob? extension) =>
-        (double)(extension?.Epochs ?? 0) * account.CostPerEpoch(RedStuffParameters.StorageUnits((long)(account.Find(id)?.Storage.Size ?? 0)));
+        (double)(extension?.Epochs ?? 0) * account.CostPerEpoch(
+            RedStuffParameters.StorageUnits((long)(account.Find(id)?.Storage.Size ?? 0)));
 
     private async Task<BlobObject> RegisterAsync(BlobId blob, long lockedEpoch, CancellationToken cancellationToken)
     {

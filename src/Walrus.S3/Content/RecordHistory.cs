@@ -49,7 +49,8 @@ internal sealed class RecordHistory
         foreach (RegisterBlob registered in transaction.Commands.OfType<RegisterBlob>().Where(static command => !command.Deletable))
             Registered.TryAdd(registered.BlobId, long.CreateSaturating(registered.Size));
 
-        if (transaction.Commands is [CertifyBlob certified, .., ReplaceAttributes labelled] && labelled.Attributes.Find(Attribute) is not null
+        if (transaction.Commands is [CertifyBlob certified, .., ReplaceAttributes labelled]
+            && labelled.Attributes.Find(Attribute) is not null
             && FindBlob(certified.Certificate) is { } blob && Registered.ContainsKey(blob))
             Records.TryAdd(blob, time);
     }

@@ -132,8 +132,8 @@ internal sealed partial class BlobMaintenance(
     }
 
     /// <summary>
-    /// Moves files into new quilts, which are permanent if a lock's epoch is given. Sorted by length, the files of a quilt fill their columns
-    /// about equally. Returns how many were moved.
+    /// Moves files into new quilts, which are permanent if a lock's epoch is given. Sorted by length, the files of a quilt fill their
+    /// columns about equally. Returns how many were moved.
     /// </summary>
     public async Task<int> MoveAsync(long bucket, List<ExtentSummary> files, long? lockedEpoch, CancellationToken cancellationToken)
     {
@@ -183,7 +183,8 @@ internal sealed partial class BlobMaintenance(
 
             if (copies.Count == 0)
                 return [];
-            Placement[] placements = await network.StoreAsync([.. copies.Select(static copy => copy.Bytes)], lockedEpoch, cancellationToken);
+            Placement[] placements = await network.StoreAsync(
+                [.. copies.Select(static copy => copy.Bytes)], lockedEpoch, cancellationToken);
             return [.. copies.Select(static copy => copy.Extent).Zip(placements)];
         }
         finally

@@ -15,8 +15,8 @@ namespace Walrus.S3.Maintenance;
 /// nothing, so it can be repeated. All versions can be read before any is paid for again, which works even with an empty account.
 /// </summary>
 internal sealed class LockedRestore(
-    S3Options options, CatalogDatabase catalog, CatalogSnapshots snapshots, ILedgerJournal journal, BlobAccount account, BlobNetwork network,
-    PermanentBlobs permanent, LockTerms terms, VersionLocker locker, NetworkClock clock)
+    S3Options options, CatalogDatabase catalog, CatalogSnapshots snapshots, ILedgerJournal journal, BlobAccount account,
+    BlobNetwork network, PermanentBlobs permanent, LockTerms terms, VersionLocker locker, NetworkClock clock)
 {
     private const int MaxLines = 100;
 
@@ -42,7 +42,8 @@ internal sealed class LockedRestore(
 
         RecordHistory history = await RecordHistory.ReadAsync(journal, key.Account.Address, cancellationToken);
         if (history.Records.Count == 0)
-            throw new S3Exception(404, "NoSuchLockRecord", $"The account {key.Account.Address} has never locked a version in compliance mode.");
+            throw new S3Exception(
+                404, "NoSuchLockRecord", $"The account {key.Account.Address} has never locked a version in compliance mode.");
 
         await account.CatchUpAsync(cancellationToken);
         RecordSearch search = new(network, permanent, terms, history, key, Now);
@@ -74,7 +75,8 @@ internal sealed class LockedRestore(
         foreach (FoundVersion[] page in found.Chunk(VersionLocker.LocksAtOnce))
         {
             // Writes run in the order in which they are made.
-            Task<ObjectSummary>[] writes = [.. page.Select(version => catalog.WriteAsync(db => AddAsync(db, version, key), cancellationToken))];
+            Task<ObjectSummary>[] writes =
+                [.. page.Select(version => catalog.WriteAsync(db => AddAsync(db, version, key), cancellationToken))];
             foreach ((FoundVersion version, Task<ObjectSummary> write) in page.Zip(writes))
             {
                 try
@@ -100,7 +102,8 @@ internal sealed class LockedRestore(
         {
             db.KeepAgain(place.Location.Object);
             Extent row = new(Id: 0, extent.Length, options.Key.TakeOver(extent.SealedKey, key), Data: null, Location: null);
-            extents[extent.Id] = (await db.AddContentAsync(bucket.Id, new NewContent([new NewExtent(row, row.Length, place)], Shared: [])))[0];
+            extents[extent.Id] =
+                (await db.AddContentAsync(bucket.Id, new NewContent([new NewExtent(row, row.Length, place)], Shared: [])))[0];
         }
 
         Part[] parts = [.. recorded.Parts.Select(part => part with { Segments = [.. part.Segments.Select(Renumber)] })];

@@ -113,7 +113,8 @@ internal sealed class RecordSearch(
 
     private Placement[]? Locate(LockRecord record, Quilt quilt)
     {
-        Placement[] places = [.. record.Extents.Select(extent => Locate(extent, quilt, terms.EpochAfter(record.Until))).OfType<Placement>()];
+        Placement[] places =
+            [.. record.Extents.Select(extent => Locate(extent, quilt, terms.EpochAfter(record.Until))).OfType<Placement>()];
         return places.Length == record.Extents.Length ? places : null;
     }
 

@@ -63,7 +63,8 @@ internal sealed class RecordWriter(
         ];
         long lockedEpoch = terms.EpochAfter(batch.Max(static item => item.Record.Until));
         Placement[] placements = await network.StoreRecordsAsync(files, lockedEpoch, lifetime.ApplicationStopped);
-        NewExtent stored = new(new Extent(Id: 0, records.Length, SealedKey: null, Data: null, Location: null), records.Length, placements[^1]);
+        NewExtent stored = new(
+            new Extent(Id: 0, records.Length, SealedKey: null, Data: null, Location: null), records.Length, placements[^1]);
 
         return await catalog.WriteAsync(
             async db =>

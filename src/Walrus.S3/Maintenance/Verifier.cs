@@ -93,8 +93,10 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
         List<StoredObject> objects = [.. (await db.FindVersionsAsync(ids)).OrderBy(stored => Array.IndexOf(ids, stored.Summary.Id))];
         Dictionary<long, Extent> extents = await FindExtentsAsync(db, objects.SelectMany(static stored => stored.Segments));
         ILookup<long, LockRow> locks = (await db.FindLocksAsync(ids)).ToLookup(static row => row.Id);
-        var records = (await db.FindExtentsAsync(locks.SelectMany(static rows => rows.First().Records))).ToDictionary(static file => file.Id);
-        return objects.ConvertAll(stored => new Entry(stored.Summary.Key, stored.Summary.Version, Upload: null, Select(extents, stored.Segments))
+        var records = (await db.FindExtentsAsync(locks.SelectMany(static rows => rows.First().Records)))
+            .ToDictionary(static file => file.Id);
+        return objects.ConvertAll(stored => new Entry(
+            stored.Summary.Key, stored.Summary.Version, Upload: null, Select(extents, stored.Segments))
         {
             Records = [.. locks[stored.Summary.Id].SelectMany(static row => row.Records).Select(records.GetValueOrDefault)],
             LacksRecord = locks[stored.Summary.Id].Any(row => row.Pending <= db.Now - LockTable.RequestTime),

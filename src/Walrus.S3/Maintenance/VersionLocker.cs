@@ -90,7 +90,8 @@ internal sealed class VersionLocker(
         await catalog.WriteAsync(
             async db =>
             {
-                if (await db.FindLocksAsync(work.Lock.Id) is [var row] && !IsLocked((await db.FindVersionsAsync([row.Id])).SingleOrDefault()))
+                if (await db.FindLocksAsync(work.Lock.Id) is [var row]
+                    && !IsLocked((await db.FindVersionsAsync([row.Id])).SingleOrDefault()))
                     db.DeleteLock(row);
             },
             cancellationToken);
@@ -125,7 +126,8 @@ internal sealed class VersionLocker(
         !CanStay(extent) && extent.Length <= S3Settings.MaxInlineBytes && network.FitsOneQuilt([extent.Length, SmallRecordBytes]);
 
     /// <summary>A blob that holds nothing else, or that is permanent under another owner, only needs to be registered again.</summary>
-    private bool CanStay(Extent extent) => extent.Location is { } place && (place.Columns is null || permanent.Find(place.Blob) is not null);
+    private bool CanStay(Extent extent) => extent.Location is { } place
+        && (place.Columns is null || permanent.Find(place.Blob) is not null);
 
     private async Task MakePermanentAsync(long bucket, List<Extent> loose, long lockedEpoch, CancellationToken cancellationToken)
     {

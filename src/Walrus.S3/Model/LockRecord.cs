@@ -4,7 +4,9 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.S3.Model;
 
-/// <summary>An extent in a record. Without a <c>Blob</c>, it is in the record's own quilt, in the file that is named after its id.</summary>
+/// <summary>
+/// An extent in a record. Without a <c>Blob</c>, it is in the record's own quilt, in the file that is named after its id.
+/// </summary>
 internal sealed record RecordedExtent(long Id, long Length, byte[] SealedKey, string? Blob = null, int[]? Columns = null)
 {
     public static RecordedExtent Of(Extent extent, bool isBesideRecord) => isBesideRecord
@@ -93,7 +95,7 @@ internal sealed record LockRecord(
         Bucket.IsValidName(BucketName) && Key.Length is > 0 and <= 1024 && Id is > 0 and < 1L << 53 && Modified < now.AddDays(1)
         && (Version is null || (Version.Length == 24 && Version.StartsWith($"{Id:x16}", StringComparison.Ordinal)))
         && ETag.Length > 0 && IsAlgorithm(Algorithm) && Array.TrueForAll([BucketOwner, ETag, Checksum, Version ?? ""], IsOneLine)
-        && Headers.All(static header => IsOneLine(header.Value) && IsOneLine(header.Key) && !header.Key.Contains(':', StringComparison.Ordinal))
+        && Headers.All(static header => IsOneLine(header.Value) && header.Key.AsSpan().IndexOfAny("\0\n:") < 0)
         && (Tags ?? []).All(static tag => tag is not null) && HasWellFormedContent();
 
     private static bool IsOneLine(string? text) => text?.AsSpan().IndexOfAny('\0', '\n') < 0;

@@ -57,8 +57,8 @@ internal sealed class MasterKey(byte[] secret)
     }
 
     /// <summary>
-    /// Lets this key open the key of an extent that a former one has sealed. It cannot simply seal it again, because a customer's key may be
-    /// wrapped around it.
+    /// Lets this key open the key of an extent that a former one has sealed. It cannot simply seal it again, because a customer's key may
+    /// be wrapped around it.
     /// </summary>
     public byte[] TakeOver(byte[] sealedKey, MasterKey former) =>
         former.Account.Address == Account.Address ? sealedKey : [.. former.SealedBy(this), .. sealedKey];
@@ -100,6 +100,8 @@ internal sealed class CustomerKey(byte[] key)
     public Extent Wrap(Extent extent) => extent with { SealedKey = _key.Seal(ExtentPurpose, extent.SealedKey) };
 
     /// <summary>Former master keys stay in front of the extent's key.</summary>
-    public Extent Unwrap(Extent extent) =>
-        extent with { SealedKey = [.. extent.SealedKey![..^WrappedBytes], .. _key.Open(ExtentPurpose, extent.SealedKey.AsSpan(^WrappedBytes))] };
+    public Extent Unwrap(Extent extent) => extent with
+    {
+        SealedKey = [.. extent.SealedKey![..^WrappedBytes], .. _key.Open(ExtentPurpose, extent.SealedKey.AsSpan(^WrappedBytes))],
+    };
 }

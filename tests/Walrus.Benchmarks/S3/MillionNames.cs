@@ -59,7 +59,8 @@ internal static class MillionNames
         S3Benchmark.Print($"page out of a million: {subject}", $"{median:F1} ms", $"out of 1000: {S3Benchmark.MedianMs(thousand[WarmUp..]):F1} ms", "≤ 20 ms", median <= 20);
     }
 
-    public static Task<TimeSpan> TimePageAsync(S3UnderTest s3, string bucket, Dictionary<string, string> query) => S3UnderTest.TimeAsync(async () =>
+    public static Task<TimeSpan> TimePageAsync(S3UnderTest s3, string bucket, Dictionary<string, string> query) =>
+        S3UnderTest.TimeAsync(async () =>
     {
         using HttpResponseMessage answer = await s3.SendAsync(HttpMethod.Get, bucket, query: query);
         if ((await answer.Content.ReadAsByteArrayAsync()).AsSpan().IndexOf("<KeyCount>1000<"u8) < 0)

@@ -2,7 +2,9 @@ using Walrus.Benchmarks.Network;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>Goals that are ratios. Both sides take turns, so a busy machine slows them alike, and each is also counted in processor time.</summary>
+/// <summary>
+/// Goals that are ratios. Both sides take turns, so a busy machine slows them alike, and each is also counted in processor time.
+/// </summary>
 internal static class Ratios
 {
     private const int WarmUp = 3, Rounds = 9, InFlight = 32;
@@ -16,7 +18,8 @@ internal static class Ratios
         (await s3.SendAsync(HttpMethod.Put, "/versions", enable, new() { ["versioning"] = "" })).Dispose();
         await RepeatAsync(Keys, InFlight, key => s3.PutAsync($"/bench/file-{key:D3}"));
         await RepeatAsync(Keys * (OldVersions + 1), InFlight, index => s3.PutAsync($"/versions/file-{index % Keys:D3}"));
-        await CompareAsync("page of keys with 100 old versions each", "with none", goal: 2, Pages, () => ListAsync("/versions"), () => ListAsync("/bench"));
+        await CompareAsync("page of keys with 100 old versions each", "with none", goal: 2, Pages, () => ListAsync("/versions"), () =>
+            ListAsync("/bench"));
 
         Task<ServerCost> ListAsync(string bucket) => s3.Server.MeasureAsync(
             () => RepeatAsync(Pages, inFlight: 1, _ => MillionNames.TimePageAsync(s3, bucket, new() { ["list-type"] = "2" })));
@@ -38,15 +41,18 @@ internal static class Ratios
         byte[] bytes = new byte[1000];
         foreach (int inFlight in new[] { 1, InFlight })
         {
-            await CompareWithBaselineAsync("store", inFlight, (side, index) => side.PutAsync($"/bench/{index}", new ByteArrayContent(bytes)));
+            await CompareWithBaselineAsync(
+                "store", inFlight, (side, index) => side.PutAsync($"/bench/{index}", new ByteArrayContent(bytes)));
             await CompareWithBaselineAsync("read", inFlight, (side, index) => side.ReadAsync($"/bench/{index}", bytes));
         }
 
         Task CompareWithBaselineAsync(string verb, int inFlight, Func<S3UnderTest, int, Task> send)
         {
-            return CompareAsync($"{verb} 1 KB, {inFlight} at a time", "baseline", goal: 1.1, Requests, () => RunAsync(s3), () => RunAsync(baseline));
+            return CompareAsync(
+                $"{verb} 1 KB, {inFlight} at a time", "baseline", goal: 1.1, Requests, () => RunAsync(s3), () => RunAsync(baseline));
 
-            Task<ServerCost> RunAsync(S3UnderTest side) => side.Server.MeasureAsync(() => RepeatAsync(Requests, inFlight, index => send(side, index)));
+            Task<ServerCost> RunAsync(S3UnderTest side) =>
+                side.Server.MeasureAsync(() => RepeatAsync(Requests, inFlight, index => send(side, index)));
         }
     }
 
@@ -67,7 +73,8 @@ internal static class Ratios
         {
             double own = S3Benchmark.MedianMs(rounds[WarmUp..].ConvertAll(round => time(round.Own))) / requests;
             double beside = S3Benchmark.MedianMs(rounds[WarmUp..].ConvertAll(round => time(round.Other))) / requests;
-            S3Benchmark.Print(name, $"{own:F3} ms, {own / beside:F2} times", $"{other}: {beside:F3} ms", $"≤ {goal} times", own <= goal * beside);
+            S3Benchmark.Print(
+                name, $"{own:F3} ms, {own / beside:F2} times", $"{other}: {beside:F3} ms", $"≤ {goal} times", own <= goal * beside);
         }
     }
 }

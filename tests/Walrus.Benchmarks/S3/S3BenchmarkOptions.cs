@@ -31,7 +31,9 @@ internal sealed record S3BenchmarkOptions
         ["--shards", string number] => options with { Shards = Number(number) },
         ["--upload-gb", string number] => options with { UploadGigabytes = Number(number) },
         ["--port", string number] => options with { Port = Number(number) },
-        _ => throw new ArgumentException($"s3 does not know '{string.Join(' ', pair)}'. It takes --rows, --server, --baseline, --aws, --folder, --shards, --upload-gb and --port, each with a value."),
+        _ => throw new ArgumentException(
+            $"s3 does not know '{string.Join(' ', pair)}'. "
+            + "It takes --rows, --server, --baseline, --aws, --folder, --shards, --upload-gb and --port, each with a value."),
     });
 
     private static int Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0

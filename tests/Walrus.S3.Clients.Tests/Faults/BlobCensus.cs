@@ -15,7 +15,8 @@ internal static class BlobCensus
     {
         List<LedgerBlob> owned = await new OwnedObjects(place.Ledger, place.Account).GetBlobsAsync().ToListAsync();
         int snapshots = owned.RemoveAll(static blob => blob.Attributes.Any(static attribute => attribute.Key == "s3-snapshot"));
-        Assert.Equal(locked.Order(), owned.Where(static blob => !blob.Deletable).Select(static blob => blob.BlobId.ToString()).Distinct().Order());
+        Assert.Equal(
+            locked.Order(), owned.Where(static blob => !blob.Deletable).Select(static blob => blob.BlobId.ToString()).Distinct().Order());
         int permanent = owned.RemoveAll(static blob => !blob.Deletable);
         ILookup<string, string?> named = pieces.Where(piece => !locked.Contains(piece.Blob))
             .ToLookup(static piece => piece.Blob, static piece => piece.Patch);

@@ -84,11 +84,14 @@ internal sealed class ChangeLoad : IDisposable
     {
         using CancellationTokenSource limit = new(MaxOutage);
         using PeriodicTimer look = new(TimeSpan.FromSeconds(2));
-        while (await ListVersionsAsync().AnyAsync(async (version, _) => version.IsLatest != true && await FindReceiptAsync(version) is null))
+        while (await ListVersionsAsync().AnyAsync(async (version, _) => version.IsLatest != true
+            && await FindReceiptAsync(version) is null))
             await look.WaitForNextTickAsync(limit.Token);
     }
 
-    /// <summary>Reads every version whose lock was acknowledged. Returns the blobs of all locked ones, since a failed store may count.</summary>
+    /// <summary>
+    /// Reads every version whose lock was acknowledged. Returns the blobs of all locked ones, since a failed store may count.
+    /// </summary>
     public async Task<IReadOnlySet<string>> VerifyLocksAsync()
     {
         Dictionary<string, S3ReceiptBody> receipts = [];
@@ -191,7 +194,8 @@ internal sealed class ChangeLoad : IDisposable
     }
 
     private IAsyncEnumerable<S3ObjectVersion> ListVersionsAsync() =>
-        _sdk.Paginators.ListVersions(new ListVersionsRequest { BucketName = Bucket }).Versions.Where(static found => found.IsDeleteMarker != true);
+        _sdk.Paginators.ListVersions(new ListVersionsRequest { BucketName = Bucket })
+            .Versions.Where(static found => found.IsDeleteMarker != true);
 
     /// <summary>Null if the version is not locked, or has just expired.</summary>
     private async Task<S3ReceiptBody?> FindReceiptAsync(S3ObjectVersion version)

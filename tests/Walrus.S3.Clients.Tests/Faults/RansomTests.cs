@@ -108,7 +108,8 @@ public sealed class RansomTests : IAsyncLifetime
         await host.Sdk.PutObjectAsync(Put("unlocked", new byte[100_000], mode: null));
         await host.Sdk.PutObjectAsync(Put("governed", new byte[100_000], ObjectLockMode.Governance));
 
-        (string Key, int Size)[] files = [("empty", 0), ("é/small", 10), ("é/small", 2000), ("medium", 500_000), ("large", 26_000_000), ("secret", 99)];
+        (string Key, int Size)[] files =
+            [("empty", 0), ("é/small", 10), ("é/small", 2000), ("medium", 500_000), ("large", 26_000_000), ("secret", 99)];
         foreach ((string key, int size) in files)
         {
             byte[] bytes = RandomNumberGenerator.GetBytes(size);
@@ -124,7 +125,8 @@ public sealed class RansomTests : IAsyncLifetime
         {
             BucketName = Bucket,
             Key = "later",
-            Retention = new ObjectLockRetention { Mode = ObjectLockRetentionMode.Compliance, RetainUntilDate = DateTime.UtcNow.AddYears(5) },
+            Retention =
+                new ObjectLockRetention { Mode = ObjectLockRetentionMode.Compliance, RetainUntilDate = DateTime.UtcNow.AddYears(5) },
         });
     }
 
@@ -134,10 +136,11 @@ public sealed class RansomTests : IAsyncLifetime
         await host.Sdk.PutObjectAsync(Put(Note, "Pay us."u8.ToArray(), ObjectLockMode.Compliance));
         await using (SqliteConnection database = new($"Data Source={Path.Combine(host.Folder, "s3", "names.db")};Pooling=false"))
         {
-            const string Forge = $"SET (size, parts, first_extent) = (SELECT size, parts, first_extent FROM object WHERE key = CAST('{Note}' AS BLOB))";
+            const string Forge =
+                $"SET (size, parts, first_extent) = (SELECT size, parts, first_extent FROM object WHERE key = CAST('{Note}' AS BLOB))";
             await database.OpenAsync();
             await using SqliteCommand forge = new(
-                $"UPDATE object {Forge}; UPDATE object_version {Forge}; UPDATE version_lock SET pending = 1e15", database);
+                $"UPDATE object {Forge}; UPDATE object_version {Forge}; UPDATE version_lock SET pending = 0", database);
             await forge.ExecuteNonQueryAsync();
         }
 
@@ -166,15 +169,20 @@ public sealed class RansomTests : IAsyncLifetime
         // All the account's WAL buys less than a shard, so no certificate of the intruder's node has any weight.
         ObjectId node = await _network.RegisterAsync(stolen, keys, "intruder", ServerPorts.FindRow(1));
         await _network.SubmitAsync(stolen, new StakeWal(node, (await _network.Ledger.GetAccountAsync(stolen.Address)).Balance - 1));
-        await _network.SubmitAsync(stolen, new TransferWal(intruder.Address, 1));
         await _network.AdvanceAsync(epochs: 2);
         Epoch epoch = (await _network.Ledger.GetInfoAsync()).Epoch;
         foreach (BlobId blob in blobs.Where(static blob => !blob.Deletable).Select(static blob => blob.BlobId))
         {
-            await RefusalAsync(stolen, new InvalidateBlobId(Sign(new InvalidBlobIdMessage(blob))));
-            await RefusalAsync(stolen, new DeleteDeniedBlob(Sign(new DenyListedBlobDeletedMessage(blob))));
+            Command[] attacks =
+            [
+                new InvalidateBlobId(Sign(new InvalidBlobIdMessage(blob))),
+                new DeleteDeniedBlob(Sign(new DenyListedBlobDeletedMessage(blob))),
+            ];
+            foreach (Command attack in attacks)
+                Assert.Equal(CertificateReasons.InvalidSignature, await RefusalAsync(stolen, attack));
         }
 
+        await _network.SubmitAsync(stolen, new TransferWal(intruder.Address, 1));
         Assert.Equal(0UL, (await _network.Ledger.GetAccountAsync(stolen.Address)).Balance);
         Assert.Empty(await new OwnedObjects(_network.Ledger, stolen.Address).GetBlobsAsync().ToListAsync());
 
@@ -187,7 +195,12 @@ public sealed class RansomTests : IAsyncLifetime
     }
 
     private async Task<string> RefusalAsync(Ed25519Account sender, Command command) =>
-        (await Assert.ThrowsAsync<TransactionAbortedException>(() => _network.SubmitAsync(sender, command))).Reason;
+        await Record.ExceptionAsync(() => _network.SubmitAsync(sender, command)) switch
+        {
+            TransactionAbortedException aborted => aborted.Reason,
+            LedgerApiException refused => $"{refused.Reason}",
+            var other => $"no refusal: {other}",
+        };
 
     private async Task AssertRestoredAsync(S3Host host, string[] alsoListed)
     {
@@ -210,7 +223,8 @@ public sealed class RansomTests : IAsyncLifetime
     private async Task SaveReceiptsAsync(S3Host host, string moment)
     {
         foreach ((string key, string version, _) in _locked)
-            Parse(await host.RunAsync("receipt", $"{Bucket}/{key}", "--version-id", version, "--out", _network.PathOf(moment + version), "--json"));
+            Parse(await host.RunAsync(
+                "receipt", $"{Bucket}/{key}", "--version-id", version, "--out", _network.PathOf(moment + version), "--json"));
     }
 
     private async Task VerifyReceiptsAsync(uint epoch)

@@ -59,7 +59,8 @@ internal sealed class Operators : IAsyncDisposable
 
         await AdvanceAsync(epochs: 2);
         LedgerInfo info = await Ledger.GetInfoAsync();
-        Assert.InRange(info.Members.Where(member => names.Contains(member.Name)).Sum(static member => member.Shards.Length), Shards / 2, Shards);
+        Assert.InRange(
+            info.Members.Where(member => names.Contains(member.Name)).Sum(static member => member.Shards.Length), Shards / 2, Shards);
     }
 
     public async Task AdvanceAsync(int epochs)
@@ -74,7 +75,8 @@ internal sealed class Operators : IAsyncDisposable
         (string folder, int port) = (PathOf(name), ServerPorts.FindRow(1));
         if (keyFile is not null)
             File.Copy(keyFile, Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "keys")).FullName, "buckets.key"));
-        _processes.Add(await ServerProcessHandle.StartAsync(["--roles", "s3", "--s3-port", $"{port}", "--data", folder, .. Following], null));
+        _processes.Add(
+            await ServerProcessHandle.StartAsync(["--roles", "s3", "--s3-port", $"{port}", "--data", folder, .. Following], null));
 
         var variables = File.ReadLines(Path.Combine(folder, "s3.env")).Select(static line => line.Split('=', 2))
             .ToDictionary(static pair => pair[0], static pair => pair[1]);
@@ -102,7 +104,8 @@ internal sealed class Operators : IAsyncDisposable
     {
         Epoch epoch = (await Ledger.GetInfoAsync()).Epoch;
         TransactionEffects effects = await SubmitAsync(owner, new RegisterNode(
-            new NodeProfile(name, $"http://127.0.0.1:{port}", ReadOnlyMemory<byte>.Empty, NodeMetadata.Empty), keys.Protocol(name).PublicKey,
+            new NodeProfile(name, $"http://127.0.0.1:{port}", ReadOnlyMemory<byte>.Empty, NodeMetadata.Empty),
+            keys.Protocol(name).PublicKey,
             ProofOfPossession.Prove(keys.Protocol(name), epoch, owner.Address).Bytes, CommissionBp: 0,
             new NodeVotes(GenesisDefaults.StoragePrice, GenesisDefaults.WritePrice, GenesisDefaults.ReadPrice, 1UL << 40)));
         return effects.Events.Select(static item => item.Body).OfType<NodeRegistered>().Single().Node;
@@ -117,7 +120,8 @@ internal sealed class Operators : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (string line in _processes.SelectMany(static process => process.Output.Distinct().TakeLast(15)))
+        foreach (string line in _processes.SelectMany(
+            static process => process.Output.SkipWhile(static line => line != "ready").Skip(1).Take(40)))
             TestContext.Current.TestOutputHelper!.WriteLine(line);
         await StopAllAsync();
         _folder.Dispose();
@@ -131,7 +135,8 @@ internal sealed class Operators : IAsyncDisposable
         int port = ServerPorts.FindRow(1);
         _processes.Add(await ServerProcessHandle.StartAsync(
             [
-                "--roles", "node", "--node-name", name, "--public-url", $"http://127.0.0.1:{port}", "--node-base-port", $"{port - FoundersNodes}",
+                "--roles", "node", "--node-name", name, "--public-url", $"http://127.0.0.1:{port}", "--node-base-port",
+                $"{port - FoundersNodes}",
                 "--data", PathOf(name), .. Following,
             ],
             environment: null));

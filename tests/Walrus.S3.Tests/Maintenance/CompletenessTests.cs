@@ -28,7 +28,8 @@ public sealed class CompletenessTests(Networks networks)
         // All that follows the first snapshot is in an increment.
         (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
         S3Options options = bucket.Service<S3Options>();
-        CatalogBackup backup = options.PostgresConnection is { } server ? CatalogBackup.ForPostgres(server) : CatalogBackup.ForSqlite(options.Folder);
+        CatalogBackup backup = options.PostgresConnection is { } server ? CatalogBackup.ForPostgres(server) : CatalogBackup.ForSqlite(
+            options.Folder);
         using MemoryStream rows = new();
         CatalogExport export = (await backup.ExportAsync(write => write(rows), static write => write(Stream.Null), static _ => { }))!;
         await SnapshotTests.LoseDatabaseAsync(bucket);
@@ -62,8 +63,10 @@ public sealed class CompletenessTests(Networks networks)
             ? "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite%'"
             : "SELECT CAST(tablename AS text) FROM pg_tables WHERE schemaname = 'walrus_s3'";
         TestBucket bucket = await networks.CreateBucketAsync(database);
-        List<string> tables = await bucket.Service<CatalogDatabase>().QueryAsync(db => db.QueryAsync(query, static row => row.GetString(0)));
-        Assert.Equal(["change", "migration", "state"], tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
+        List<string> tables = await bucket.Service<CatalogDatabase>()
+            .QueryAsync(db => db.QueryAsync(query, static row => row.GetString(0)));
+        Assert.Equal(
+            ["change", "migration", "state"], tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
     }
 
     /// <summary>Returns the requests that read it all.</summary>

@@ -99,7 +99,8 @@ public sealed class ComplianceTests(Networks networks)
         Assert.Empty(bucket.OwnedBlobs());
 
         Task SetDateAsync(string date) => catalog.WriteAsync(
-            db => db.Execute("UPDATE object SET attributes = $1", $$$"""{"Retention":{"Mode":"Compliance","Until":"{{{date}}}T00:00:00Z"}}"""),
+            db => db.Execute(
+                "UPDATE object SET attributes = $1", $$$"""{"Retention":{"Mode":"Compliance","Until":"{{{date}}}T00:00:00Z"}}"""),
             CancellationToken.None);
     }
 

@@ -76,7 +76,8 @@ public sealed class LockedRestoreTests(Networks networks)
             real with { Key = "no extents", Extents = [] },
             real with { BucketName = "_walrus" },
         ];
-        foreach (byte[] file in new[] { LockRecord.Seal(key, forged), key.Seal("lock records", "[{}]"u8), RandomNumberGenerator.GetBytes(99) })
+        foreach (byte[] file in new[] { LockRecord.Seal(key, forged), key.Seal("lock records", "[{}]"u8),
+            RandomNumberGenerator.GetBytes(99) })
         {
             await bucket.Service<BlobNetwork>().StoreRecordsAsync(
                 [new QuiltInput(LockRecord.FileName, new MemoryBlobSource(file))], lockedEpoch: 0, CancellationToken.None);
@@ -125,7 +126,8 @@ public sealed class LockedRestoreTests(Networks networks)
 
         // In a database that began anew, another version can have the same id.
         await bucket.Service<CatalogDatabase>().WriteAsync(
-            db => db.Execute("UPDATE object_version SET key = $1 WHERE version_id = $2", "other".ToUtf8(), unsaved), CancellationToken.None);
+            db =>
+                db.Execute("UPDATE object_version SET key = $1 WHERE version_id = $2", "other".ToUtf8(), unsaved), CancellationToken.None);
         string renamed = Assert.Single((await RestoreAsync(bucket, new())).Renamed);
         Assert.Equal([renamed], (await RestoreAsync(bucket, new())).Renamed);
         await bucket.AssertHoldsAsync($"key?versionId={renamed[^24..]}", [2]);

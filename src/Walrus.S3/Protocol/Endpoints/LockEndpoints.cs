@@ -35,7 +35,8 @@ internal sealed class LockEndpoints(
         await account.CatchUpAsync(request.Aborted);
         S3ReceiptBody receipt = new(
             S3ReceiptBody.CurrentFormat, request.BucketName, request.Key, version.Version ?? ObjectTable.NullVersion, version.Size,
-            version.ETag.Trim('"'), until, NamesOf(content), NamesOf(records), await ProveAsync([.. content.Union(records)], request.Aborted));
+            version.ETag.Trim('"'), until, NamesOf(content), NamesOf(records),
+            await ProveAsync([.. content.Union(records)], request.Aborted));
         await request.Response.WriteAsJsonAsync(receipt, S3Json.Default.S3ReceiptBody);
 
         static string[] NamesOf(BlobId[] blobs) => Array.ConvertAll(blobs, static blob => blob.ToString());
@@ -67,7 +68,9 @@ internal sealed class LockEndpoints(
             .Select(static extent => extent.Location?.Blob ?? throw S3Exception.SlowDown("The version is still being locked.")).Distinct(),
     ];
 
-    /// <summary>A verifier follows the committees from the genesis once, so each proof has only the hand-overs since the one before it.</summary>
+    /// <summary>
+    /// A verifier follows the committees from the genesis once, so each proof has only the hand-overs since the one before it.
+    /// </summary>
     private async Task<byte[][]> ProveAsync(BlobId[] blobs, CancellationToken cancellationToken)
     {
         List<AvailabilityProof> proofs = [];

@@ -13,7 +13,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// Stores and copies objects. The bytes are durable first; then one transaction checks the conditions and changes the name. A lock
 /// in compliance mode reaches the network last, so that a store that is refused leaves no record.
 /// </summary>
-internal sealed class WriteEndpoints(S3Options options, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
+internal sealed class WriteEndpoints(
+    S3Options options, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
 {
     private const string MetadataDirective = "x-amz-metadata-directive", TaggingDirective = "x-amz-tagging-directive";
 
