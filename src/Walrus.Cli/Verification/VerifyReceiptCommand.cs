@@ -14,7 +14,7 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Cli.Verification;
 
 /// <summary>
-/// <c>walrus verify receipt FILE</c>: whether the blobs in the receipt of a locked S3 version are permanent. It asks nobody.
+/// <c>walrus verify receipt FILE</c>: whether the blobs in the receipt of a locked S3 version are permanent. It works offline.
 /// </summary>
 internal static class VerifyReceiptCommand
 {

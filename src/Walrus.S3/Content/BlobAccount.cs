@@ -59,7 +59,7 @@ internal sealed class BlobAccount(S3Options options, LedgerReplica replica, Acco
     /// <summary>Whether the blob can be read, whichever account pays for it.</summary>
     public bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 
-    /// <summary>The certified objects of a blob that have not ended, whoever owns them. Burned ones are among them.</summary>
+    /// <summary>The certified objects of a blob that have not ended, of any account. Burned ones are among them.</summary>
     public IEnumerable<BlobObjectInfo> ListCertifiedObjects(BlobId blob) =>
         replica.Read(machine => machine.FindBlob(blob))?.Objects.Values.Where(static known => known.CertifiedEpoch is not null) ?? [];
 

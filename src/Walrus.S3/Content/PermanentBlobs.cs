@@ -29,7 +29,7 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
     public BlobObjectInfo? Find(BlobId blob) => account.ListCertifiedObjects(blob).Where(static known => !known.Deletable)
         .MaxBy(known => (account.Holds(known.Id), known.End.Value));
 
-    /// <summary>Describes a permanent blob of this size, whoever owns it; null if the network has none.</summary>
+    /// <summary>Describes a permanent blob of this size, of any account; null if the network has none.</summary>
     public Placement? Place(BlobId blob, long size, long lockedEpoch) => Find(blob) is { } found
         ? new Placement(new BlobLocation(blob, found.Id, Columns: null, found.End.Value), network.UnitsOfBlob(size), size)
         {

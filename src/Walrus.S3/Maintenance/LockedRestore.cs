@@ -98,7 +98,7 @@ internal sealed class LockedRestore(
         Bucket bucket = await PrepareBucketAsync(db, found.Record);
         StoredObject recorded = found.Record.ToVersion();
         Dictionary<long, Segment> extents = [];
-        foreach ((RecordedExtent extent, Placement place) in found.Record.Extents.Zip(found.Places))
+        foreach ((RecordedExtent extent, Placement place) in found.Record.Extents.Zip(found.Placements))
         {
             db.KeepAgain(place.Location.Object);
             Extent row = new(Id: 0, extent.Length, options.Key.TakeOver(extent.SealedKey, key), Data: null, Location: null);

@@ -10,11 +10,11 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>A record whose blobs all exist. <c>Places</c> has the place of each of its extents.</summary>
-internal sealed record FoundVersion(LockRecord Record, Placement[] Places);
+/// <summary>A record whose blobs all exist. <c>Placements</c> has one for each of its extents.</summary>
+internal sealed record FoundVersion(LockRecord Record, Placement[] Placements);
 
 /// <summary>
-/// One search of the network for the versions that a key has locked. Whoever stole that key can seal records too, but only after the theft.
+/// One search of the network for the versions that a key has locked. A thief of that key can seal records too, but only after the theft.
 /// So the earliest record of a version wins, and a later one can only extend its date.
 /// </summary>
 internal sealed class RecordSearch(
@@ -34,8 +34,8 @@ internal sealed class RecordSearch(
         public string? Failure { get; init; }
     }
 
-    /// <summary>The earliest record of a version, with the latest date. Without places, some of its bytes are gone.</summary>
-    private sealed record Candidate(LockRecord Record, Placement[]? Places);
+    /// <summary>The earliest record of a version, with the latest date. Without placements, some of its bytes are gone.</summary>
+    private sealed record Candidate(LockRecord Record, Placement[]? Placements);
 
     /// <summary>The times at which records were certified that are not valid, or that contradict an earlier one.</summary>
     public List<DateTimeOffset> Forgeries { get; } = [];
@@ -61,9 +61,10 @@ internal sealed class RecordSearch(
         ];
         Problems.AddRange(
             from version in locked
-            where version.Places is null
+            where version.Placements is null
             select $"{version.Record.BucketName}/{version.Record.Key}: the network no longer has all of its blobs.");
-        return [.. from version in locked where version.Places is not null select new FoundVersion(version.Record, version.Places!)];
+        return locked.Where(static version => version.Placements is not null)
+            .Select(static version => new FoundVersion(version.Record, version.Placements!)).ToList();
     }
 
     private async Task<Quilt> ReadAsync(Quilt quilt, CancellationToken cancellationToken)
@@ -105,7 +106,7 @@ internal sealed class RecordSearch(
             return false;
 
         // A lock that was recorded twice, as after a crash, may have outlived the blobs of its first record.
-        Candidate best = earlier.Places is null ? new Candidate(record, Locate(record, quilt)) : earlier;
+        Candidate best = earlier.Placements is null ? new Candidate(record, Locate(record, quilt)) : earlier;
         DateTimeOffset until = record.Until > earlier.Record.Until ? record.Until : earlier.Record.Until;
         _versions[name] = best with { Record = best.Record with { Until = until } };
         return true;
@@ -113,9 +114,9 @@ internal sealed class RecordSearch(
 
     private Placement[]? Locate(LockRecord record, Quilt quilt)
     {
-        Placement[] places =
+        Placement[] placements =
             [.. record.Extents.Select(extent => Locate(extent, quilt, terms.EpochAfter(record.Until))).OfType<Placement>()];
-        return places.Length == record.Extents.Length ? places : null;
+        return placements.Length == record.Extents.Length ? placements : null;
     }
 
     private Placement? Locate(RecordedExtent extent, Quilt quilt, long lockedEpoch)

@@ -68,7 +68,7 @@ internal sealed class SnapshotIndex(S3Options options, BlobAccount account)
                 return link;
             }
 
-            // Whoever has had the key can make this attribute say anything.
+            // A thief of the key can make this attribute say anything.
             SnapshotLink? next = ObjectId.TryParse(successor, out ObjectId id) ? Find(id) : null;
             link = next?.Rank.CompareTo(link.Rank) > 0 ? next : null;
         }

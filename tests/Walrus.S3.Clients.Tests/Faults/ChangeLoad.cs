@@ -29,14 +29,19 @@ internal sealed class ChangeLoad : IDisposable
 
     private readonly AmazonS3Client _sdk;
     private readonly HttpClient _http;
+    private readonly S3Signer _signer;
     private readonly Random[] _dice;
     private readonly ConcurrentDictionary<string, Value?[]> _possible = new();
     private readonly ConcurrentDictionary<string, int> _failures = new();
     private readonly ConcurrentBag<(string Key, string Version, Value Value)> _locked = [];
     private int _acknowledged;
 
-    private ChangeLoad(Place place, Random dice) =>
-        (_sdk, _http, _dice) = (place.CreateSdk(), place.CreateHttpClient(), [.. Enumerable.Range(0, Writers).Select(_ => new Random(dice.Next()))]);
+    private ChangeLoad(Place place, Random dice)
+    {
+        (_sdk, _http) = (place.CreateSdk(), place.CreateHttpClient());
+        _signer = new S3Signer(new Uri(place.Endpoint), Place.AccessKey, place.SecretKey, TimeProvider.System);
+        _dice = [.. Enumerable.Range(0, Writers).Select(_ => new Random(dice.Next()))];
+    }
 
     public int Acknowledged => Volatile.Read(ref _acknowledged);
 
@@ -200,7 +205,9 @@ internal sealed class ChangeLoad : IDisposable
     /// <summary>Null if the version is not locked, or has just expired.</summary>
     private async Task<S3ReceiptBody?> FindReceiptAsync(S3ObjectVersion version)
     {
-        using HttpResponseMessage answer = await SendAsync(version.Key, HttpVerb.GET, range: null, version.VersionId, "walrus-receipt");
+        using HttpRequestMessage request = _signer.CreateRequest(
+            HttpMethod.Get, $"/{Bucket}/{version.Key}", new() { ["walrus-receipt"] = "", ["versionId"] = version.VersionId });
+        using HttpResponseMessage answer = await _http.SendAsync(request);
         return answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.NotFound
             ? null
             : await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync(S3Json.Default.S3ReceiptBody);
@@ -227,10 +234,9 @@ internal sealed class ChangeLoad : IDisposable
     }
 
     // The SDK drops the headers that it does not know.
-    private async Task<HttpResponseMessage> SendAsync(
-        string key, HttpVerb verb, RangeHeaderValue? range, string? version = null, string? subresource = null)
+    private async Task<HttpResponseMessage> SendAsync(string key, HttpVerb verb, RangeHeaderValue? range, string? version = null)
     {
-        GetPreSignedUrlRequest wanted = new()
+        string link = await _sdk.GetPreSignedURLAsync(new GetPreSignedUrlRequest
         {
             VersionId = version,
             BucketName = Bucket,
@@ -238,10 +244,7 @@ internal sealed class ChangeLoad : IDisposable
             Verb = verb,
             Expires = DateTime.UtcNow.AddHours(1),
             Protocol = Enum.Parse<Amazon.S3.Protocol>(new Uri(_sdk.Config.ServiceURL).Scheme, ignoreCase: true),
-        };
-        if (subresource is not null)
-            wanted.Parameters.Add(subresource, "1");
-        string link = await _sdk.GetPreSignedURLAsync(wanted);
+        });
         using HttpRequestMessage request = new(HttpMethod.Parse(verb.ToString()), link) { Headers = { Range = range } };
         return await _http.SendAsync(request);
     }
