@@ -84,15 +84,16 @@ internal sealed class Validator(ValidatorParts parts, SigningRecord? record, lon
     {
         if (_runner is null)
             ScheduleTick();
-        else if (_runner.Decision is null || context.Height != _runner.Context.Height + 1)
-            throw new InvalidOperationException($"Height {context.Height} does not follow the last decision.");
+        else if (context.Height <= _runner.Context.Height)
+            throw new InvalidOperationException($"Height {context.Height} has started before.");
 
         // A block with this date was proposed after the node started, so the node cannot have voted at any later height.
         if (_record is null && context.PreviousTimestampMs - context.ClockOffsetMs > startedAtMs + parts.Timing.LostRecordToleranceMs)
             _record = new SigningRecord(context.Height);
         (_previous, _runner) = (_runner, new HeightRunner(parts, context, _record, _outputs));
+        _previous = _previous?.Context.Height == context.Height - 1 ? _previous : null;
         _previous?.HandOver(_runner.ProposerOf(0));
-        foreach (((NodeId from, _), Message message) in _nextHeight)
+        foreach (((NodeId from, _), Message message) in _nextHeight.Where(early => early.Value.Height == context.Height))
             _runner.Receive(from, message, clockMs);
         _nextHeight.Clear();
     }

@@ -50,6 +50,9 @@ public sealed partial class LedgerMachine
         return reason;
     }
 
+    /// <summary>The end of the founder's hash chain, or zero if this epoch's challenge needs none.</summary>
+    internal Bytes32 ChallengeChainEnd => _state.ChallengeChainEnd;
+
     /// <summary>The round that runs at the time of the last block, or null.</summary>
     public ChallengeRound? RunningRound => ChallengeProgress.Running(_state, Head.Header.TimestampMs);
 

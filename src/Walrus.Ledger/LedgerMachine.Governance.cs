@@ -27,6 +27,12 @@ public sealed partial class LedgerMachine
     /// <summary>The subsidy module.</summary>
     public SubsidyState Subsidies => _state.Markets.Subsidies.Value;
 
+    /// <summary>Whether the committee decides the next block.</summary>
+    internal bool OrdersByCommittee => _state.OrdersByCommittee;
+
+    /// <summary>How far ledger time is ahead of the wall clock, as the committee has voted.</summary>
+    internal long ClockOffsetMs => (long)_state.Parameter(GovernedParameter.ClockOffsetMillis);
+
     /// <summary>Value of a governed parameter.</summary>
     public ulong Parameter(GovernedParameter parameter) => _state.Parameter(parameter);
 

@@ -153,6 +153,9 @@ public sealed partial class LedgerMachine
             .Select(evidence => new CertificateCheck(evidence.Certificate, committee, evidence.Type))];
     }
 
+    /// <summary>Why the next block would refuse a transaction, whatever its signature and nonce; null if it would not.</summary>
+    internal string? FindRefusal(Transaction transaction) => TransactionGate.RefuseUnsigned(_state, Network, transaction);
+
     /// <summary>Hash of the whole state. Costs time in proportion to it.</summary>
     public Bytes32 StateHash() => StateHasher.Hash(_state);
 

@@ -33,7 +33,8 @@ public sealed class LargeNetworkTests(Browser browser)
         string report = string.Join(Environment.NewLine, paints.Select(static paint => string.Create(CultureInfo.InvariantCulture, $"{paint.Key}: {paint.Value:0} ms")));
         TestContext.Current.TestOutputHelper!.WriteLine($"{report}{Environment.NewLine}a viewer: {each.ToString("0.0", CultureInfo.InvariantCulture)} MB");
         Assert.All(paints.Values, static paint => Assert.InRange(paint, 0, LongestPaintMs));
-        Assert.InRange(each, 0, LargestViewerMb);
+        // The heap is the whole process's, so it can shrink while viewers come.
+        Assert.True(each <= LargestViewerMb, $"A viewer takes {each:0.0} MB.");
     }
 
     /// <summary>

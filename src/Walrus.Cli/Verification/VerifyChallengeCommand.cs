@@ -45,7 +45,9 @@ internal static class VerifyChallengeCommand
 
     private static void RequireNetwork(ChallengeTranscript transcript, Genesis genesis)
     {
-        if (transcript.NetworkId != NetworkId.Of(genesis).Bytes || transcript.ChallengeChainEnd != genesis.ChallengeChainEnd)
+        // The genesis cannot tell whether the network has switched to ordering by the committee, which needs no chain.
+        bool chainFits = transcript.ChallengeChainEnd == genesis.ChallengeChainEnd || transcript.ChallengeChainEnd == default;
+        if (transcript.NetworkId != NetworkId.Of(genesis).Bytes || !chainFits)
             throw new CommandFailedException($"The transcript is of network {new NetworkId(transcript.NetworkId)}, not of {NetworkId.Of(genesis)}.", "Choose the genesis of this network with --genesis.");
     }
 

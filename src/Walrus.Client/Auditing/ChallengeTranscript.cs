@@ -10,7 +10,7 @@ namespace Walrus.Client.Auditing;
 /// why each shard was paid or not, without further requests; see <see cref="ChallengeAudit"/>.
 /// </summary>
 /// <param name="NetworkId">The network.</param>
-/// <param name="ChallengeChainEnd">End of the hash chain in the genesis.</param>
+/// <param name="ChallengeChainEnd">End of the hash chain in the genesis; zero once the committee orders the ledger.</param>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Committee">Its members.</param>
 /// <param name="Transactions">What the ledger took in of the challenge, in its order.</param>

@@ -60,7 +60,8 @@ internal sealed class MessageIntake(
             Reject(from, "The proposed block is invalid.");
         if (!isValid && (from != proposerId || proposals.Count > 0))
             return false;
-        bool isTimely = context.IsTimely(block.TimestampMs, clockMs, parts.Timing.AllowanceMs(proposal.Round));
+        bool isTimely = isValid && context.IsTimely(block.TimestampMs, clockMs, parts.Timing.AllowanceMs(proposal.Round))
+            && parts.Blocks.IsFair(block);
         proposals.Add(new LoggedProposal(proposal, isValid, isTimely));
         return true;
     }

@@ -3,7 +3,10 @@ namespace Walrus.Consensus;
 /// <summary>An event that the host passes to a <see cref="Validator"/> (consensus 2).</summary>
 internal abstract record Input
 {
-    /// <summary>The first input after a start, and the next one after each <see cref="Output.Decide"/>.</summary>
+    /// <summary>
+    /// The first input after a start, and the next one after each <see cref="Output.Decide"/>. It also comes when the host's journal has
+    /// got a decision from another node of its operator.
+    /// </summary>
     public sealed record StartHeight(HeightContext Context) : Input;
 
     /// <summary>A message arrived. The transport must have authenticated <paramref name="From"/>.</summary>

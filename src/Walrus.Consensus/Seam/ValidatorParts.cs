@@ -24,6 +24,12 @@ internal interface IBlockValidator
     /// and the candidate's date. The answer must be the same at every node, so it must not depend on a clock.
     /// </summary>
     bool IsValid(Candidate block);
+
+    /// <summary>
+    /// Whether this node should prevote for a valid block that is proposed for the first time. Like the check of its date, the answer may
+    /// differ between nodes, but it must be yes in all late rounds.
+    /// </summary>
+    bool IsFair(Candidate block) => true;
 }
 
 /// <summary>The facts about a height that follow from the blocks before it.</summary>

@@ -62,7 +62,8 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
     /// <summary>The audit believes what the transcript says of network and committee: the ledger knows both.</summary>
     private static string? FindStranger(LedgerMachine machine, ChallengeTranscript transcript)
     {
-        if (transcript.NetworkId != machine.Network.Bytes || transcript.ChallengeChainEnd != machine.Genesis.ChallengeChainEnd)
+        Bytes32 chain = transcript.ChallengeChainEnd;
+        if (transcript.NetworkId != machine.Network.Bytes || (chain != machine.Genesis.ChallengeChainEnd && chain != machine.ChallengeChainEnd))
             return "The transcript is of another network.";
         Committee? committee = new[] { machine.CurrentCommittee, machine.PreviousCommittee }.FirstOrDefault(known => known?.Epoch.Value == transcript.Epoch);
         return committee is null || (transcript.Committee.Length == committee.Members.Count && committee.Members.All(member => IsNamed(transcript, member)))

@@ -36,6 +36,8 @@ public static class Rules
         GovernedParameter.ChallengeSkewMillis => "Clocks may be off by",
         GovernedParameter.ChallengeCommitMicros => "Time to answer, for each shard and sample",
         GovernedParameter.ChallengeRounds => "Rounds of a challenge, at most",
+        GovernedParameter.CommitteeOrdering => "The ledger is ordered by",
+        GovernedParameter.ClockOffsetMillis => "Ledger time is ahead of the clocks by",
         _ => parameter.ToString(),
     };
 
@@ -45,7 +47,8 @@ public static class Rules
         GovernedParameter.ChallengeStartPermille or GovernedParameter.ChallengeEndPermille => $"{value / 10.0:0.#} % of the epoch",
         GovernedParameter.OldShardEpochs or GovernedParameter.ProposalTimeLockEpochs => Words.Count((long)value, "epoch"),
         GovernedParameter.ChallengePenaltyFrost => value == 0 ? "none" : Words.Wal(value),
-        GovernedParameter.ChallengeSkewMillis => $"{Words.Number((long)value)} ms",
+        GovernedParameter.ChallengeSkewMillis or GovernedParameter.ClockOffsetMillis => $"{Words.Number((long)value)} ms",
+        GovernedParameter.CommitteeOrdering => value == 0 ? "one operator" : "the committee",
         GovernedParameter.ChallengeCommitMicros => $"{Words.Number((long)value)} µs",
         GovernedParameter.ChallengeRounds => value == 0 ? "none are held" : Words.Number((long)value),
         _ => Words.Number((long)value),

@@ -72,14 +72,15 @@ internal sealed partial class ChallengeOpener(
         if (machine.RunningRound is not { Opening: null } round || machine.ChallengeSchedule is not { } schedule)
             return null;
         int revealed = round.Nonces.Keys.Sum(node => machine.CurrentCommittee.Find(node)?.Weight ?? 0);
+        ulong withoutChainMs = round.Number == ChallengeSchedule.MostRounds - 1 ? schedule.AnybodyMs : 0;
         return ShardWeights.IsQuorum(revealed, machine.Genesis.Shards)
-            ? new Unopened(machine.Epoch, round.Number, machine.Genesis.ChallengeChainEnd == default, round.Number == ChallengeSchedule.MostRounds - 1 ? schedule.AnybodyMs : 0)
+            ? new Unopened(machine.Epoch, round.Number, IsFree: machine.ChallengeChainEnd == default, withoutChainMs)
             : null;
     }
 
     private Bytes32? FindPreimage(Unopened round, ulong nowMs)
     {
-        if (_chain?.Preimage(round.Epoch, round.Number) is { } element)
+        if (!round.IsFree && _chain?.Preimage(round.Epoch, round.Number) is { } element)
             return element;
         return round.IsFree || (round.WithoutChainMs > 0 && nowMs >= round.WithoutChainMs) ? default(Bytes32) : null;
     }

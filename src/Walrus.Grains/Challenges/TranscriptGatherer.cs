@@ -34,7 +34,7 @@ public sealed class TranscriptGatherer(
         foreach (OpenedQuestion question in opened)
             rounds.Add(await GatherAsync(question, challenge, committee, commands, cancellation));
         return replica.Read(machine => machine.Epoch != epoch ? null : new ChallengeTranscript(
-            machine.Network.Bytes, machine.Genesis.ChallengeChainEnd, committee.Epoch.Value,
+            machine.Network.Bytes, machine.ChallengeChainEnd, committee.Epoch.Value,
             [.. committee.Members.Select(static member => new TranscriptMember(member.NodeId, member.PublicKey, member.Shards))],
             [.. commands], [.. events.Select(static entry => Describe(entry.Body)).OfType<TranscriptEvent>()], rounds.ToImmutable()));
     }

@@ -61,7 +61,7 @@ internal static class ChallengeRules
     public static void Commit(TransactionContext context, CommitAnswers command)
     {
         CommitteeMember member = RequireMember(context, command.Node);
-        ChallengeRound round = RequireRunning(context, command.Epoch, command.Round);
+        ChallengeRound round = FindJustEnded(context, command) ?? RequireRunning(context, command.Epoch, command.Round);
         LedgerException.Require(round.Opening is not null && !Of(context).Answered.ContainsKey(member.Node), Reason.EWrongChallengeStep);
         ImmutableArray<ShardIndex> shards = [.. command.Commitments.Select(static item => item.Shard)];
         HashSet<ShardIndex> own = [.. member.Shards];
@@ -100,6 +100,13 @@ internal static class ChallengeRules
         return context.State.Epochs.Value.Current.Find(id) ?? throw new LedgerException(Reason.ENotInCommittee);
     }
 
+    /// <summary>Proposers could stall until a round is over, so the committee's first block after that still takes answers.</summary>
+    private static ChallengeRound? FindJustEnded(TransactionContext context, CommitAnswers command) =>
+        context.State.OrdersByCommittee && command.Epoch == context.Now
+        && ChallengeProgress.Running(context.State, context.PreviousTimestampMs) is { } round && round.Number == command.Round
+            ? round
+            : null;
+
     private static ChallengeRound RequireRunning(TransactionContext context, Epoch epoch, byte number)
     {
         ChallengeRound? running = epoch == context.Now ? ChallengeProgress.Running(context.State, context.TimestampMs) : null;
@@ -109,7 +116,7 @@ internal static class ChallengeRules
     /// <summary>The chain's element that a preimage is; null for 32 zero bytes where they will do.</summary>
     private static ChainElement? RequireElement(TransactionContext context, OpenChallenge command, ChallengeSchedule schedule)
     {
-        Bytes32 end = context.Rules.ChallengeChainEnd;
+        Bytes32 end = context.State.ChallengeChainEnd;
         bool openToAll = end == default || (command.Round == LastRound && context.TimestampMs >= schedule.AnybodyMs);
         if (command.Preimage == default && openToAll)
             return null;

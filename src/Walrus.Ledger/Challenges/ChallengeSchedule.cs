@@ -19,6 +19,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     private const ulong MaxGatheringMs = 10_000;
     private const ulong UsualAnswerMs = 5000;
     private const ulong ShortestAnswerMs = 1000;
+    private const ulong ProposalAllowanceMs = 1500;
     private const int FewestShortWindows = 4;
 
     /// <summary>How many rounds there may be; 0 when the epoch has no challenge.</summary>
@@ -87,8 +88,11 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     internal bool FitsEpoch => MostWindows >= (Settings.AllowsShortEpochs ? FewestShortWindows : FewestWindows)
         && Settings.EpochDurationMs / MinSkewsPerEpoch >= Settings.SkewMs;
 
-    private ulong AnswerMs =>
-        Settings.AllowsShortEpochs ? Math.Clamp(Settings.EpochDurationMs / 60, ShortestAnswerMs, UsualAnswerMs) : UsualAnswerMs;
+    private ulong AnswerMs => MisdatingMs
+        + (Settings.AllowsShortEpochs ? Math.Clamp(Settings.EpochDurationMs / 60, ShortestAnswerMs, UsualAnswerMs) : UsualAnswerMs);
+
+    /// <summary>The time that proposers can take from the nodes, by dating the opening early and the last block late.</summary>
+    private ulong MisdatingMs => Settings.OrdersByCommittee ? (4 * Settings.SkewMs) + ProposalAllowanceMs : 0;
 
     private int RoundsThatFit => Enumerable.Range(0, MostRounds).Count(round => StartPermille(round) + 2 * RoundPermille <= Settings.EndPermille);
 

@@ -32,6 +32,9 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
     /// <summary>Whether the network has the feature <see cref="Feature.ShortChallenges"/>.</summary>
     public bool AllowsShortEpochs { get; init; }
 
+    /// <summary>Whether the committee orders the ledger, so that a proposer chooses each block's date.</summary>
+    internal bool OrdersByCommittee { get; init; }
+
     /// <summary>Whether the epochs are too short for challenges now, but would not be with <see cref="Feature.ShortChallenges"/>.</summary>
     public bool NeedsShortChallenges => !FitsEpoch && (this with { AllowsShortEpochs = true }).FitsEpoch;
 
@@ -41,8 +44,11 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
     public static ChallengeSettings Of(int shards, ulong epochDurationMs, Func<GovernedParameter, ulong> valueOf)
     {
         ArgumentNullException.ThrowIfNull(valueOf);
+        bool byCommittee = valueOf(GovernedParameter.CommitteeOrdering) != 0;
         return new ChallengeSettings(shards, epochDurationMs)
         {
+            OrdersByCommittee = byCommittee,
+            AllowsShortEpochs = byCommittee,
             Rounds = (int)valueOf(GovernedParameter.ChallengeRounds),
             StartPermille = valueOf(GovernedParameter.ChallengeStartPermille),
             EndPermille = valueOf(GovernedParameter.ChallengeEndPermille),
@@ -62,7 +68,7 @@ public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)
 
     internal static ChallengeSettings Of(LedgerState state) => Of(state.Rules.Shards, state.Rules.EpochDurationMs, state.Parameter) with
     {
-        AllowsShortEpochs = state.IsActive(Feature.ShortChallenges),
+        AllowsShortEpochs = state.OrdersByCommittee || state.IsActive(Feature.ShortChallenges),
     };
 
     /// <summary>Says why there are no challenges with these settings, and what it would take; null if there are some.</summary>

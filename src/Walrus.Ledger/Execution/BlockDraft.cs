@@ -41,7 +41,7 @@ internal sealed class BlockDraft
         State = layer;
         Height = parent is null ? 0 : parent.Height + 1;
         TimestampMs = timestampMs;
-        _executor = new TransactionExecutor(State, Height, timestampMs, verifiers);
+        _executor = new TransactionExecutor(State, Height, timestampMs, verifiers, parent?.Header.TimestampMs ?? 0);
     }
 
     public LedgerState State { get; }

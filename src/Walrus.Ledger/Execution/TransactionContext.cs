@@ -44,6 +44,9 @@ internal sealed class TransactionContext
     /// <summary>The block's time, in milliseconds: the only "now" that rules know.</summary>
     public ulong TimestampMs { get; }
 
+    /// <summary>The time of the block before.</summary>
+    public ulong PreviousTimestampMs { get; init; }
+
     public NetworkRules Rules => State.Rules;
 
     public Epoch Now => State.Now;

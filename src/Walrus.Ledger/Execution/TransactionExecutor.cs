@@ -24,12 +24,12 @@ internal sealed class TransactionExecutor
     private readonly List<ObjectId> _mutated = [];
     private readonly List<ObjectId> _deleted = [];
 
-    public TransactionExecutor(LedgerState block, ulong height, ulong timestampMs, LedgerVerifiers verifiers)
+    public TransactionExecutor(LedgerState block, ulong height, ulong timestampMs, LedgerVerifiers verifiers, ulong previousTimestampMs = 0)
     {
         _block = block;
         _height = height;
         _layer = block.Fork();
-        _context = new TransactionContext(_layer, timestampMs, verifiers);
+        _context = new TransactionContext(_layer, timestampMs, verifiers) { PreviousTimestampMs = previousTimestampMs };
     }
 
     public TransactionEffects Run(Transaction transaction, uint transactionIndex)

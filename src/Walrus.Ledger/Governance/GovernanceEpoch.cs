@@ -57,7 +57,7 @@ internal static class GovernanceEpoch
     {
         emit(new ChangeExecuted(now, scheduled.Proposal, scheduled.Change));
         if (scheduled.Change is GovernedChange.SetParameter set)
-            return governance with { Parameters = governance.Parameters.SetItem(set.Parameter, set.Value) };
+            return governance.With(set.Parameter, set.Value);
         Feature feature = ((GovernedChange.Activate)scheduled.Change).Feature;
         // Two proposals for one feature may both have passed.
         if (governance.Features.ContainsKey(feature))

@@ -43,6 +43,13 @@ internal sealed record GovernanceState(
     public ulong Parameter(GovernedParameter parameter) =>
         Parameters.TryGetValue(parameter, out ulong value) ? value : GovernedParameters.Of(parameter).Default;
 
+    /// <summary>Sets a parameter. The clock's offset never falls, even by a proposal that took effect late.</summary>
+    public GovernanceState With(GovernedParameter parameter, ulong value) => this with
+    {
+        Parameters = Parameters.SetItem(
+            parameter, parameter == GovernedParameter.ClockOffsetMillis ? Math.Max(value, Parameter(parameter)) : value),
+    };
+
     public void Write(BcsWriter writer)
     {
         writer.Vector(Parameters, static (w, set) => new GenesisParameter(set.Key, set.Value).Write(w));

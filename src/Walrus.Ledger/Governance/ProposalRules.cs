@@ -34,6 +34,7 @@ internal static class ProposalRules
         LedgerException.Require(!proposal.NodeVotes.ContainsKey(member.Node), Reason.EDuplicateVote);
         Save(context, proposal with { NodeVotes = proposal.NodeVotes.Add(member.Node, command.Support) });
         context.Emit(new NodeVoted(context.Now, proposal.Id, member.Node, command.Support));
+        MoveClockIfPassed(context, proposal.Id);
     }
 
     public static void VoteAsHolder(TransactionContext context, VoteWithStake command)
@@ -44,11 +45,39 @@ internal static class ProposalRules
         LedgerException.Require(!proposal.HolderVotes.ContainsKey(position.Id), Reason.EDuplicateVote);
         Save(context, proposal with { HolderVotes = proposal.HolderVotes.Add(position.Id, command.Support) });
         context.Emit(new HolderVoted(context.Now, proposal.Id, position.Id, position.Principal, command.Support));
+        MoveClockIfPassed(context, proposal.Id);
     }
 
     /// <summary>Whether a position is active in an epoch.</summary>
     public static bool IsActive(StakedWal position, Epoch epoch) =>
         position.ActivationEpoch <= epoch && (position.WithdrawEpoch is not { } leaves || leaves > epoch);
+
+    /// <summary>The clock's offset that a proposal asks for; null if it asks for something else.</summary>
+    public static ulong? ClockOffsetOf(Proposal proposal) =>
+        proposal.Change is GovernedChange.SetParameter { Parameter: GovernedParameter.ClockOffsetMillis } set ? set.Value : null;
+
+    /// <summary>A vote on the clock cannot wait for the epoch's end: no epoch ends while the ledger is ahead of the clocks.</summary>
+    private static void MoveClockIfPassed(TransactionContext context, ObjectId id)
+    {
+        (LedgerState state, Proposal proposal) = (context.State, Find(context, id));
+        if (ClockOffsetOf(proposal) is not { } offset)
+            return;
+        ProposalTally tally = ProposalTally.Of(state, state.Epochs.Value.Current, proposal);
+        if (!tally.Passes(state.Rules.Shards))
+            return;
+        state.Markets.Governance.Value = state.Markets.Governance.Value.With(GovernedParameter.ClockOffsetMillis, offset);
+        foreach ((ObjectId overtaken, _) in state.Markets.Proposals.Sorted().Where(open => ClockOffsetOf(open.Value) <= offset))
+            state.Markets.Proposals.Remove(overtaken);
+        context.Emit(new ChangeDecided(context.Now, id, tally, context.Now));
+        context.Emit(new ChangeExecuted(context.Now, id, proposal.Change));
+    }
+
+    private static bool IsAllowed(LedgerState state, GovernedChange.SetParameter set) => set.Parameter switch
+    {
+        GovernedParameter.CommitteeOrdering => set.Value == 1,
+        GovernedParameter.ClockOffsetMillis => state.OrdersByCommittee && set.Value > state.Parameter(set.Parameter),
+        _ => true,
+    };
 
     private static void RequirePossible(LedgerState state, GovernedChange change)
     {
@@ -56,6 +85,7 @@ internal static class ProposalRules
         {
             GovernedParameterBounds bounds = GovernedParameters.Find(set.Parameter) ?? throw new LedgerException(Reason.EUnknownParameter);
             LedgerException.Require(set.Value >= bounds.Min && set.Value <= bounds.Max, Reason.EInvalidParameterValue);
+            LedgerException.Require(IsAllowed(state, set), Reason.EInvalidParameterValue);
         }
         else if (change is GovernedChange.Activate activation)
         {

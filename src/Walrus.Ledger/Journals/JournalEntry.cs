@@ -16,7 +16,11 @@ public abstract record JournalEntry : IBcs<JournalEntry>
     public sealed record Founding(Genesis Genesis) : JournalEntry;
 
     /// <summary>A block, which followers execute again.</summary>
-    public sealed record Appended(Block Block) : JournalEntry;
+    public sealed record Appended(Block Block) : JournalEntry
+    {
+        /// <summary>The proof that the committee decided the block (consensus 8); empty if one operator ordered it.</summary>
+        internal ReadOnlyMemory<byte> Seal { get; init; }
+    }
 
     /// <summary>The network's clock stands this far ahead of real time from here on.</summary>
     public sealed record ClockMoved(TimeSpan Offset) : JournalEntry;
@@ -30,9 +34,14 @@ public abstract record JournalEntry : IBcs<JournalEntry>
                 writer.Uleb(0);
                 founding.Genesis.Write(writer);
                 break;
-            case Appended appended:
+            case Appended { Seal.IsEmpty: true } appended:
                 writer.Uleb(1);
                 appended.Block.Write(writer);
+                break;
+            case Appended decided:
+                writer.Uleb(3);
+                decided.Block.Write(writer);
+                writer.Bytes(decided.Seal.Span);
                 break;
             case ClockMoved moved:
                 writer.Uleb(2);
@@ -47,6 +56,7 @@ public abstract record JournalEntry : IBcs<JournalEntry>
         0 => new Founding(Genesis.Read(ref reader)),
         1 => new Appended(Block.Read(ref reader)),
         2 => new ClockMoved(ReadOffset(ref reader)),
+        3 => new Appended(Block.Read(ref reader)) { Seal = reader.Bytes().ToArray() },
         int other => throw new BcsException($"Journal entry kind {other} is unknown to this version."),
     };
 

@@ -37,6 +37,15 @@ public enum GovernedParameter : ushort
 
     /// <summary>Rounds of an epoch's storage challenge, at most; 0 for no challenges.</summary>
     ChallengeRounds = 17,
+
+    /// <summary>1 if the committee orders the ledger, 0 if one operator does. It cannot be set back to 0.</summary>
+    CommitteeOrdering = 20,
+
+    /// <summary>
+    /// How far ledger time is ahead of the wall clock while the committee orders, in milliseconds. It only grows, and a proposal
+    /// takes effect as soon as it passes.
+    /// </summary>
+    ClockOffsetMillis = 21,
 }
 
 /// <summary>A governed parameter with its bounds, both included.</summary>
@@ -65,6 +74,8 @@ public static class GovernedParameters
         new(GovernedParameter.ChallengeSkewMillis, 5, 10_000, 1000),
         new(GovernedParameter.ChallengeCommitMicros, 10, 100_000, 250),
         new(GovernedParameter.ChallengeRounds, 0, 3, 0),
+        new(GovernedParameter.CommitteeOrdering, 0, 1, 0),
+        new(GovernedParameter.ClockOffsetMillis, 0, 10_000_000_000_000, 0),
     ];
 
     /// <summary>The bounds of a parameter, or null if there is none with this number.</summary>

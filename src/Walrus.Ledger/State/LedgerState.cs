@@ -97,6 +97,12 @@ internal sealed class LedgerState
     /// <summary>Value of a governed parameter.</summary>
     public ulong Parameter(GovernedParameter parameter) => Markets.Governance.Value.Parameter(parameter);
 
+    /// <summary>Whether the committee decides the next block.</summary>
+    public bool OrdersByCommittee => Parameter(GovernedParameter.CommitteeOrdering) != 0;
+
+    /// <summary>The end of the founder's hash chain, or zero if challenges need none.</summary>
+    public Bytes32 ChallengeChainEnd => OrdersByCommittee ? default : Rules.ChallengeChainEnd;
+
     /// <summary>Whether governance has switched a feature on.</summary>
     public bool IsActive(Feature feature) => Markets.Governance.Value.Features.ContainsKey(feature);
 
