@@ -110,6 +110,7 @@ internal static class CommandLine
         new("For those who run it",
             ClusterCommand.Create(console),
             GenesisCommand.Create(console),
+            OperatorCommand.Create(console),
             NodeCommand.Create(console),
             NodeAdminCommand.Create(console),
             BackupCommands.CreateBackup(console),

@@ -11,6 +11,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -52,6 +53,9 @@ public sealed record ActorParts
 
     /// <summary>Where the snapshots for new operators are kept; null to offer none.</summary>
     internal EpochSnapshotStores? EpochSnapshots { get; init; }
+
+    /// <summary>The surroundings for ordering by the committee.</summary>
+    internal ConsensusParts Consensus { get; init; } = new();
 
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
     internal FollowSettings? Following { get; init; }
@@ -135,6 +139,7 @@ public static class ActorExtensions
         if (parts.Following is not null)
             services.AddHostedService(static provider => provider.GetRequiredService<LedgerCopier>());
         services.AddEpochSnapshots(parts.EpochSnapshots);
+        services.AddConsensus(parts.Consensus);
         services.AddHostedService<LedgerGauges>();
         services.AddSingleton<ClockWatch>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
@@ -153,6 +158,7 @@ public static class ActorExtensions
         services.AddSingleton<LedgerSources>();
         services.AddSingleton<BlockDates>();
         services.AddSingleton<LedgerCopier>();
+        services.AddSingleton<ClusterOrderer>();
         services.AddSingleton<ILedgerOrderer, FollowedOrderer>();
     }
 
@@ -255,7 +261,7 @@ public static class ActorExtensions
         });
         services.AddSingleton(_ => new LedgerRetention(parts.ConfirmedNote, parts.Founding.Genesis, parts.Clock.Underlying)
         {
-            FollowsAnyClock = parts.Following?.FollowsAnyClock == true,
+            FollowsAnyClock = parts.Following?.FollowsAnyClock ?? parts.Consensus.IsDevelopment,
         });
         services.AddSingleton<CheckpointSigner>();
         services.AddSingleton<CheckpointGatherer>();

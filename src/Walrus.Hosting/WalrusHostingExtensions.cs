@@ -46,6 +46,7 @@ public static class WalrusHostingExtensions
             Journal = parts.Journal,
             RemoteLedger = parts.RemoteLedger,
             Following = parts.Following,
+            Consensus = parts.Consensus,
             EpochSnapshots = parts.EpochSnapshots,
             SignedNote = parts.SignedNote,
             ConfirmedNote = parts.ConfirmedNote,

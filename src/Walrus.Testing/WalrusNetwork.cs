@@ -46,7 +46,7 @@ namespace Walrus.Testing;
 /// await network.Clock.AdvanceEpochsAsync(3);
 /// await network.AssertAvailableAsync(blob.BlobId);
 /// </code></example>
-public sealed class WalrusNetwork : IAsyncDisposable
+public sealed partial class WalrusNetwork : IAsyncDisposable
 {
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -62,7 +62,8 @@ public sealed class WalrusNetwork : IAsyncDisposable
     private readonly Genesis _genesis;
     private readonly ISliverStore[] _stores;
     private readonly string _folder = Directory.CreateTempSubdirectory("walrus-test-").FullName;
-    private readonly Dictionary<int, InProcessSiloHandle> _silos = [];
+    private readonly ConcurrentDictionary<int, InProcessSiloHandle> _silos = [];
+    private readonly ConcurrentDictionary<int, InProcessTestCluster> _clusters = [];
     private readonly ConcurrentQueue<string> _faults = new();
     private readonly ConcurrentQueue<GatewayHost> _listeners = new();
     private readonly Random _random;
@@ -84,11 +85,15 @@ public sealed class WalrusNetwork : IAsyncDisposable
                 NodeUrls = [.. Enumerable.Range(0, options.Nodes).Select(UrlOf)],
                 Capacity = options.NodeCapacity,
                 OneProcess = true,
+                Gateways = options.Operators,
+                OrdersByCommittee = options is { Operators: > 1, StartsWithOneOrderer: false },
                 Development = true,
             },
             _keys);
         Holder = new WalrusTestHolder(this, _keys.Account(NetworkFounder.DevelopmentAccount));
         Nodes = [.. Enumerable.Range(0, _stores.Length).Select(index => new WalrusTestNode(this, index))];
+        Operators = [.. Enumerable.Range(0, options.Operators > 1 ? options.Operators : 0)
+            .Select(index => new WalrusTestOperator(this, index, index == 0 ? _journal : new MemoryLedgerJournal(), _transport))];
         S3 = new WalrusTestBuckets(this, options, _folder);
         _random = new Random(options.Seed.GetHashCode());
         _http = new HttpClient(new RoutingHandler(_ => CreateGatewayHandler())) { BaseAddress = new Uri("http://localhost"), Timeout = Timeout.InfiniteTimeSpan };
@@ -116,6 +121,9 @@ public sealed class WalrusNetwork : IAsyncDisposable
     /// <summary>The storage nodes, by index.</summary>
     public IReadOnlyList<WalrusTestNode> Nodes { get; }
 
+    /// <summary>The independent operators; empty unless the options ask for several. The first one's gateway serves <see cref="Walrus"/>.</summary>
+    public IReadOnlyList<WalrusTestOperator> Operators { get; }
+
     /// <summary>Moves the network's time.</summary>
     public ClockDriver Clock => Services(0).GetRequiredService<ClockDriver>();
 
@@ -141,6 +149,10 @@ public sealed class WalrusNetwork : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Shards, RedStuffParameters.MaxShards);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.Silos);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Silos, options.Nodes + options.Newcomers);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.Operators);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Operators, options.Nodes + options.Newcomers);
+        if (options is { Operators: > 1, Silos: > 1 })
+            throw new ArgumentException("Each of several operators has one silo, so Silos must be 1.", nameof(options));
         cancellationToken.ThrowIfCancellationRequested();
         WalrusNetwork network = new(options);
         try
@@ -230,25 +242,23 @@ public sealed class WalrusNetwork : IAsyncDisposable
     public IServiceProvider Services(int silo) => _silos[silo].ServiceProvider;
 
     /// <summary>Reaches the gateway for programs that make their own HTTP client.</summary>
-    public HttpMessageHandler CreateGatewayHandler()
-    {
-        IServiceProvider gateway = Services(0).GetRequiredService<GatewayHost>().Application.Services;
-        return ((TestServer)gateway.GetRequiredService<Microsoft.AspNetCore.Hosting.Server.IServer>()).CreateHandler();
-    }
+    public HttpMessageHandler CreateGatewayHandler() => CreateGatewayHandler(silo: 0);
 
     /// <summary>Kills a silo with all storage nodes on it, as a crash would.</summary>
     public async Task KillSiloAsync(int silo)
     {
-        foreach (WalrusTestNode node in Nodes.Where(node => node.Index % _options.Silos == silo))
+        foreach (WalrusTestNode node in Nodes.Where(node => node.Index % Processes == silo))
             _transport.Closing(Hosted(node.Index));
         Record($"silo {silo} kill");
-        await Cluster.KillSiloAsync(_silos[silo]);
+        await _clusters.GetValueOrDefault(silo, Cluster).KillSiloAsync(_silos[silo]);
     }
 
     /// <summary>Brings a killed silo back, with the same nodes and the same disks.</summary>
     public async Task RestartSiloAsync(int silo)
     {
         Record($"silo {silo} restart");
+        if (Operators.Count > 0)
+            throw new InvalidOperationException("With several operators, use Operators[i].StopAsync and StartAsync.");
         _silos[silo] = await Cluster.StartSiloAsync(silo, Cluster.Options);
         if (silo == 0)
             ConnectGateway();
@@ -263,14 +273,18 @@ public sealed class WalrusNetwork : IAsyncDisposable
         while (_listeners.TryDequeue(out GatewayHost? listener))
             await listener.DisposeAsync();
         await S3.CloseAsync();
-        if (Cluster is not null)
-            await Cluster.DisposeAsync();
+        await Task.WhenAll(_clusters.Values.Select(static cluster => cluster.DisposeAsync().AsTask()));
         foreach (ISliverStore store in _stores)
             await store.DisposeAsync();
         await _journal.DisposeAsync();
         // Only this network's pool: others may be running.
-        using SqliteConnection grainState = new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(_folder, OrleansDefaults.FileName) }.ConnectionString);
-        SqliteConnection.ClearPool(grainState);
+        foreach (string folder in Enumerable.Range(0, _options.Operators).Select(FolderOf))
+        {
+            SqliteConnectionStringBuilder file = new() { DataSource = Path.Combine(folder, OrleansDefaults.FileName) };
+            using SqliteConnection grainState = new(file.ConnectionString);
+            SqliteConnection.ClearPool(grainState);
+        }
+
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -282,7 +296,7 @@ public sealed class WalrusNetwork : IAsyncDisposable
 
     internal static Uri UrlOf(int node) => new($"http://node-{node}.test");
 
-    internal IServiceProvider ServicesOfNode(int node) => Services(node % _options.Silos);
+    internal IServiceProvider ServicesOfNode(int node) => Services(node % Processes);
 
     internal MemoryTransport? Memory => _transport as MemoryTransport;
 
@@ -298,95 +312,6 @@ public sealed class WalrusNetwork : IAsyncDisposable
         $"{message}{Environment.NewLine}Seed = {_options.Seed}, Nodes = {_options.Nodes}, Shards = {_options.Shards}; epoch {Clock.Read().Epoch}; "
         + $"faults: {string.Join(", ", _faults.DefaultIfEmpty("none"))}.",
         cause);
-
-    private async Task DeployAsync()
-    {
-        InProcessTestClusterBuilder builder = new((short)_options.Silos);
-        builder.Options.ConfigureFileLogging = false;
-        builder.ConfigureSiloHost(ConfigureSilo);
-        Cluster = builder.Build();
-        await Cluster.DeployAsync();
-        for (int silo = 0; silo < _options.Silos; silo++)
-            _silos[silo] = Cluster.Silos[silo];
-        ConnectGateway();
-    }
-
-    private void ConnectGateway()
-    {
-        Gateway?.Dispose();
-        Gateway = new HttpClient(CreateGatewayHandler()) { BaseAddress = new Uri("http://localhost") };
-        Client = new WalrusTestClient(Gateway);
-    }
-
-    private async Task WaitUntilOpenAsync(CancellationToken cancellationToken)
-    {
-        LedgerReplica ledger = Ledger;
-        for (Task moved = ledger.NextMove(); ledger.Read(static machine => machine.EpochStatus.StartMs is null); moved = ledger.NextMove())
-            await moved.WaitAsync(TimeSpan.FromSeconds(60), cancellationToken);
-    }
-
-    private void ConfigureSilo(InProcessTestSiloSpecificOptions silo, IHostApplicationBuilder builder)
-    {
-        int number = NumberOf(silo.SiloName);
-        HostedNode[] nodes = [.. Enumerable.Range(0, _stores.Length).Where(index => index % _options.Silos == number).Select(Hosted)];
-        builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        builder.AddServiceDefaults();
-        // Each instrument allocates all its series at once: 26 MB a silo with the default limit.
-        builder.Services.ConfigureOpenTelemetryMeterProvider(static metrics => metrics.AddView(
-            static instrument => instrument.Meter.Name is "Microsoft.Orleans" or "System.Runtime" ? new() { CardinalityLimit = 50 } : null));
-        OrleansDefaults.Apply(builder.Configuration, _folder);
-        builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
-        // Tests look at the nodes right after a store, so the gateway waits for them instead of finishing in the background.
-        builder.Services.AddSingleton(new BlobUploaderOptions { WaitsForStoppedNodes = false });
-        builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
-        builder.AddWalrus(new ProcessParts
-        {
-            Founding = new LedgerFounding(_genesis, Signatures),
-            Journal = _journal,
-            Checkpoints = _checkpoints.GetOrAdd(number, static _ => new MemoryCheckpointStore()),
-            Clock = new NetworkClock(TimeProvider.System, Begin),
-            Transport = _transport,
-            Nodes = nodes,
-            TakesDevelopmentControls = true,
-            Scrub = _options.Scrub,
-            Account = number == 0 ? _keys.Account(NetworkFounder.GatewayAccount) : nodes[0].Node.Account,
-            S3 = number == 0 ? S3.Parts : null,
-            Gateway = number != 0 ? null : new GatewayParts
-            {
-                SpoolFolder = Path.Combine(_folder, "spool"),
-                ChallengeFolder = Path.Combine(_folder, "challenges"),
-                EncodeMemory = _options.EncodeMemory,
-                Vouchers = _vouchers,
-                Settlement = _options.Settlement,
-                Development = _keys.Account(NetworkFounder.DevelopmentAccount),
-                AdminToken = _options.AdminToken,
-            },
-        });
-    }
-
-    private HostedNode Hosted(int index)
-    {
-        string name = NetworkFounder.NodeName(index);
-        return new HostedNode(
-            new LocalNode
-            {
-                Name = name,
-                Index = index,
-                Url = UrlOf(index),
-                ProtocolKey = _keys.Protocol(name),
-                Account = _keys.Account(name),
-                Store = _stores[index],
-            },
-            new IPEndPoint(IPAddress.Loopback, 0));
-    }
-
-    /// <summary>Test clusters name their silos by number.</summary>
-    private static int NumberOf(string siloName) => int.Parse(siloName[(siloName.LastIndexOf('_') + 1)..], System.Globalization.CultureInfo.InvariantCulture);
-
-    private sealed class MemoryGatewayListener : IGatewayListener
-    {
-        public void Configure(IWebHostBuilder web) => web.UseTestServer();
-    }
 }
 
 /// <summary>An assertion about a network failed. The message has the seed and the faults that were injected.</summary>

@@ -24,6 +24,15 @@ public sealed record WalrusNetworkOptions
     /// <summary>Silos the nodes are spread over, node i on silo i modulo this. The gateway is on the first.</summary>
     public int Silos { get; init; } = 1;
 
+    /// <summary>
+    /// Independent operators, each with its own silo, journal and gateway; node i belongs to operator i modulo this. With more than one, the
+    /// committee orders the ledger, and time also passes by itself.
+    /// </summary>
+    public int Operators { get; init; } = 1;
+
+    /// <summary>Whether the first operator orders alone, and the others follow it, until the nodes vote for the committee.</summary>
+    internal bool StartsWithOneOrderer { get; init; }
+
     /// <summary>Seeds every key and every <see cref="TestFault"/>, so that a run can be repeated.</summary>
     public ulong Seed { get; init; } = 1;
 

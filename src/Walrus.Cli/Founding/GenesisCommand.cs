@@ -6,7 +6,9 @@ using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
 using Walrus.Core.Parameters;
+using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Founding;
@@ -24,7 +26,11 @@ internal static class GenesisCommand
     public static Command Create(CommandConsole console)
     {
         Option<string> output = new("--out") { Description = "The genesis file to write.", HelpName = "FILE", Required = true };
-        Option<string> keys = new("--keys") { Description = "Folder of the key files, which are made where they are missing, mode 0600.", HelpName = "DIR", Required = true };
+        Option<string> keys = new("--keys")
+        {
+            Description = "Folder of the key files, which are made where they are missing, mode 0600. Required without --operator.",
+            HelpName = "DIR",
+        };
         Option<string> name = new("--name") { Description = "Name of the network; walrus if not given.", HelpName = "NAME" };
         Option<string> nodes = NumberOption.Create("--nodes", "N", $"Storage nodes, called node-0 and so on; {DefaultNodes} if not given.", 1, MaxNodes);
         Option<string[]> urls = new("--node-url") { Description = "URL of a storage node, once for each, in order; http://127.0.0.1:9185 and so on if not given.", HelpName = "URL" };
@@ -33,49 +39,98 @@ internal static class GenesisCommand
         Option<string> epoch = QuantityOption(
             "--epoch", "TIME", "Epoch duration: 10m, 1h, 14d; 1d if not given.", static text => EpochOf(text) is not null,
             $"a duration of at least {ShortestEpoch.TotalMilliseconds} ms");
-        Option<string> capacity = QuantityOption("--capacity", "BYTES", $"Encoded bytes that each node is willing to store; {DefaultCapacity} if not given.", static text => CapacityOf(text) is not null, "a size such as 500GB");
+        Option<string> capacity = CapacityOption();
         Option<string> gateways = NumberOption.Create("--gateways", "N", "Gateways with a funded account of their own, called gateway, gateway-1 and so on; 1 if not given.", 1, MaxNodes);
         Option<string> development = Flag.Create("--development", "Fund a development account, too.");
-        Command command = new("genesis", "Writes a network's genesis file and the keys of its nodes and gateways.")
+        Option<string> ordering = QuantityOption(
+            "--ordering", "WHO", "Who orders the ledger: operator or committee; operator if not given, committee with --operator.",
+            static text => text is "operator" or "committee", "operator or committee");
+        Option<string[]> operators = new("--operator") { Description = "An operator's public file, once for each.", HelpName = "FILE" };
+        Option<string> skew = QuantityOption(
+            "--clock-skew", "TIME", "How far a correct clock may be off; 1s if not given.", static text => SkewOf(text) is not null, "5ms to 10s");
+        Command command = new("genesis", "Writes a network's genesis file, from new keys or from its operators' public files.")
         {
-            output, keys, name, nodes, urls, shards, epoch, capacity, gateways, development,
+            output, keys, name, nodes, urls, shards, epoch, capacity, gateways, development, ordering, operators, skew,
         };
+        command.Validators.Add(result =>
+        {
+            Option[] ofOneOwner = [keys, nodes, urls, capacity, gateways, development];
+            if (result.GetResult(operators) is not { Implicit: false } && result.GetResult(keys) is null)
+                result.AddError("Option '--keys' is required.");
+            else if (result.GetResult(operators) is { Implicit: false } && ofOneOwner.FirstOrDefault(IsGiven) is { } clash)
+                result.AddError($"Option '{clash.Name}' cannot be used with --operator.");
+            bool IsGiven(Option option) => result.GetResult(option) is { Implicit: false };
+        });
         command.SetAction(parsed =>
         {
-            IReadOnlyList<Uri> nodeUrls = UrlsOf(parsed, nodes, urls);
-            long bytes = CapacityOf(parsed.GetValue(capacity) ?? DefaultCapacity)!.Value;
+            OperatorFile[] files = [.. (parsed.GetValue(operators) ?? []).Select(OperatorFile.Read)];
+            IReadOnlyList<Uri> nodeUrls = files.Length > 0 ? [.. files.Select(static file => new Uri(file.Node.Url))] : UrlsOf(parsed, nodes, urls);
             NetworkPlan plan = new()
             {
                 Name = parsed.GetValue(name) ?? "walrus",
                 Shards = (int)parsed.Number(shards, DefaultShards),
                 Epoch = EpochOf(parsed.GetValue(epoch) ?? "1d")!.Value,
                 NodeUrls = nodeUrls,
-                Capacity = checked(bytes * nodeUrls.Count),
+                Capacity = checked(Capacity(parsed, capacity) * nodeUrls.Count),
                 Gateways = (int)parsed.Number(gateways, 1),
                 Development = parsed.Has(development),
+                OrdersByCommittee = parsed.GetValue(ordering) is { } who ? who == "committee" : files.Length > 0,
             };
-            console.Write(Found(plan, parsed.GetValue(keys)!, parsed.GetValue(output)!, console.Error), parsed.Has(SharedOptions.Json));
+            RequirePossible(plan, files, parsed.GetValue(output)!);
+            Genesis genesis = files.Length > 0 ? OperatorFile.Assemble(files, plan.Name, plan.Shards, plan.Epoch) : Found(plan, parsed.GetValue(keys)!);
+            if (parsed.GetValue(skew) is { } given)
+                genesis = genesis.With(GovernedParameter.ChallengeSkewMillis, SkewOf(given)!.Value);
+            console.Write(Write(genesis, parsed.GetValue(output)!, parsed.GetValue(keys), console.Error), parsed.Has(SharedOptions.Json));
         });
         return command;
     }
 
-    private static FieldReport Found(NetworkPlan plan, string keys, string output, TextWriter warnings)
+    public static Option<string> CapacityOption() => QuantityOption(
+        "--capacity", "BYTES", $"Encoded bytes that each node is willing to store; {DefaultCapacity} if not given.",
+        static text => CapacityOf(text) is not null, "a size such as 500GB");
+
+    public static long Capacity(ParseResult parsed, Option<string> option) => CapacityOf(parsed.GetValue(option) ?? DefaultCapacity)!.Value;
+
+    private static void RequirePossible(NetworkPlan plan, OperatorFile[] files, string output)
     {
         if (plan.NodeUrls.Count > plan.Shards)
             throw new CommandFailedException($"{plan.NodeUrls.Count} nodes are too many for {plan.Shards} shards.", "Give every node at least one shard: raise --n-shards.");
         if (Path.Exists(output))
             throw new CommandFailedException($"'{output}' exists already.", "Choose another name for the genesis file.");
+        if (files.Length > 0 && !plan.OrdersByCommittee)
+            throw new CommandFailedException("Independent operators order the ledger together.", "Use --ordering committee.");
+        if (files.Length > MaxNodes)
+            throw new CommandFailedException($"A genesis has at most {MaxNodes} operators.", "Let the others join later.");
+        IEnumerable<string> unique = files.SelectMany(static file => new[] { $"name {file.Node.Name}", $"URL {file.Node.Url}", $"key {file.Node.BlsKey}" });
+        if (unique.CountBy(static value => value).FirstOrDefault(static value => value.Value > 1).Key is { } shared)
+            throw new CommandFailedException($"Two operators have the {shared}.", "Give each operator's file once.");
+    }
+
+    private static Genesis Found(NetworkPlan plan, string keys)
+    {
+        string[] newNodes = [.. Enumerable.Range(0, plan.NodeUrls.Count).Select(NetworkFounder.NodeName).Where(node => !OperatorCommand.HasKey(keys, node))];
         Genesis genesis = NetworkFounder.Found(plan, new KeyRing(keys, seed: null));
+        foreach (string node in plan.OrdersByCommittee ? newNodes : [])
+            VotingPermit.Write(keys, node);
+        return genesis;
+    }
+
+    private static FieldReport Write(Genesis genesis, string output, string? keys, TextWriter warnings)
+    {
+        GenesisCheck.Require(genesis, new LedgerOptions().Possession);
         DurableFile.Create(output, BcsFormat.ToBytes(genesis));
         if (ChallengeSettings.Of(genesis).ExplainAbsence() is { } reason)
             warnings.WriteLine($"Warning: {reason}");
-        return new FieldReport()
+        FieldReport report = new FieldReport()
             .Add("networkId", NetworkId.Of(genesis).ToString())
-            .Add("nodes", (long)plan.NodeUrls.Count)
-            .Add("shards", (long)plan.Shards)
-            .Add("genesis", output)
-            .Add("keys", keys);
+            .Add("nodes", (long)genesis.Nodes.Length)
+            .Add("shards", (long)genesis.Shards)
+            .Add("genesis", output);
+        return keys is null ? report : report.Add("keys", keys);
     }
+
+    private static ulong? SkewOf(string text) =>
+        Quantity.TryParseDuration(text, out TimeSpan skew) && skew.TotalMilliseconds is >= 5 and <= 10_000 ? (ulong)skew.TotalMilliseconds : null;
 
     private static IReadOnlyList<Uri> UrlsOf(ParseResult parsed, Option<string> nodes, Option<string[]> urls)
     {

@@ -25,7 +25,11 @@ internal static class SetParameterCommand
         Argument<string> value = new Argument<string>("VALUE") { Description = "Its new value." }
             .Accept(static text => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _), "a whole number");
         Option<string> keys = NodeOperator.KeysOption();
-        Command command = new("set-parameter", "Proposes a parameter's value, and votes for it with all your nodes.") { name, value, keys };
+        Option<string> propose = Flag.Create("--propose", "Propose it even if your nodes are too few. Others vote with `walrus node vote`.");
+        Command command = new("set-parameter", "Proposes a parameter's value, and votes for it with all your nodes.")
+        {
+            name, value, keys, propose,
+        };
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             GovernedChange.SetParameter change = new(
@@ -36,16 +40,44 @@ internal static class SetParameterCommand
                 throw new CommandFailedException($"{change.Parameter} takes {bounds.Min} to {bounds.Max}.", "Nothing was changed.");
 
             NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
-            return await VoteAsync(owner, change, cancellationToken);
+            return await ProposeAsync(owner, change, needsQuorum: !parsed.Has(propose), cancellationToken);
         });
     }
 
-    private static async Task<IReport> VoteAsync(NodeOperator owner, GovernedChange change, CancellationToken cancellationToken)
+    /// <summary><c>walrus node vote</c>: another operator votes on that proposal.</summary>
+    public static Command CreateVote(CommandConsole console)
+    {
+        Argument<string> proposal = new Argument<string>("PROPOSAL") { Description = "The id of a proposal of this epoch." }
+            .Accept(static text => ObjectId.TryParse(text, out _), "an object id");
+        Option<string> keys = NodeOperator.KeysOption(), against = Flag.Create("--against", "Vote against it.");
+        Command command = new("vote", "Votes on a proposal with all your nodes.") { proposal, keys, against };
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
+        {
+            NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
+            RegisteredNodeBody[] voters = VotersOf(owner, await owner.ReadMarketAsync(cancellationToken));
+            if (voters.Length == 0)
+                throw NoVoters();
+            ObjectId id = ObjectId.Parse(parsed.GetRequiredValue(proposal));
+            foreach (RegisteredNodeBody node in voters)
+                await owner.Require(node).SubmitAsync([new VoteOnChange(node.Id, id, Support: !parsed.Has(against))], cancellationToken);
+            return (IReport)new FieldReport().Add("proposal", id.ToString()).Add("shardsVoted", voters.Sum(static node => node.Shards));
+        });
+    }
+
+    private static RegisteredNodeBody[] VotersOf(NodeOperator owner, ShardMarket market) =>
+        [.. market.Nodes.Where(node => node.Shards > 0 && owner.Find(node) is not null)];
+
+    private static CommandFailedException NoVoters() => new("These keys belong to no node with shards.", "Name your key folder with --keys.");
+
+    private static async Task<IReport> ProposeAsync(
+        NodeOperator owner, GovernedChange change, bool needsQuorum, CancellationToken cancellationToken)
     {
         ShardMarket market = await owner.ReadMarketAsync(cancellationToken);
-        RegisteredNodeBody[] voters = [.. market.Nodes.Where(node => node.Shards > 0 && owner.Find(node) is not null)];
+        RegisteredNodeBody[] voters = VotersOf(owner, market);
         (int shards, int all) = (voters.Sum(static node => node.Shards), market.Body.Shards);
-        if (3 * shards <= 2 * all)
+        if (!needsQuorum && shards == 0)
+            throw NoVoters();
+        if (needsQuorum && 3 * shards <= 2 * all)
         {
             throw new CommandFailedException(
                 $"A change needs more than two thirds of the shards, but these keys hold {shards} of {all}.",

@@ -154,5 +154,6 @@ internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, st
 [JsonSerializable(typeof(HealthInfoBody))]
 [JsonSerializable(typeof(NetworkStatusBody))]
 [JsonSerializable(typeof(StakingBody))]
+[JsonSerializable(typeof(ConsensusBody))]
 [JsonSerializable(typeof(QuiltPatchBody[]))]
 internal sealed partial class ApiJsonContext : JsonSerializerContext;

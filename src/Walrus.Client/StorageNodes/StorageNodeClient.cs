@@ -43,6 +43,9 @@ public sealed class StorageNodeClient
     /// <summary>Base URL of the node.</summary>
     public Uri Url { get; }
 
+    /// <summary>For routes that only servers use.</summary>
+    internal NodeChannel Channel => _channel;
+
     /// <summary>The routes that carry several slivers at once.</summary>
     internal BundleClient Bundles { get; }
 

@@ -6,7 +6,7 @@ namespace Walrus.Consensus;
 internal sealed class MessageSigner(ISignatureScheme scheme, Digest network, ValidatorSet validators, ulong height)
 {
     // A node's key signs other things too. They all begin with a type, a version and an application, and no other has this type.
-    private const byte IntentType = 9, IntentVersion = 0, ApplicationId = 3;
+    private const byte IntentType = 10, IntentVersion = 0, ApplicationId = 3;
     private const int MaxLength = 89;
 
     public Proposal SignProposal(int round, Candidate block, QuorumCertificate? prevotes)

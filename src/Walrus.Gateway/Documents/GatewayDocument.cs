@@ -33,7 +33,7 @@ public static class GatewayDocument
             typeof(QuiltPatchBody), typeof(RelayedBlobBody), typeof(ProblemBody), typeof(ReadTermsBody), typeof(LedgerInfoBody),
             typeof(CommitteeBody), typeof(AccountBody), typeof(EventPageBody), typeof(EffectsBody), typeof(BlockBody),
             typeof(CheckpointBody), typeof(HandoverBody), typeof(GenesisBody), typeof(ProofBody), typeof(StorageReservationBody),
-            typeof(BlobObjectBody), typeof(SharedBlobBody), typeof(StakingBody), typeof(NetworkStatusBody),
+            typeof(BlobObjectBody), typeof(SharedBlobBody), typeof(StakingBody), typeof(NetworkStatusBody), typeof(ConsensusBody),
         ];
         JsonObject schemas = new BodySchemas(ApiJson.Writing, bodies).AddTo(ApiDocument.ReadSchemas(typeof(GatewayDocument).Assembly));
         new BodySchemas(TranscriptJson.Default.Options, typeof(ChallengeTranscript)).AddTo(schemas);

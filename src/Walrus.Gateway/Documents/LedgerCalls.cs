@@ -18,6 +18,8 @@ internal static class LedgerCalls
         .. Read("/v1/ledger/info", "getLedgerInfo", "Where the network stands", [], Found("Epoch, prices, capacity, committees, head.", Content.Json("LedgerInfo"))),
         .. Read("/v1/ledger/nodes", "getNodes", "All registered storage nodes",
             [], Found("The nodes with their stakes, and when a change of stake takes effect.", Content.Json("Staking"))),
+        .. Read("/v1/ledger/consensus", "getConsensus", "How ordering by the committee goes",
+            [], Found("Proposers, votes, failed rounds and evidence.", Content.Json("Consensus")), Missing("One operator orders.")),
         .. Read("/v1/network/status", "getNetworkStatus", "The status of nodes, processes and ledger",
             [], Found("What `walrus status` shows. It takes up to 5 seconds if nodes are silent.", Content.Json("NetworkStatus"))),
         .. Read("/v1/ledger/accounts/{address}", "getAccount", "An account and a page of what it owns",

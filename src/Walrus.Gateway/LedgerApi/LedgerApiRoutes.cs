@@ -10,6 +10,7 @@ using Walrus.Core.Signatures;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Checkpoints;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -32,7 +33,8 @@ internal static class LedgerApiRoutes
         new BlockEndpoint(reads, replica, services.GetRequiredService<LedgerArchive>(), history).Map(routes);
         new ProofEndpoints(reads, services.GetRequiredService<AvailabilityProver>(), services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
-        new StatusEndpoints(reads, services.GetRequiredService<NetworkSurvey>(), clock).Map(routes);
+        ConsensusWatch consensus = services.GetRequiredService<ConsensusWatch>();
+        new StatusEndpoints(reads, services.GetRequiredService<NetworkSurvey>(), consensus, clock).Map(routes);
         new SimulateEndpoint(reads, replica, clock).Map(routes);
         new SourceEndpoints(reads, services).Map(routes);
     }

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -12,12 +13,14 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>Routes for operators: the status of the network, and its nodes with their stakes.</summary>
-internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, NetworkClock clock)
+internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, ConsensusWatch consensus, NetworkClock clock)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
         reads.Map(routes, "/v1/network/status", (http, _) => AnswerStatusAsync(http));
         reads.Map(routes, "/v1/ledger/nodes", (http, _) => reads.TryAnswerAsync(http, DescribeStaking));
+        reads.Map(routes, "/v1/ledger/consensus", (http, _) =>
+            reads.FindAsync(http, _ => consensus.Describe(), "ONE_ORDERER", "one operator orders this ledger, not the committee"));
     }
 
     private async Task AnswerStatusAsync(HttpContext http)

@@ -25,6 +25,10 @@ public interface ILedgerGrain : IGrainWithIntegerKey
     /// <summary>Moves the network's clock forward, durably (development only). Returns the journal head afterwards.</summary>
     [Alias("advance-clock"), AlwaysInterleave]
     Task<long> AdvanceClockAsync(TimeSpan by);
+
+    /// <summary>Appends the journal entry of a block that the committee has decided, unless it is there. Returns the journal head.</summary>
+    [Alias("append-decided"), AlwaysInterleave, ResponseTimeout("00:00:04")]
+    Task<long> AppendDecidedAsync(ulong height, byte[] entry);
 }
 
 /// <summary>A signed transaction in the bytes of the ledger format.</summary>

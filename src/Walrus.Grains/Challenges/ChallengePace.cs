@@ -35,6 +35,8 @@ public sealed class ChallengePace(LedgerReplica replica, CommitteeDirectory comm
             bool[] waiting = await Task.WhenAll(here.Select(node => SettleAsync(node, position))).WaitAsync(cancellationToken);
             _isWaiting = waiting.Any(static isWaiting => isWaiting);
             await replica.CatchUpAsync(cancellationToken);
+            if (replica.OrdersByCommittee)
+                await WaitWhileAsync(AwaitsOthers, cancellationToken);
         }
         while (replica.Position != position);
     }
@@ -53,13 +55,19 @@ public sealed class ChallengePace(LedgerReplica replica, CommitteeDirectory comm
     }
 
     /// <summary>A round that has its nonces is opened in a moment, unless the process that can do it is away.</summary>
-    private async Task WaitForOpeningAsync(CancellationToken cancellationToken)
+    private Task WaitForOpeningAsync(CancellationToken cancellationToken) => WaitWhileAsync(HasNonces, cancellationToken);
+
+    /// <summary>The nodes of other operators cannot be asked whether they are done, but the ledger shows it.</summary>
+    private bool AwaitsOthers(LedgerMachine machine) => machine.RunningRound is { } round
+        && clock.GetUnixMilliseconds() >= machine.ChallengeSchedule!.RevealMs(round.Number);
+
+    private async Task WaitWhileAsync(Func<LedgerMachine, bool> holds, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(OpeningLimit, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            for (Task moved = replica.NextMove(); replica.Read(HasNonces); moved = replica.NextMove())
+            for (Task moved = replica.NextMove(); replica.Read(holds); moved = replica.NextMove())
                 await moved.WaitAsync(either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

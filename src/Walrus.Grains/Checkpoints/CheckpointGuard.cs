@@ -76,7 +76,7 @@ public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replic
     {
         await replica.CatchUpAsync();
         // A follower's journal is filled again after it was lost, and at the first start of a release that keeps one.
-        for (Task moved = replica.NextMove(); replica.Copier is not null && Height < signed.Height; moved = replica.NextMove())
+        for (Task moved = replica.NextMove(); replica.IsRefilled && Height < signed.Height; moved = replica.NextMove())
             await moved;
         ulong head = Height;
         if (head < signed.Height)

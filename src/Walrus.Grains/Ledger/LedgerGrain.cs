@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Orleans.Placement;
 using Walrus.Client.Watching;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Storage.Journals;
@@ -15,7 +16,7 @@ namespace Walrus.Grains.Ledger;
 [KeepAlive, Immovable]
 internal sealed class LedgerGrain(
     ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options,
-    ILocalSiloDetails self, ILogger<LedgerGrain> logger, JournalProbe? probe = null) : Grain, ILedgerGrain
+    TransactionPool pool, ILocalSiloDetails self, ILogger<LedgerGrain> logger, JournalProbe? probe = null) : Grain, ILedgerGrain
 {
     private readonly string _host = $"{self.DnsHostName} ({self.SiloAddress.Endpoint})";
     private LedgerOrdering _ordering = null!;
@@ -35,12 +36,17 @@ internal sealed class LedgerGrain(
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("order transaction");
         LedgerSequencer sequencer = await _ordering.GetAsync();
-        return await sequencer.SubmitAsync(submission.SignedTransaction, submission.Fence) with { Orderer = _host };
+        return replica.OrdersByCommittee
+            ? await Task.Run(() => pool.SubmitAsync(submission))
+            : await sequencer.SubmitAsync(submission.SignedTransaction, submission.Fence) with { Orderer = _host };
     }
 
     public Task<long> GetHeadAsync() => _ordering.GetHeadAsync();
 
     public async Task<long> AdvanceClockAsync(TimeSpan by) => await (await _ordering.GetAsync()).AdvanceClockAsync(by);
+
+    public async Task<long> AppendDecidedAsync(ulong height, byte[] entry) =>
+        await (await _ordering.GetAsync()).AppendDecidedAsync(height, entry);
 
     private async Task LeaveWhenOverAsync()
     {

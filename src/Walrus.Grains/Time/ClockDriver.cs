@@ -118,6 +118,20 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
         // The journal keeps whole milliseconds; rounding up never stops short of the deadline.
         long head = await ledger.AdvanceClockAsync(TimeSpan.FromMilliseconds(Math.Ceiling(by.TotalMilliseconds)));
         await replica.WaitForPositionAsync(head, cancellationToken);
+        if (replica.OrdersByCommittee)
+            await WaitForVoteAsync((ulong)instant.ToUnixTimeMilliseconds(), cancellationToken);
+    }
+
+    private async Task WaitForVoteAsync(ulong instantMs, CancellationToken cancellationToken)
+    {
+        long started = clock.Underlying.GetTimestamp();
+        for (Task moved = replica.NextMove(); replica.Read(machine => machine.Head.Header.TimestampMs < instantMs); moved = replica.NextMove())
+        {
+            if (clock.Underlying.GetElapsedTime(started) > StageTimeout)
+                throw new TimeoutException("The clock did not move: operators with two thirds of the shards must run with --dev true.");
+            await moved.WaitAsync(StageTimeout, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
     }
 
     private async Task WaitUntilPastAsync(Stage stage, CancellationToken cancellationToken)

@@ -21,7 +21,7 @@ public sealed class NetworkClock : TimeProvider
     private readonly HashSet<NetworkTimer> _timers = [];
     private readonly long _started;
     private readonly DateTimeOffset? _frozenAt;
-    private long _offsetTicks;
+    private long _offsetTicks, _consentedTicks;
     private bool _hasStarted;
 
     /// <summary>A clock that starts level with <paramref name="inner"/>.</summary>
@@ -49,6 +49,16 @@ public sealed class NetworkClock : TimeProvider
     /// <summary>How far the machine's clock, with the offset, is behind the date of a block, in whole milliseconds.</summary>
     internal TimeSpan Behind(ulong timestampMs) => TimeSpan.FromMilliseconds(
         (long)Math.Min(timestampMs, LatestMs) - ((_frozenAt ?? _machine.GetUtcNow()) + Offset).ToUnixTimeMilliseconds());
+
+    /// <summary>The machine's clock, without the offset and without the wait after a start. Consensus dates blocks by it.</summary>
+    internal long WallMilliseconds => (_frozenAt ?? _machine.GetUtcNow()).ToUnixTimeMilliseconds();
+
+    /// <summary>The offset that this operator's nodes vote for while the committee orders the ledger.</summary>
+    internal TimeSpan ConsentedOffset
+    {
+        get => new(Math.Max(Interlocked.Read(ref _consentedTicks), Offset.Ticks));
+        set => Interlocked.Exchange(ref _consentedTicks, value.Ticks);
+    }
 
     /// <summary>Another operator's block confirms that this much time has passed, which ends the wait after a start.</summary>
     internal void KeepUpWith(ulong timestampMs)
@@ -98,6 +108,7 @@ public sealed class NetworkClock : TimeProvider
             if (offset.Ticks <= _offsetTicks)
                 return;
             Interlocked.Exchange(ref _offsetTicks, offset.Ticks);
+            Interlocked.Exchange(ref _consentedTicks, 0);
             timers = [.. _timers];
         }
 

@@ -9,6 +9,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Gateway.LedgerApi;
 using Walrus.Grains.Challenges;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -135,6 +136,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         application.MapCheckpointApi(services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name));
         application.MapChallengeApi(CreateDesk());
         application.MapNodeLedgerApi(services, hosted.Node.ProtocolKey);
+        application.MapConsensusApi(hosted.Node, services.GetRequiredService<ConsensusInbox>(), _time);
         application.MapApiPage(NodeDocument.Create);
         return application;
     }

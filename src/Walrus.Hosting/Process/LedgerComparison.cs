@@ -5,6 +5,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
@@ -48,9 +49,13 @@ internal sealed class LedgerComparison(ServerOptions options)
         await using ILedgerJournal? journal = OpenJournal();
         Genesis? genesis = journal is null ? null : await LedgerFounding.FindAsync(journal, cancellationToken);
         DateTimeOffset? newRestore = await FindNewRestoreAsync(cancellationToken);
+        ulong? refilledFrom = await FindCommitteeHeadAsync(journal, genesis, cancellationToken);
+        if (refilledFrom is not null && options.LedgerWasRestored)
+            throw new OptionException("--ledger-was-restored: the committee orders this ledger. Start without it, and this process catches up.");
         if (journal is null || genesis is null)
         {
-            RequireNew(traces);
+            if (refilledFrom is null)
+                RequireNew(traces);
             return new Outcome(End: null, [], NewRestore: null);
         }
 
@@ -66,7 +71,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         ulong first = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
         foreach (LedgerTrace trace in traces)
         {
-            if (trace.Last is { } last && last.Height >= first
+            if (trace.Last is { } last && last.Height >= first && !(last.Height > refilledFrom)
                 && (await JournalBlocks.FindAsync(journal, last.Height, cancellationToken))?.Header != last)
                 ahead.Add(trace);
         }
@@ -75,6 +80,24 @@ internal sealed class LedgerComparison(ServerOptions options)
         return ahead.Count == 0 || options.LedgerWasRestored || newRestore is not null
             ? new Outcome(end, ahead, newRestore)
             : throw Refuse(ahead[0], end?.Height ?? 0);
+    }
+
+    /// <summary>The journal's height if the committee orders, so that later blocks come back from other operators; otherwise null.</summary>
+    private async Task<ulong?> FindCommitteeHeadAsync(ILedgerJournal? journal, Genesis? genesis, CancellationToken cancellationToken)
+    {
+        ulong height = 0;
+        for (long position = genesis is null ? 0 : await journal!.GetHeadAsync(cancellationToken) - 1; position > 0 && height == 0; position--)
+        {
+            JournalRecord record = (await journal!.FindAsync(position, cancellationToken))!.Value;
+            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is not JournalEntry.Appended last)
+                continue;
+            height = last.Block.Header.Height;
+            if (!last.Seal.IsEmpty)
+                return height;
+        }
+
+        genesis ??= options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellationToken) : null;
+        return genesis?.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1)) == true ? height : null;
     }
 
     /// <summary>The time of the last <c>walrus restore</c>, unless this process has started since.</summary>

@@ -4,6 +4,7 @@ using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Nodes;
@@ -91,6 +92,9 @@ public sealed record ProcessParts
 
     /// <summary>The S3 interface of this process; null when it has none.</summary>
     internal S3Parts? S3 { get; init; }
+
+    /// <summary>The surroundings for ordering by the committee.</summary>
+    internal ConsensusParts Consensus { get; init; } = new();
 
     /// <summary>Why S3 is off although the operator expects it to run; null otherwise.</summary>
     internal string? S3Fault { get; init; }

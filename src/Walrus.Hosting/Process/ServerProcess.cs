@@ -1,15 +1,18 @@
 using Walrus.Client.Founding;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Backups;
+using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Devices;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
@@ -29,6 +32,7 @@ public sealed class ServerProcess : IAsyncDisposable
     private readonly FollowerStart? _follower;
     private readonly ICheckpointStore _checkpoints;
     private readonly SocketTransport _transport = new();
+    private readonly SocketNodeConnector _votes = new();
     private ProcessNodes? _nodes;
     private IAsyncDisposable? _inUse;
     private ILedgerEventLog _events = new MemoryEventLog();
@@ -98,6 +102,7 @@ public sealed class ServerProcess : IAsyncDisposable
             await _inUse.DisposeAsync();
         _follower?.Dispose();
         _transport.Dispose();
+        _votes.Dispose();
         if (Parts?.S3 is { IsTemporary: true, Options.Folder: string names } && Directory.Exists(names))
             Directory.Delete(names, recursive: true);
     }
@@ -129,6 +134,7 @@ public sealed class ServerProcess : IAsyncDisposable
             ConfirmedNote = new StorageFactory(_options).CreateConfirmedNote(),
             Snapshots = LedgerFolder is null ? null : new LocalLedgerSnapshots(Path.Combine(LedgerFolder, "snapshots")),
             EpochSnapshots = LedgerFolder is null || nodes.Count == 0 ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
+            Consensus = PlanConsensus(),
             Events = _events,
             Checkpoints = _checkpoints,
             Clock = new NetworkClock(time),
@@ -178,6 +184,14 @@ public sealed class ServerProcess : IAsyncDisposable
         };
         await join.RunAsync(follower.Reach(genesis, _transport), _transport, cancellationToken);
     }
+
+    private ConsensusParts PlanConsensus() => new()
+    {
+        Device = new(() => _options.DataFolder is { } data ? new LocalDevice(Path.Combine(data, "consensus")) : new MemoryDevice()),
+        KeysFolder = _options.KeysFolder ?? _options.DataFolder,
+        Connector = _votes,
+        IsDevelopment = _options.Dev || _options.FollowsAnyClock,
+    };
 
     private bool Has(ServerRoles role) => _options.Roles.HasFlag(role);
 

@@ -54,9 +54,11 @@ public static class NetworkFounder
             AddressOf(keys, TreasuryAccount),
             funded);
         using Ed25519Account opener = keys.Account(GatewayAccount);
+        if (plan.OrdersByCommittee)
+            genesis = genesis.With(GovernedParameter.CommitteeOrdering, 1);
         return genesis with
         {
-            ChallengeChainEnd = ChallengeChain.Of(opener, plan.Name).End,
+            ChallengeChainEnd = plan.OrdersByCommittee ? default : ChallengeChain.Of(opener, plan.Name).End,
             Parameters = plan.OneProcess
                 ? genesis.Parameters.Insert(0, new GenesisParameter(GovernedParameter.ChallengeSkewMillis, SkewOfOneProcessMs))
                 : genesis.Parameters,

@@ -33,6 +33,9 @@ public sealed record NetworkPlan
     /// <summary>The name and capacity of each node; null gives them numbers and equal shares of <see cref="Capacity"/>.</summary>
     internal IReadOnlyList<(string Name, long Capacity)>? Founders { get; init; }
 
+    /// <summary>Whether the committee orders the ledger from the first block.</summary>
+    internal bool OrdersByCommittee { get; init; }
+
     /// <summary>Whether the account of S3 starts with funds.</summary>
     internal bool FundsS3 { get; init; }
 

@@ -51,6 +51,12 @@ public sealed record Genesis : IBcs<Genesis>
     /// <summary>Id of node number <paramref name="index"/> in the network with this id.</summary>
     public static ObjectId NodeId(NetworkId network, int index) => ObjectIds.Derive(network.Bytes, (ulong)index);
 
+    /// <summary>This genesis with another value of a governed parameter.</summary>
+    internal Genesis With(GovernedParameter parameter, ulong value) => this with
+    {
+        Parameters = [.. Parameters.Where(set => set.Parameter != parameter).Append(new(parameter, value)).OrderBy(static set => set.Parameter)],
+    };
+
     /// <summary>The id of the network.</summary>
     public NetworkId ComputeNetworkId() => NetworkId.Of(this);
 

@@ -67,6 +67,8 @@ internal static class RecoveryCalls
 internal static class ServiceCalls
 {
     private static readonly Parameter Epoch = Parameter.InPath("epoch", "The epoch.", 5, Schema.Number), Shard = Parameter.InPath("shard", "A shard of the node.", 7, Schema.Number);
+    private static readonly Answer Taken = new(204, "Taken."), Malformed = Refused(400, "The path or the body does not parse.");
+    private static readonly Answer Busy = Refused(429, "Too many such requests are running.");
     private static readonly Answer NoAnswers = Refused(404, "The node has none of this shard.");
 
     public static ImmutableArray<Operation> All { get; } =
@@ -75,6 +77,13 @@ internal static class ServiceCalls
         Get("/v1/challenges/{epoch}/answers/{shard}", "getChallengeAnswers", "Get what a shard answered in an epoch's storage challenge", [Epoch, Shard], Bytes("32 bytes for each shard of the network."), NoAnswers),
         Get("/v1/challenges/{epoch}/answers/{shard}/{other}", "getChallengeValues", "Get what a shard's answer with one other was computed from",
             [Epoch, Shard, Parameter.InPath("other", "The other shard.", 8, Schema.Number)], Bytes("The values."), NoAnswers),
+        Send("POST", "/v1/consensus/messages", "sendConsensusMessages", "Send proposals and votes, as a member of the committee",
+            [Parameter.Header("Walrus-Peer", "The sender, and its signature over the body.").Required()],
+            Taken, Malformed, Refused(401, "The sender is not a member."), Busy),
+        Send("POST", "/v1/consensus/transactions", "forwardTransactions", "Forward signed transactions to a proposer", [], Taken, Malformed, Busy),
+        Get("/v1/consensus/decisions/{height}", "getDecisions", "Get decided blocks with their commit certificates",
+            [Parameter.InPath("height", "The first height.", 1, Schema.Number), Parameter.Query("wait", "Wait up to 2 s for it.", Schema.Flag)],
+            Bytes("Up to 64 decisions."), Malformed, Busy),
         Get("/v1/checkpoints/{height}/signature", "signCheckpoint", "Get the node's signature under a block", [Parameter.InPath("height", "Height of the block.", 1, Schema.Number)],
             Success(200, "The signature.", new("""{"type":"object","required":["signed"],"properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}"""))),
     ];

@@ -29,7 +29,7 @@ internal sealed partial class FollowedLedger(LocalNode node, LedgerReplica repli
         BlockHeader? last = await node.Bookmark.ReadAsync() is { IsEmpty: false } place ? BcsFormat.FromBytes<BlockHeader>(place.Span) : null;
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
         // A follower's journal may still be filling.
-        if (replica.Copier is not null && last?.Network == head.Network && head.Height < last.Height)
+        if (replica.IsRefilled && last?.Network == head.Network && head.Height < last.Height)
             return false;
         _isOurs = last is null || (await archive.FindAsync(last.Height))?.Header == last
             || (last.Network == head.Network && await archive.IsSkippedAsync(last.Height));

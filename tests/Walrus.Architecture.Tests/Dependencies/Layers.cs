@@ -19,7 +19,7 @@ internal static class Layers
         ["Walrus.Aspire.Hosting"] = [],
         ["Walrus.Cli"] = ["Walrus.Sdk", "Walrus.Storage.Postgres"],
         ["Walrus.Grains.Contracts"] = ["Walrus.Core", "Walrus.Ledger"],
-        ["Walrus.Grains"] = ["Walrus.Storage", "Walrus.Grains.Contracts", "Walrus.Client"],
+        ["Walrus.Grains"] = ["Walrus.Storage", "Walrus.Grains.Contracts", "Walrus.Client", "Walrus.Consensus"],
         ["Walrus.Http"] = ["Walrus.Client"],
         ["Walrus.OpenApi"] = ["Walrus.Http"],
         ["Walrus.Node"] = ["Walrus.Grains", "Walrus.Http"],

@@ -5,7 +5,7 @@ public sealed class MessageSignerTests
 {
     private const string EnvelopeHash = "c66e2ee678a295f32ea5a788e96c8294d954a5061abd96dc2feeeb75db0fca68";
 
-    private static readonly string Prefix = "090003" + "07000000" + new string('a', 64) + "0201000000000000" + "05000000";
+    private static readonly string Prefix = "0a0003" + "07000000" + new string('a', 64) + "0201000000000000" + "05000000";
 
     private static readonly Envelope Envelope =
         new(Digest.Read([.. Enumerable.Range(0, 32).Select(static i => (byte)i)]), new NodeId(Filled(0xbb)), 2);

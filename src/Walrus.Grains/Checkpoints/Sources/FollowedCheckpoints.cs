@@ -21,6 +21,8 @@ internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica r
 
     public async Task<Checkpoint?> LatestAsync()
     {
+        if (replica.OrdersByCommittee)
+            return await _own.LatestAsync();
         (ulong height, CommitteeRoster? signers) =
             replica.Read(static machine => (machine.Head.Height, CheckpointGatherer.RosterOf(machine, machine.Head.Header)));
         Checkpoint? relayed = await AskAsync(sources.Working.Take(1), async ledger =>

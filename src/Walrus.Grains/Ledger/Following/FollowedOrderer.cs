@@ -7,14 +7,17 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>Sends transactions to another operator's orderer: through a contact or, if none works, through a member.</summary>
-internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier, LedgerReplica replica) : ILedgerOrderer
+internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier, LedgerReplica replica, ClusterOrderer own)
+    : ILedgerOrderer
 {
     private const int MembersPerAttempt = 4;
 
-    public Task StartAsync(CancellationToken cancellation) => Task.CompletedTask;
+    public Task StartAsync(CancellationToken cancellation) => replica.OrdersByCommittee ? own.StartAsync(cancellation) : Task.CompletedTask;
 
     public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
     {
+        if (replica.OrdersByCommittee)
+            return await own.SubmitAsync(submission);
         SignedTransaction transaction = SignedTransaction.FromBytes(submission.SignedTransaction);
         if (FindOwn(transaction) is { } known)
             return known;
@@ -46,8 +49,9 @@ internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier
         throw new IOException($"No gateway or node takes transactions. {last?.Message}", last);
     }
 
-    public Task<long> AdvanceClockAsync(TimeSpan by) =>
-        throw new NotSupportedException("The clock of this network is that of the cluster that orders its ledger.");
+    public Task<long> AdvanceClockAsync(TimeSpan by) => replica.OrdersByCommittee
+        ? own.AdvanceClockAsync(by)
+        : throw new NotSupportedException("The clock of this network is that of the cluster that orders its ledger.");
 
     private async Task<SubmissionReply> SendAsync(LedgerSource source, bool isContact, SignedTransaction transaction)
     {

@@ -43,7 +43,7 @@ internal sealed class LedgerCopier : BackgroundService
     public BlockDates Dates { get; }
 
     /// <summary>Copying ends for good at the first state for which this holds. The journal and the replica are then free.</summary>
-    public Func<LedgerMachine, bool> Until { get; init; } = static _ => false;
+    private static bool Until(LedgerMachine machine) => machine.OrdersByCommittee;
 
     private ulong Height => _replica.Read(static machine => machine.Head.Height);
 

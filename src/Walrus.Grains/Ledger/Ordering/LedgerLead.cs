@@ -13,6 +13,7 @@ namespace Walrus.Grains.Ledger;
 internal sealed class LedgerLead(LedgerReplica replica, CancellationToken ending) : IDisposable
 {
     private LedgerReplica? _replica = replica;
+    private bool _isFollowing;
 
     private LedgerReplica Replica => _replica ?? throw new ObjectDisposedException(nameof(LedgerLead));
 
@@ -36,6 +37,13 @@ internal sealed class LedgerLead(LedgerReplica replica, CancellationToken ending
     /// <summary>Appends a block that is durable, together with the entries before it, up to <paramref name="position"/>.</summary>
     public ValueTask CommitAsync(PreparedBlock block, long position, long bytes) => Replica.CommitAsync(block, position, bytes);
 
+    /// <summary>Has the replica follow the journal again, while this process remains the journal's writer.</summary>
+    public void LetFollow()
+    {
+        _isFollowing = true;
+        Replica.ReleaseTurn();
+    }
+
     /// <summary>Gives the replica back.</summary>
-    public void Dispose() => Interlocked.Exchange(ref _replica, null)?.EndLead();
+    public void Dispose() => Interlocked.Exchange(ref _replica, null)?.EndLead(holdsTurn: !_isFollowing);
 }

@@ -14,6 +14,7 @@ namespace Walrus.Grains.Ledger;
 /// executed on the process's replica, and becomes part of it, and is answered, only when it is durable. A journal that refuses an
 /// append ends the sequencer, because another process writes or the outcome is unknown; senders resend their transactions to
 /// its successor. A full journal is a definite refusal: the sequencer refuses the block and continues.
+/// Once the committee orders the ledger, a <see cref="DecisionWriter"/> takes over the journal.
 /// </summary>
 internal sealed partial class LedgerSequencer : IAsyncDisposable
 {
@@ -31,6 +32,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     private readonly BcsWriter _entry = new(1 << 20);
     private Task _loop = Task.CompletedTask;
     private long _head;
+    private volatile DecisionWriter? _decisions;
 
     private LedgerSequencer(
         ILedgerJournal journal, LedgerLead lead, CertificateChecks certificates, NetworkClock clock, LedgerSequencerOptions options, ILogger logger)
@@ -42,7 +44,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     }
 
     /// <summary>Number of durable journal entries.</summary>
-    public long Head => Volatile.Read(ref _head);
+    public long Head => _decisions?.Head ?? Volatile.Read(ref _head);
 
     /// <summary>Ends when the sequencer can no longer write.</summary>
     public Task Completion => _loop;
@@ -55,6 +57,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     {
         LedgerLead lead = await replica.LeadAsync(founding, cancellationToken);
         LedgerSequencer sequencer = new(journal, lead, new CertificateChecks(replica, founding.Certificates), clock, options, logger);
+        sequencer.HandOverIfDue();
         sequencer._loop = Task.Run(sequencer.RunAsync, CancellationToken.None);
         return sequencer;
     }
@@ -67,9 +70,14 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         return submission.Reply;
     }
 
-    /// <summary>Moves the network's clock, durably.</summary>
+    /// <summary>Appends a block that the committee has decided.</summary>
+    public Task<long> AppendDecidedAsync(ulong height, byte[] entry) => (_decisions ?? throw Stopped()).AppendAsync(height, entry);
+
+    /// <summary>Moves the network's clock, durably. If the committee orders, this only has the operator's nodes vote for the move.</summary>
     public async Task<long> AdvanceClockAsync(TimeSpan by)
     {
+        if (_decisions is { } decisions)
+            return await decisions.ConsentAsync(_clock.Offset + by);
         ClockMove move = new(by, new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously));
         await _intake.MoveClockAsync(move);
         return await move.Done.Task;
@@ -92,11 +100,15 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         TimeSpan idle = TimeSpan.FromMilliseconds(Math.Min(_options.IdleBlock.TotalMilliseconds, Machine.Genesis.EpochDurationMs / 50.0));
         try
         {
-            while (!_stopping.IsCancellationRequested)
+            while (!_stopping.IsCancellationRequested && _decisions is null)
             {
                 await _intake.WaitAsync(UntilNextBlock(idle), _stopping.Token);
                 await WriteBlockAsync();
+                HandOverIfDue();
             }
+
+            if (_decisions is { } decisions)
+                await decisions.Failure.WaitAsync(_stopping.Token);
         }
         catch (Exception failure) when (!_stopping.IsCancellationRequested)
         {
@@ -107,9 +119,19 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         finally
         {
             _intake.Close(Stopped());
+            _decisions?.Dispose();
             await _journal.ReleaseWriterAsync();
             _lead.Dispose();
         }
+    }
+
+    private void HandOverIfDue()
+    {
+        if (!Machine.OrdersByCommittee)
+            return;
+        _decisions = new DecisionWriter(_journal, _head, Machine.Head.Height, _lead.Condition);
+        _intake.Close(Stopped());
+        _lead.LetFollow();
     }
 
     /// <summary>How long there may be no block: less than usual before a storage challenge's pause and while a round runs.</summary>

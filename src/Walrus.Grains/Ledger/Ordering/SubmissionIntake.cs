@@ -267,6 +267,9 @@ internal sealed class PaymentFences(int capacity = 50_000)
         _knownSince = head;
     }
 
+    /// <summary>Marks a payment that has passed, but is in no block yet.</summary>
+    public void KeepOpen(Address sender, BlobId blob) => _inBlock.Add((sender, blob));
+
     /// <summary>Records a payment for the current block, unless its plan is stale.</summary>
     public bool TryPass(Address sender, BlobId blob, long plannedAt) =>
         plannedAt >= _knownSince && plannedAt >= _paidAt.GetValueOrDefault((sender, blob)) && _inBlock.Add((sender, blob));

@@ -12,7 +12,13 @@ namespace Walrus.Grains.Ledger;
 internal sealed class LedgerFollower(
     LedgerFounding founding, NetworkClock clock, ExecutedHeaders headers, CheckedSignatures? signatures)
 {
+    private readonly TaskCompletionSource _committeeOrders = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private LedgerMachine? _machine;
+
+    /// <summary>Completes when the committee decides the next block. Any thread may wait for it.</summary>
+    public Task CommitteeOrders => _committeeOrders.Task;
+
+    public bool OrdersByCommittee => CommitteeOrders.IsCompleted;
 
     /// <summary>The state after everything applied so far.</summary>
     public LedgerMachine Machine => _machine ?? throw new InvalidOperationException("The journal's genesis has not been read yet.");
@@ -33,6 +39,7 @@ internal sealed class LedgerFollower(
         Position = (long)restored.Header.JournalPosition;
         clock.RaiseOffset(TimeSpan.FromMilliseconds(restored.Header.ClockOffsetMs));
         headers.Restore(restored.Header.Head, restored.Header.OpenTurns);
+        FollowOrdering();
     }
 
     /// <summary>Applies the entry at <see cref="Position"/>; entries before it are passed over.</summary>
@@ -58,11 +65,15 @@ internal sealed class LedgerFollower(
                 Machine.Apply(appended.Block);
                 headers.Add(Machine, BlockOrigin.Journal);
                 break;
+            case JournalEntry.ClockMoved consent when OrdersByCommittee:
+                clock.ConsentedOffset = consent.Offset;
+                break;
             case JournalEntry.ClockMoved moved:
                 clock.RaiseOffset(moved.Offset);
                 break;
         }
 
+        FollowOrdering();
         Position++;
         Executed++;
         return entry is JournalEntry.Appended;
@@ -75,6 +86,15 @@ internal sealed class LedgerFollower(
     {
         Machine.Commit(block);
         headers.Add(Machine, BlockOrigin.Orderer);
+        FollowOrdering();
         Position = position;
+    }
+
+    private void FollowOrdering()
+    {
+        if (_machine is not { OrdersByCommittee: true } machine)
+            return;
+        clock.RaiseOffset(TimeSpan.FromMilliseconds(machine.ClockOffsetMs));
+        _committeeOrders.TrySetResult();
     }
 }

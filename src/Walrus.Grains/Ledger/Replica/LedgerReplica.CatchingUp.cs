@@ -8,11 +8,29 @@ public sealed partial class LedgerReplica
     /// <summary>Copies another operator's blocks into the journal; null if this operator writes its own.</summary>
     internal LedgerCopier? Copier { get; set; }
 
+    /// <summary>Whether blocks that the journal has lost come back from other operators.</summary>
+    internal bool IsRefilled => Copier is not null || OrdersByCommittee;
+
     /// <summary>How copying goes.</summary>
     internal LedgerCondition Copying { get; }
 
     /// <summary>Delays what nodes delete by a ledger that others order; null if this operator orders alone.</summary>
-    internal LedgerRetention? Retention { get; set; }
+    internal LedgerRetention? Retention { get => field ?? (OrdersByCommittee ? CommitteeRetention : null); set; }
+
+    /// <summary>The retention that applies once the committee orders.</summary>
+    internal LedgerRetention? CommitteeRetention { get; set; }
+
+    /// <summary>Whether the committee decides the next block.</summary>
+    internal bool OrdersByCommittee => _follower.OrdersByCommittee;
+
+    /// <summary>Waits for blocks that other operators may have already; null unless the committee orders.</summary>
+    internal Func<CancellationToken, Task>? WaitForOthers { get; set; }
+
+    internal async Task WaitUntilCommitteeOrdersAsync(CancellationToken cancellationToken)
+    {
+        await _follower.CommitteeOrders.WaitAsync(cancellationToken);
+        await WaitForPositionAsync(1, cancellationToken);
+    }
 
     /// <summary>Records a verified checkpoint, and wakes the nodes that wait for one.</summary>
     internal void NoteSigned(ulong height)
@@ -71,6 +89,8 @@ public sealed partial class LedgerReplica
     private async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
     {
         await WaitForPositionAsync(await _journal.GetHeadAsync(cancellationToken), cancellationToken);
-        return Copier is not { } copier || await copier.CatchUpAsync(cancellationToken);
+        if (WaitForOthers is { } others)
+            await others(cancellationToken);
+        return OrdersByCommittee || Copier is not { } copier || await copier.CatchUpAsync(cancellationToken);
     }
 }

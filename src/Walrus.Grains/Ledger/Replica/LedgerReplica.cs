@@ -184,7 +184,8 @@ public sealed partial class LedgerReplica : BackgroundService
             _ending.Token.ThrowIfCancellationRequested();
             await founding.FoundAsync(_journal, cancellationToken);
             await FollowAsync(cancellationToken);
-            _replay?.Begin();
+            if (!OrdersByCommittee)
+                _replay?.Begin();
             _isLed = true;
             return new LedgerLead(this, _ending.Token);
         }
@@ -222,11 +223,14 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>From now on, takes a snapshot whenever an epoch begins.</summary>
     internal void OfferSnapshots(EpochSnapshots epochs) => _keeper?.Epochs = epochs;
 
-    internal void EndLead()
+    internal void EndLead(bool holdsTurn)
     {
         _isLed = false;
-        _turn.Release();
+        if (holdsTurn)
+            ReleaseTurn();
     }
+
+    internal void ReleaseTurn() => _turn.Release();
 
     /// <summary>Begins to follow the journal; once, however often it is called.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)

@@ -1,0 +1,106 @@
+using System.Text.Json;
+using Walrus.Cli.Options;
+using Walrus.Client.Founding;
+using Walrus.Core;
+using Walrus.Core.Files;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Cli.Founding;
+
+/// <summary>The public file of an independent operator: its node, and the accounts of its gateway and of S3. It holds no secret.</summary>
+internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address S3)
+{
+    private const int MaxBytes = 64 << 10;
+    private const ulong S3Balance = 100_000_000_000_000;
+
+    /// <summary>Makes the keys that are missing. A node with an https URL gets a network key.</summary>
+    public static OperatorFile Create(KeyRing keys, string name, Uri url, long capacity)
+    {
+        BlsSecretKey protocol = keys.Protocol(name);
+        using Ed25519Account node = keys.Account(name), gateway = keys.Account(NetworkFounder.GatewayAccount);
+        using Ed25519Account s3 = Ed25519Account.FromSeed(keys.Buckets());
+        NodeIdentity identity = new(
+            name, node.Address, protocol.PublicKey, ProofOfPossession.Prove(protocol, new Epoch(0), node.Address).Bytes,
+            url.Scheme == Uri.UriSchemeHttps ? keys.Network(name).PublicKey : default, url.ToString().TrimEnd('/'), (ulong)capacity);
+        return new OperatorFile(identity, gateway.Address, s3.Address);
+    }
+
+    /// <summary>
+    /// A genesis that gives each operator the same share of all WAL, and none an emergency capability. Nine tenths are staked, so that no
+    /// operator gains much by staking the rest. The order of the files does not matter.
+    /// </summary>
+    public static Genesis Assemble(IReadOnlyList<OperatorFile> files, string name, int shards, TimeSpan epoch)
+    {
+        OperatorFile[] operators = [.. files.OrderBy(static file => file.Node.Name, StringComparer.Ordinal)];
+        ulong share = Genesis.Supply / (ulong)operators.Length, stake = share / 10 * 9;
+        SortedDictionary<Address, ulong> balances = new() { [operators[0].Gateway] = Genesis.Supply % (ulong)operators.Length };
+        foreach (OperatorFile file in operators)
+        {
+            ulong rest = share - stake - GenesisDefaults.NodeBalance - S3Balance;
+            foreach ((Address account, ulong amount) in new[] { (file.Node.Account, GenesisDefaults.NodeBalance), (file.S3, S3Balance), (file.Gateway, rest) })
+                balances[account] = balances.GetValueOrDefault(account) + amount;
+        }
+
+        Genesis usual = GenesisDefaults.Create(
+            name, (ushort)shards, (ulong)epoch.TotalMilliseconds, [.. operators.Select(static file => file.Node)], treasury: default);
+        return usual.With(GovernedParameter.CommitteeOrdering, 1) with
+        {
+            Foundation = null,
+            Accounts = [.. balances.Select(static account => new GenesisAccount(account.Key, account.Value))],
+            Nodes = [.. usual.Nodes.Select(node => node with { Stake = stake })],
+        };
+    }
+
+    /// <exception cref="CommandFailedException">It is not an operator's file, or its proof of possession is wrong.</exception>
+    public static OperatorFile Read(string path)
+    {
+        try
+        {
+            if (new FileInfo(path).Length > MaxBytes)
+                throw new FormatException($"It has more than {MaxBytes} bytes.");
+            using JsonDocument json = JsonDocument.Parse(File.ReadAllText(path));
+            string Text(string name) => json.RootElement.TryGetProperty(name, out JsonElement value) && value.ToString() is { } text
+                ? text
+                : throw new FormatException($"It has no {name}.");
+            NodeIdentity node = new(
+                Text("name"), Address.Parse(Text("account")), BlsPublicKey.Parse(Convert.FromBase64String(Text("publicKey"))),
+                Convert.FromBase64String(Text("proofOfPossession")), Convert.FromBase64String(Text("networkKey")), Text("url"),
+                ulong.Parse(Text("capacity"), System.Globalization.CultureInfo.InvariantCulture));
+            if (!new LedgerOptions().Possession.IsProven(new(node.Account, node.BlsKey), new Epoch(0), node.ProofOfPossession.Span))
+                throw new FormatException("Its proof of possession does not match its key and account.");
+            return NetworkOptions.Find(node.Url) is null
+                ? throw new FormatException("Its url does not begin with http:// or https://.")
+                : new OperatorFile(node, Address.Parse(Text("gatewayAccount")), Address.Parse(Text("s3Account")));
+        }
+        catch (Exception bad) when (bad is JsonException or FormatException or OverflowException or InvalidOperationException or ProtocolException)
+        {
+            throw new CommandFailedException($"Invalid operator file '{path}': {bad.Message}", "`walrus operator init` writes such a file.");
+        }
+    }
+
+    public void Write(string path)
+    {
+        using MemoryStream bytes = new();
+        using (Utf8JsonWriter json = new(bytes, new JsonWriterOptions { Indented = true }))
+        {
+            json.WriteStartObject();
+            json.WriteString("name", Node.Name);
+            json.WriteString("url", Node.Url);
+            json.WriteNumber("capacity", Node.CapacityBytes);
+            json.WriteString("account", Node.Account.ToString());
+            json.WriteBase64String("publicKey", Node.BlsKey.Bytes.Span);
+            json.WriteBase64String("proofOfPossession", Node.ProofOfPossession.Span);
+            json.WriteBase64String("networkKey", Node.NetworkKey.Span);
+            json.WriteString("gatewayAccount", Gateway.ToString());
+            json.WriteString("s3Account", S3.ToString());
+            json.WriteEndObject();
+        }
+
+        DurableFile.Create(path, [.. bytes.ToArray(), (byte)'\n']);
+    }
+}

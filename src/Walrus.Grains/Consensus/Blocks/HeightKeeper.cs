@@ -1,0 +1,114 @@
+using Walrus.Consensus;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>Connects consensus to this operator's journal: reads each height's context from the replica, and has decisions appended.</summary>
+internal sealed class HeightKeeper(
+    LedgerReplica replica, LedgerFounding founding, TransactionPool pool, DecisionSync sync, ConsensusWatch watch, IGrainFactory grains,
+    NetworkClock clock, LedgerSequencerOptions options)
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly CertificateChecks _certificates = new(replica, founding.Certificates);
+    private HeightContext? _last;
+    private Seal? _appended;
+    private long _emptyBlockAtMs;
+
+    /// <summary>Whether the committee has yet to decide its first block, as far as this journal knows.</summary>
+    public async Task<bool> IsFirstAsync(CancellationToken cancellationToken) =>
+        await FindSealAsync(replica.Read(static machine => machine.Head.Height), cancellationToken) is null;
+
+    /// <summary>The height after the replica's head.</summary>
+    public async Task<HeightBlocks> NextAsync(Action<LedgerMachine> look, CancellationToken cancellationToken)
+    {
+        Facts facts = replica.Read(machine =>
+        {
+            look(machine);
+            return Facts.Of(machine, options.IdleBlock);
+        });
+        BlockHeader head = facts.Head;
+        ValidatorSet validators = _last?.Validators.Epoch == facts.Committee.Epoch.Value ? _last.Validators : ValidatorsOf(facts.Committee);
+        Seal? seal = await FindSealAsync(head.Height, cancellationToken);
+        ProposerRotation rotation = seal is not null && head.Epoch == facts.Committee.Epoch
+            ? seal.NextRotation(validators)
+            : ProposerRotation.Start(validators, (long)head.TimestampMs);
+        if (seal is not null && _last?.Height == head.Height)
+            NoteDecided(_last, seal, head);
+
+        // After a move of the clock, a block shows the new time at once.
+        _emptyBlockAtMs = _last is not null && _last.ClockOffsetMs != facts.OffsetMs ? 0 : facts.EmptyBlockAtMs;
+        _last = new HeightContext(head.Height + 1, rotation, (long)head.TimestampMs, facts.OffsetMs, facts.SkewMs);
+        return new HeightBlocks(_last, facts.Committee.Certifying, facts.DuringChallenge, replica, pool, _certificates);
+    }
+
+    /// <summary>The time until a block is due without a transaction. Once it is due, the round's own timers take over.</summary>
+    public TimeSpan UntilEmptyBlock(TimeSpan atMost) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(_emptyBlockAtMs - (clock.WallMilliseconds + _last!.ClockOffsetMs), 0, atMost.TotalMilliseconds));
+
+    /// <summary>Returns when the replica has the block. Any process of this operator may have appended it.</summary>
+    public async Task AppendAsync(HeightBlocks height, Decision decision, CancellationToken cancellationToken)
+    {
+        (_appended, byte[] entry) = height.Record(decision);
+        while (!height.IsOver)
+        {
+            try
+            {
+                long head = await grains.GetGrain<ILedgerGrain>(0).AppendDecidedAsync(decision.Height, entry).WaitAsync(cancellationToken);
+                await replica.WaitForPositionAsync(head, cancellationToken);
+            }
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested && !replica.HasFailed)
+            {
+                replica.NoteSilence(new IOException($"block {decision.Height} is decided, but not in the journal. {failure.Message}"));
+                await Task.Delay(RetryPause, clock.Underlying, cancellationToken);
+            }
+        }
+    }
+
+    private static ValidatorSet ValidatorsOf(Committee committee) =>
+        new(committee.Epoch.Value, [.. committee.Members.Select(static member => new Member(member.Node.ToNodeId(), member.Weight))]);
+
+    private void NoteDecided(HeightContext context, Seal seal, BlockHeader header)
+    {
+        watch.NoteDecided(context, seal, header);
+        // A quorum's clocks agree with this date, which ends the wait after a start.
+        if (clock.Behind(header.TimestampMs).Duration() <= GuardedClock.Tolerance)
+            clock.KeepUpWith(header.TimestampMs);
+    }
+
+    private async Task<Seal?> FindSealAsync(ulong height, CancellationToken cancellationToken)
+    {
+        while (_appended?.Commit.Height != height)
+        {
+            try
+            {
+                return await sync.FindSealAsync(height, cancellationToken);
+            }
+            catch (IOException)
+            {
+                // The replica reads the same journal, and reports this.
+                await Task.Delay(RetryPause, clock.Underlying, cancellationToken);
+            }
+        }
+
+        return _appended;
+    }
+
+    private sealed record Facts(BlockHeader Head, Committee Committee, long OffsetMs, long SkewMs, bool DuringChallenge, long EmptyBlockAtMs)
+    {
+        public static Facts Of(LedgerMachine machine, TimeSpan idleBlock)
+        {
+            BlockHeader head = machine.Head.Header;
+            ulong idleAtMs = head.TimestampMs + Math.Min((ulong)idleBlock.TotalMilliseconds, machine.Genesis.EpochDurationMs / 50);
+            return new Facts(
+                head, machine.CurrentCommittee, machine.ClockOffsetMs, (long)machine.Parameter(GovernedParameter.ChallengeSkewMillis),
+                machine.RunningRound is not null, (long)Math.Min(idleAtMs, machine.ChallengeBlockDueMs ?? ulong.MaxValue));
+        }
+    }
+}

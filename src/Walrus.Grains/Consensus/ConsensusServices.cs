@@ -1,0 +1,45 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.StorageNodes;
+using Walrus.Grains.Ledger;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>The surroundings that a process needs when the committee orders the ledger.</summary>
+internal sealed record ConsensusParts
+{
+    /// <summary>The folder of signing records and evidence. It is created only when the committee orders.</summary>
+    public Lazy<IStorageDevice> Device { get; init; } = new(static () => new MemoryDevice());
+
+    /// <summary>The folder in which nodes find a permit to vote without a record.</summary>
+    public string? KeysFolder { get; init; }
+
+    /// <summary>Connections for votes, so that they never queue behind slivers. Null shares those of the process.</summary>
+    public IStorageNodeConnector? Connector { get; init; }
+
+    /// <summary>Nodes vote without a record, and for any move of the clock.</summary>
+    public bool IsDevelopment { get; init; }
+}
+
+internal static class ConsensusServices
+{
+    public static void AddConsensus(this IServiceCollection services, ConsensusParts parts)
+    {
+        services.AddSingleton(parts);
+        services.AddSingleton<TransactionPool>();
+        services.AddSingleton<PeerLinks>();
+        services.AddSingleton<DecisionSync>();
+        services.AddSingleton<LocalVoters>();
+        services.AddSingleton<HeightKeeper>();
+        services.AddSingleton<EvidenceLog>();
+        services.AddSingleton<ConsensusWatch>();
+        services.AddSingleton<ConsensusInbox>();
+        services.AddSingleton<ConsensusLoop>();
+        services.AddHostedService(static provider =>
+        {
+            provider.GetRequiredService<LedgerReplica>().CommitteeRetention = provider.GetRequiredService<LedgerRetention>();
+            return provider.GetRequiredService<ConsensusLoop>();
+        });
+        services.AddHostedService<ClockVoter>();
+    }
+}

@@ -1,0 +1,145 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Buffers;
+using Walrus.Client.StorageNodes;
+using Walrus.Consensus;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>Sizes that all nodes agree on (consensus 11).</summary>
+internal static class ConsensusLimits
+{
+    public const int BlockBytes = 2 << 20;
+    public const int BatchBytes = 4 << 20;
+    public const int BatchItems = 256;
+}
+
+/// <summary>Sends messages and transactions to the nodes of other processes, and asks them for decisions. Anything may get lost.</summary>
+internal sealed partial class PeerLinks(
+    ConsensusParts parts, IStorageNodeConnector shared, LedgerFounding founding, LedgerReplica replica, NetworkClock clock,
+    ILogger<PeerLinks> logger)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    private readonly NetworkId _network = NetworkId.Of(founding.Genesis);
+    private readonly StorageNodeClients _clients =
+        new(parts.Connector ?? shared, new RedStuffParameters(founding.Genesis.Shards), clock.Underlying);
+
+    // Only the consensus loop uses it. Transactions have no sender.
+    private readonly Dictionary<(NodeId? From, NodeId To), Outbox> _outboxes = [];
+
+    public void SendMessage(LocalNode sender, NodeId from, NodeId to, byte[] message) =>
+        OutboxOf(from, to, body => PostAsync(
+            to, "v1/consensus/messages", body, PeerCredential.Create(_network, from.ToObjectId(), to.ToObjectId(), sender.Account, body)))
+            .Add(message);
+
+    public void SendTransaction(NodeId to, byte[] framed) =>
+        OutboxOf(from: null, to, body => PostAsync(to, "v1/consensus/transactions", body, credential: null)).Add(framed);
+
+    /// <summary>Unverified decisions from a height on. The peer may wait for the first one. A failure gives none.</summary>
+    public async Task<List<Decision>> FetchDecisionsAsync(NodeId peer, ulong from, bool wait, CancellationToken cancellationToken)
+    {
+        string path = string.Create(CultureInfo.InvariantCulture, $"v1/consensus/decisions/{from}{(wait ? "?wait=true" : "")}");
+        try
+        {
+            using PooledBytes body = await ChannelTo(peer).GetBytesAsync(path, ConsensusLimits.BatchBytes, Timeout, cancellationToken);
+            return [.. MessageFormat.ReadAll(body.Memory.Span, ConsensusLimits.BatchItems).OfType<Decision>()];
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            Log.NotReached(logger, peer.ToObjectId(), failure.Message);
+            return [];
+        }
+    }
+
+    private Outbox OutboxOf(NodeId? from, NodeId to, Func<byte[], Task> post) =>
+        _outboxes.GetValueOrDefault((from, to)) ?? (_outboxes[(from, to)] = new Outbox(post));
+
+    private async Task PostAsync(NodeId to, string path, byte[] body, string? credential)
+    {
+        try
+        {
+            await ChannelTo(to).SendAsync(
+                HttpMethod.Post, path, new UploadContent(body), Timeout, static (_, _) => Task.FromResult(true), CancellationToken.None,
+                credential is null ? null : headers => headers.TryAddWithoutValidation(PeerCredential.Header, credential));
+        }
+        // A peer chooses its URL and its answers, so any failure can be its doing. What matters is sent again.
+        catch (Exception failure)
+        {
+            Log.NotReached(logger, to.ToObjectId(), failure.Message);
+        }
+    }
+
+    private NodeChannel ChannelTo(NodeId peer)
+    {
+        (string url, ReadOnlyMemory<byte> key) = replica.Read(machine => machine.FindNode(peer.ToObjectId()) is { } node
+            ? (node.Url, node.NetworkKey)
+            : throw new InvalidOperationException("The node is not on the ledger."));
+        return _clients.For(new Uri(url), key).Channel;
+    }
+
+    /// <summary>Posts at once, with a few requests in flight, so that nothing waits for a round trip. The rest goes in batches.</summary>
+    private sealed class Outbox(Func<byte[], Task> post)
+    {
+        private const int MaxInFlight = 4, MaxQueuedBytes = 2 * ConsensusLimits.BatchBytes, MaxQueued = 8192;
+
+        private readonly Queue<byte[]> _queue = new();
+        private int _bytes, _inFlight;
+
+        public void Add(byte[] item)
+        {
+            lock (_queue)
+            {
+                _queue.Enqueue(item);
+                for (_bytes += item.Length; _bytes > MaxQueuedBytes || _queue.Count > MaxQueued;)
+                    _bytes -= _queue.Dequeue().Length;
+                if (_inFlight == MaxInFlight)
+                    return;
+                _inFlight++;
+            }
+
+            Task.Run(DrainAsync).Ignore();
+        }
+
+        private async Task DrainAsync()
+        {
+            while (TakeBatch() is { } batch)
+                await post(batch);
+        }
+
+        private byte[]? TakeBatch()
+        {
+            lock (_queue)
+            {
+                if (_queue.Count == 0)
+                {
+                    _inFlight--;
+                    return null;
+                }
+
+                using MemoryStream batch = new();
+                for (int items = 0; items < ConsensusLimits.BatchItems && _queue.TryPeek(out byte[]? next); items++)
+                {
+                    if (items > 0 && batch.Length + next.Length > ConsensusLimits.BatchBytes)
+                        break;
+                    batch.Write(_queue.Dequeue());
+                    _bytes -= next.Length;
+                }
+
+                return batch.ToArray();
+            }
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Debug, "A consensus request to node {Node} failed: {Reason}")]
+        public static partial void NotReached(ILogger logger, ObjectId node, string reason);
+    }
+}

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Consensus;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Founding;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>The voters of this process: one for each of its nodes that is on the ledger, and one without a node. Decides who gets a new record.</summary>
+internal sealed partial class LocalVoters(
+    ConsensusParts parts, LocalNodes nodes, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, ILogger<LocalVoters> logger)
+{
+    private readonly long _startedAtMs = clock.WallMilliseconds;
+    private readonly Digest _network = NetworkId.Of(founding.Genesis).Bytes.ToDigest();
+    private readonly Dictionary<string, SigningRecordFile> _records = [];
+    private readonly HashSet<string> _usedPermits = [];
+    private volatile Voter[] _ofNodes = [];
+
+    public Voter Observer => field ??= new Voter(default, node: null, record: null, _network, founding.Signatures, _startedAtMs);
+
+    public IReadOnlyList<Voter> OfNodes => _ofNodes;
+
+    public IEnumerable<Voter> All => _ofNodes.Append(Observer);
+
+    public Voter? Find(NodeId id) => Array.Find(_ofNodes, voter => voter.Id == id);
+
+    /// <summary>Reads the records. A node gets a new one if the switch to the committee came after this start: it cannot have voted yet.</summary>
+    public async Task LoadAsync(bool isFirstHeight, CancellationToken cancellationToken)
+    {
+        long switchedAtMs = (long)replica.Read(static machine => machine.Head.Header.TimestampMs) - (long)clock.Offset.TotalMilliseconds;
+        foreach (LocalNode node in nodes.All)
+        {
+            SigningRecordFile record = _records[node.Name] = new SigningRecordFile(parts.Device.Value, node.Name);
+            await record.LoadAsync(cancellationToken);
+            if (record.Synced is null && (parts.IsDevelopment || (isFirstHeight && switchedAtMs > _startedAtMs)))
+                await record.SaveAsync(SigningRecord.New);
+        }
+    }
+
+    /// <summary>Adds the nodes that have been registered since the last call.</summary>
+    public void AddRegistered(LedgerMachine machine)
+    {
+        if (_ofNodes.Length == _records.Count)
+            return;
+        _ofNodes =
+        [
+            .. _ofNodes,
+            .. from node in nodes.All.Except(_ofNodes.Select(static voter => voter.Node!))
+               let known = machine.Nodes().FirstOrDefault(other => other.Name == node.Name && other.Account == node.Account.Address)
+               where known is not null
+               select new Voter(known.Id.ToNodeId(), node, _records[node.Name], _network, founding.Signatures, _startedAtMs),
+        ];
+    }
+
+    /// <summary>Lets nodes without a record vote if they have a permit, and uses a permit up once its node has a record on disk.</summary>
+    public void ApplyPermits()
+    {
+        if (parts.KeysFolder is not { } keys)
+            return;
+        foreach (Voter voter in _ofNodes.Where(voter => !_usedPermits.Contains(voter.Node!.Name)))
+        {
+            string name = voter.Node!.Name, permit = VotingPermit.PathOf(keys, name);
+            if (_records[name].Synced is not null)
+                UseUp(name, permit);
+            else if (File.Exists(permit))
+                voter.Handle(new Input.OverrideLostRecord(), clock.WallMilliseconds);
+        }
+    }
+
+    private void UseUp(string node, string permit)
+    {
+        _usedPermits.Add(node);
+        try
+        {
+            if (File.Exists(permit))
+                File.Delete(permit);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Log.PermitStays(logger, permit, node, failure.Message);
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(1, LogLevel.Warning, "Delete {Permit}, or node {Node} may vote twice after it loses its data folder. {Reason}")]
+        public static partial void PermitStays(ILogger logger, string permit, string node, string reason);
+    }
+}

@@ -1,0 +1,85 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Walrus.Consensus;
+using Walrus.Core.Bcs;
+using Walrus.Storage;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>
+/// A node's signing record on disk (consensus 7). Two files are overwritten in turn, so a write costs one sync, and a torn write leaves
+/// the record before it. Nothing that a torn write covers has left the node.
+/// </summary>
+internal sealed class SigningRecordFile(IStorageDevice device, string node)
+{
+    // The hash of the rest, the format's version, the number of the write, and the length of the record.
+    private const int HashLength = 32, HeaderLength = HashLength + 1 + 8 + 4;
+    private const byte Version = 1;
+
+    private readonly BcsWriter _writer = new();
+    private readonly bool[] _exists = new bool[2];
+    private ulong _writes;
+
+    /// <summary>The record that was synced last; null if there is none.</summary>
+    public SigningRecord? Synced { get; private set; }
+
+    /// <exception cref="StorageFormatException">A later release wrote it.</exception>
+    public async Task LoadAsync(CancellationToken cancellationToken)
+    {
+        for (int slot = 0; slot < 2; slot++)
+        {
+            _exists[slot] = device.List().Contains(NameOf(slot));
+            if (!_exists[slot])
+                continue;
+            using IStorageFile file = device.Open(NameOf(slot), FileAccess.Read);
+            byte[] bytes = new byte[file.Length];
+            Take(bytes.AsSpan(0, await file.ReadAsync(0, bytes, cancellationToken)), slot);
+        }
+    }
+
+    public async Task SaveAsync(SigningRecord record)
+    {
+        _writer.Clear();
+        MessageFormat.WriteRecord(_writer, record);
+        int slot = (int)((_writes + 1) % 2);
+        bool isNew = !_exists[slot];
+        using IStorageFile file = isNew && !device.List().Contains(NameOf(slot))
+            ? device.Create(NameOf(slot))
+            : device.Open(NameOf(slot), FileAccess.ReadWrite);
+        await file.WriteAsync(0, [Frame(_writes + 1, _writer.Written.Span)]);
+        await file.SyncAsync();
+        if (isNew)
+            device.SyncNames();
+        (_exists[slot], Synced) = (true, record);
+        _writes++;
+    }
+
+    private static byte[] Frame(ulong number, ReadOnlySpan<byte> record)
+    {
+        byte[] bytes = new byte[HeaderLength + record.Length];
+        bytes[HashLength] = Version;
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(HashLength + 1), number);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(HashLength + 9), record.Length);
+        record.CopyTo(bytes.AsSpan(HeaderLength));
+        SHA256.HashData(bytes.AsSpan(HashLength), bytes);
+        return bytes;
+    }
+
+    private void Take(ReadOnlySpan<byte> file, int slot)
+    {
+        if (file.Length < HeaderLength)
+            return;
+        uint length = BinaryPrimitives.ReadUInt32LittleEndian(file[(HashLength + 9)..]);
+        if (length > file.Length - HeaderLength || !file.StartsWith(SHA256.HashData(file[HashLength..(HeaderLength + (int)length)])))
+            return;
+        if (file[HashLength] != Version)
+            throw new StorageFormatException($"{device.Location}: {NameOf(slot)} has version {file[HashLength]}; this release reads {Version}.");
+        ulong number = BinaryPrimitives.ReadUInt64LittleEndian(file[(HashLength + 1)..]);
+        BcsReader reader = new(file.Slice(HeaderLength, (int)length));
+        if (number > _writes)
+            (_writes, Synced) = (number, MessageFormat.ReadRecord(ref reader));
+    }
+
+    private string NameOf(int slot) => $"{node}.record-{slot}";
+}

@@ -1,0 +1,103 @@
+using Walrus.Consensus;
+using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
+using Walrus.Grains.Nodes;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>
+/// A <see cref="Validator"/> with its key, its record and the outputs that are yet to be carried out. Without a node, it only verifies
+/// decisions.
+/// </summary>
+internal sealed class Voter(NodeId id, LocalNode? node, SigningRecordFile? record, Digest network, IAggregateVerifier signatures, long startedAtMs)
+    : ISignatureScheme, IBlockValidator
+{
+    private readonly List<Output> _outputs = [];
+    private readonly Dictionary<ValidatorSet, CertifyingCommittee> _keys = [];
+    private HeightBlocks _height = null!;
+
+    public NodeId Id => id;
+
+    public LocalNode? Node => node;
+
+    /// <summary>Null before the first height, and after a failure of the disk.</summary>
+    public Validator? Validator { get; private set; }
+
+    /// <summary>Why the record could not be synced; null if it could.</summary>
+    public string? DiskFailure { get; private set; }
+
+    public bool IsRunning => Validator is not null && node?.Stopped != true;
+
+    public bool IsMember => _height.Context.Validators.PositionOf(id) >= 0;
+
+    public bool HasDecided { get; private set; }
+
+    /// <summary>Whether it has seen a valid block for this height, which others may have decided already.</summary>
+    public bool HasSeenBlock { get; private set; }
+
+    public void StartHeight(HeightBlocks height, long clockMs)
+    {
+        // Late votes of the previous height are verified with the keys of its committee.
+        foreach (ValidatorSet old in _keys.Keys.Where(set => set != _height.Context.Validators).ToList())
+            _keys.Remove(old);
+        (_height, _keys[height.Context.Validators], HasDecided, HasSeenBlock) = (height, height.Keys, false, false);
+        Validator ??= new Validator(new ValidatorParts(id, network, this, this, new TimingOptions()), record?.Synced, startedAtMs);
+        Handle(new Input.StartHeight(height.Context), clockMs);
+    }
+
+    public void Handle(Input input, long clockMs)
+    {
+        if (Validator is null || HasDecided)
+            return;
+        Output[] outputs = Validator.Handle(input, clockMs);
+        _outputs.AddRange(outputs);
+        HasDecided = outputs is [.., Output.Decide];
+    }
+
+    /// <summary>Syncs the newest record, and only then hands out the other outputs. If that fails, they and the validator are dropped.</summary>
+    public async Task<Output[]> TakeOutputsAsync()
+    {
+        Output[] outputs = [.. _outputs];
+        _outputs.Clear();
+        if (outputs.OfType<Output.Persist>().LastOrDefault() is not { } persist || record is null)
+            return outputs;
+        try
+        {
+            await record.SaveAsync(persist.Record);
+            DiskFailure = null;
+            return outputs;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            (Validator, DiskFailure) = (null, failure.Message);
+            return [];
+        }
+    }
+
+    public byte[] Sign(ReadOnlySpan<byte> message) => node!.ProtocolKey.Sign(message).Bytes.ToArray();
+
+    public bool Verify(ValidatorSet validators, ReadOnlySpan<int> signers, ReadOnlySpan<byte> message, byte[] signature) =>
+        signatures.IsSignedBy(_keys[validators], [.. signers.ToArray().Select(static signer => (ushort)signer)], message, signature);
+
+    public byte[]? Aggregate(IReadOnlyList<byte[]> signatures)
+    {
+        List<BlsSignature> parsed = new(signatures.Count);
+        foreach (byte[] bytes in signatures)
+        {
+            if (!BlsSignature.TryParse(bytes, out BlsSignature? signature))
+                return null;
+            parsed.Add(signature);
+        }
+
+        return BlsSignature.Aggregate(parsed).Bytes.ToArray();
+    }
+
+    public bool IsValid(Candidate block)
+    {
+        bool isValid = _height.IsValid(block);
+        HasSeenBlock |= isValid;
+        return isValid;
+    }
+
+    public bool IsFair(Candidate block) => _height.IsFair(block);
+}

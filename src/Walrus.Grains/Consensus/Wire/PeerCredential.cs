@@ -1,0 +1,44 @@
+using System.Security.Cryptography;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>
+/// Shows which node sent a batch of messages (consensus 11). The node's account signs it, because that costs a fortieth of a BLS
+/// signature. It travels in a header, so a stranger is refused before its body is read.
+/// </summary>
+/// <param name="From">The sender.</param>
+/// <param name="Account">The account that signed. The receiver must check that it is the sender's.</param>
+/// <param name="BodyHash">SHA-256 of the batch.</param>
+internal sealed record PeerCredential(ObjectId From, Address Account, Bytes32 BodyHash)
+{
+    public const string Header = "Walrus-Peer";
+
+    private const int Length = (3 * Bytes32.Length) + Ed25519Account.SignatureLength;
+
+    public static string Create(NetworkId network, ObjectId from, ObjectId to, Ed25519Account account, ReadOnlySpan<byte> body)
+    {
+        byte[] claim = [.. from.Bytes.ToArray(), .. SHA256.HashData(body)];
+        return Convert.ToBase64String([.. claim, .. account.PublicKey.Span, .. account.SignBytes(SignedBytes(network, to, claim))]);
+    }
+
+    /// <summary>Returns null unless the header is well-formed, and signed for this receiver.</summary>
+    public static PeerCredential? Verify(NetworkId network, ObjectId to, string? header)
+    {
+        Span<byte> bytes = stackalloc byte[Length];
+        if (!Convert.TryFromBase64String(header ?? "", bytes, out int length) || length != Length)
+            return null;
+        ReadOnlySpan<byte> claim = bytes[..64], publicKey = bytes[64..96];
+        return Ed25519Account.IsSigned(publicKey, SignedBytes(network, to, claim), bytes[96..])
+            ? new PeerCredential(new ObjectId(claim[..32]), Ed25519Account.AddressOf(publicKey), new Bytes32(claim[32..]))
+            : null;
+    }
+
+    public bool Covers(ReadOnlySpan<byte> body) => new Bytes32(SHA256.HashData(body)) == BodyHash;
+
+    // A transaction's signature covers exactly 32 bytes, so it can never be mistaken for this one.
+    private static byte[] SignedBytes(NetworkId network, ObjectId to, ReadOnlySpan<byte> claim) =>
+        [.. "walrus-cloud/peer/1"u8, .. network.Bytes.ToArray(), .. to.Bytes.ToArray(), .. claim];
+}

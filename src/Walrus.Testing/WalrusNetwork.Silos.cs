@@ -1,0 +1,176 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using OpenTelemetry.Metrics;
+using Orleans.TestingHost;
+using Walrus.Client.Founding;
+using Walrus.Client.Ledger;
+using Walrus.Client.Writing;
+using Walrus.Core.Bcs;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Core.Parameters;
+using Walrus.Gateway.Payments;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Hosting;
+using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Process;
+using Walrus.Hosting.Transport;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Networks;
+using Walrus.ServiceDefaults;
+using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
+using Walrus.Storage.Slivers;
+
+namespace Walrus.Testing;
+
+/// <content>Builds the silos: one cluster, or one for each operator.</content>
+public sealed partial class WalrusNetwork
+{
+    /// <summary>The number of silos in all clusters.</summary>
+    private int Processes => Math.Max(_options.Silos, _options.Operators);
+
+    internal async Task StopOperatorAsync(int number)
+    {
+        await KillSiloAsync(number);
+        await _clusters[number].DisposeAsync();
+        _clusters.TryRemove(number, out _);
+    }
+
+    internal async Task StartOperatorAsync(int number)
+    {
+        await FollowerStart.FoundAsync(Operators[number].Journal, _genesis, CancellationToken.None);
+        InProcessTestClusterBuilder builder = new(initialSilosCount: 1);
+        builder.Options.ConfigureFileLogging = false;
+        builder.ConfigureSiloHost((_, host) => ConfigureSilo(number, host));
+        InProcessTestCluster cluster = _clusters[number] = builder.Build();
+        await cluster.DeployAsync();
+        _silos[number] = cluster.Silos[0];
+        if (number != 0)
+            return;
+        Cluster = cluster;
+        ConnectGateway();
+    }
+
+    internal HttpMessageHandler CreateGatewayHandler(int silo)
+    {
+        IServiceProvider gateway = Services(silo).GetRequiredService<GatewayHost>().Application.Services;
+        return ((TestServer)gateway.GetRequiredService<Microsoft.AspNetCore.Hosting.Server.IServer>()).CreateHandler();
+    }
+
+    private string FolderOf(int silo) => Operators.Count == 0 ? _folder : Directory.CreateDirectory(Path.Combine(_folder, $"{silo}")).FullName;
+
+    private async Task DeployAsync()
+    {
+        if (Operators.Count > 0)
+        {
+            foreach (WalrusTestOperator each in Operators)
+                await StartOperatorAsync(each.Index);
+            return;
+        }
+
+        InProcessTestClusterBuilder builder = new((short)_options.Silos);
+        builder.Options.ConfigureFileLogging = false;
+        builder.ConfigureSiloHost((silo, host) => ConfigureSilo(NumberOf(silo.SiloName), host));
+        Cluster = _clusters[0] = builder.Build();
+        await Cluster.DeployAsync();
+        for (int silo = 0; silo < _options.Silos; silo++)
+            _silos[silo] = Cluster.Silos[silo];
+        ConnectGateway();
+    }
+
+    private void ConnectGateway()
+    {
+        Gateway?.Dispose();
+        Gateway = new HttpClient(CreateGatewayHandler()) { BaseAddress = new Uri("http://localhost") };
+        Client = new WalrusTestClient(Gateway);
+    }
+
+    private async Task WaitUntilOpenAsync(CancellationToken cancellationToken)
+    {
+        LedgerReplica ledger = Ledger;
+        for (Task moved = ledger.NextMove(); ledger.Read(static machine => machine.EpochStatus.StartMs is null); moved = ledger.NextMove())
+            await moved.WaitAsync(TimeSpan.FromSeconds(60), cancellationToken);
+    }
+
+    private void ConfigureSilo(int number, IHostApplicationBuilder builder)
+    {
+        (WalrusTestOperator? owner, string folder) = (Operators.ElementAtOrDefault(number), FolderOf(number));
+        bool hasGateway = number == 0 || owner is not null;
+        HostedNode[] nodes = [.. Enumerable.Range(0, _stores.Length).Where(index => index % Processes == number).Select(Hosted)];
+        builder.Logging.SetMinimumLevel(LogLevel.Warning);
+        builder.AddServiceDefaults();
+        // Each instrument allocates all its series at once: 26 MB a silo with the default limit.
+        builder.Services.ConfigureOpenTelemetryMeterProvider(static metrics => metrics.AddView(
+            static instrument => instrument.Meter.Name is "Microsoft.Orleans" or "System.Runtime" ? new() { CardinalityLimit = 50 } : null));
+        OrleansDefaults.Apply(builder.Configuration, folder);
+        builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
+        // Tests look at the nodes right after a store, so the gateway waits for them instead of finishing in the background.
+        builder.Services.AddSingleton(new BlobUploaderOptions { WaitsForStoppedNodes = false });
+        builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
+        builder.AddWalrus(new ProcessParts
+        {
+            Founding = new LedgerFounding(_genesis, Signatures),
+            Journal = owner?.Journal ?? _journal,
+            Consensus = new() { IsDevelopment = true, Device = owner?.Device ?? new(static () => new MemoryDevice()) },
+            Following = _options.StartsWithOneOrderer && number > 0
+                ? new([LedgerSource.OfNode(owner!.Transport, UrlOf(0), networkKey: default)]) { FollowsAnyClock = true }
+                : null,
+            Checkpoints = _checkpoints.GetOrAdd(number, static _ => new MemoryCheckpointStore()),
+            Clock = owner is null ? new NetworkClock(TimeProvider.System, Begin) : new NetworkClock(owner.Time),
+            Transport = owner?.Transport ?? _transport,
+            Nodes = nodes,
+            TakesDevelopmentControls = true,
+            Scrub = _options.Scrub,
+            Account = hasGateway ? _keys.Account(NetworkFounder.GatewayName(number)) : nodes[0].Node.Account,
+            S3 = number == 0 ? S3.Parts : null,
+            Gateway = !hasGateway ? null : new GatewayParts
+            {
+                SpoolFolder = Path.Combine(folder, "spool"),
+                ChallengeFolder = Path.Combine(folder, "challenges"),
+                EncodeMemory = _options.EncodeMemory,
+                Vouchers = owner?.Vouchers ?? _vouchers,
+                Settlement = _options.Settlement,
+                Development = _keys.Account(NetworkFounder.DevelopmentAccount),
+                AdminToken = _options.AdminToken,
+            },
+        });
+    }
+
+    private HostedNode Hosted(int index)
+    {
+        string name = NetworkFounder.NodeName(index);
+        return new HostedNode(
+            new LocalNode
+            {
+                Name = name,
+                Index = index,
+                Url = UrlOf(index),
+                ProtocolKey = _keys.Protocol(name),
+                Account = _keys.Account(name),
+                Store = _stores[index],
+            },
+            new IPEndPoint(IPAddress.Loopback, 0));
+    }
+
+    /// <summary>Test clusters name their silos by number.</summary>
+    private static int NumberOf(string siloName) => int.Parse(siloName[(siloName.LastIndexOf('_') + 1)..], System.Globalization.CultureInfo.InvariantCulture);
+
+    private sealed class MemoryGatewayListener : IGatewayListener
+    {
+        public void Configure(IWebHostBuilder web) => web.UseTestServer();
+    }
+}
