@@ -71,7 +71,8 @@ public sealed partial class WalrusNetwork
         return ((TestServer)gateway.GetRequiredService<Microsoft.AspNetCore.Hosting.Server.IServer>()).CreateHandler();
     }
 
-    private string FolderOf(int silo) => Operators.Count == 0 ? _folder : Directory.CreateDirectory(Path.Combine(_folder, $"{silo}")).FullName;
+    private string FolderOf(int silo) =>
+        Operators.Count == 0 ? _folder : Directory.CreateDirectory(Path.Combine(_folder, $"{silo}")).FullName;
 
     private async Task DeployAsync()
     {
@@ -115,7 +116,8 @@ public sealed partial class WalrusNetwork
         builder.AddServiceDefaults();
         // Each instrument allocates all its series at once: 26 MB a silo with the default limit.
         builder.Services.ConfigureOpenTelemetryMeterProvider(static metrics => metrics.AddView(
-            static instrument => instrument.Meter.Name is "Microsoft.Orleans" or "System.Runtime" ? new() { CardinalityLimit = 50 } : null));
+            static instrument =>
+                instrument.Meter.Name is "Microsoft.Orleans" or "System.Runtime" ? new() { CardinalityLimit = 50 } : null));
         OrleansDefaults.Apply(builder.Configuration, folder);
         builder.Services.AddSingleton<IGatewayListener, MemoryGatewayListener>();
         // Tests look at the nodes right after a store, so the gateway waits for them instead of finishing in the background.
@@ -167,7 +169,8 @@ public sealed partial class WalrusNetwork
     }
 
     /// <summary>Test clusters name their silos by number.</summary>
-    private static int NumberOf(string siloName) => int.Parse(siloName[(siloName.LastIndexOf('_') + 1)..], System.Globalization.CultureInfo.InvariantCulture);
+    private static int NumberOf(string siloName) =>
+        int.Parse(siloName[(siloName.LastIndexOf('_') + 1)..], System.Globalization.CultureInfo.InvariantCulture);
 
     private sealed class MemoryGatewayListener : IGatewayListener
     {

@@ -121,7 +121,9 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     /// <summary>The storage nodes, by index.</summary>
     public IReadOnlyList<WalrusTestNode> Nodes { get; }
 
-    /// <summary>The independent operators; empty unless the options ask for several. The first one's gateway serves <see cref="Walrus"/>.</summary>
+    /// <summary>
+    /// The independent operators; empty unless the options ask for several. The first one's gateway serves <see cref="Walrus"/>.
+    /// </summary>
     public IReadOnlyList<WalrusTestOperator> Operators { get; }
 
     /// <summary>Moves the network's time.</summary>

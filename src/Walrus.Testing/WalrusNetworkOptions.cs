@@ -25,7 +25,8 @@ public sealed record WalrusNetworkOptions
     public int Silos { get; init; } = 1;
 
     /// <summary>
-    /// Independent operators, each with its own silo, journal and gateway; node i belongs to operator i modulo this. With more than one, the
+    /// Independent operators, each with its own silo, journal and gateway; node i belongs to operator i modulo this. With more than one,
+    /// the
     /// committee orders the ledger, and time also passes by itself.
     /// </summary>
     public int Operators { get; init; } = 1;

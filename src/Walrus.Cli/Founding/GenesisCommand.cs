@@ -47,7 +47,8 @@ internal static class GenesisCommand
             static text => text is "operator" or "committee", "operator or committee");
         Option<string[]> operators = new("--operator") { Description = "An operator's public file, once for each.", HelpName = "FILE" };
         Option<string> skew = QuantityOption(
-            "--clock-skew", "TIME", "How far a correct clock may be off; 1s if not given.", static text => SkewOf(text) is not null, "5ms to 10s");
+            "--clock-skew", "TIME", "How far a correct clock may be off; 1s if not given.", static text => SkewOf(text) is not null,
+            "5ms to 10s");
         Command command = new("genesis", "Writes a network's genesis file, from new keys or from its operators' public files.")
         {
             output, keys, name, nodes, urls, shards, epoch, capacity, gateways, development, ordering, operators, skew,
@@ -64,7 +65,9 @@ internal static class GenesisCommand
         command.SetAction(parsed =>
         {
             OperatorFile[] files = [.. (parsed.GetValue(operators) ?? []).Select(OperatorFile.Read)];
-            IReadOnlyList<Uri> nodeUrls = files.Length > 0 ? [.. files.Select(static file => new Uri(file.Node.Url))] : UrlsOf(parsed, nodes, urls);
+            IReadOnlyList<Uri> nodeUrls = files.Length > 0
+                ? [.. files.Select(static file => new Uri(file.Node.Url))]
+                : UrlsOf(parsed, nodes, urls);
             NetworkPlan plan = new()
             {
                 Name = parsed.GetValue(name) ?? "walrus",
@@ -77,7 +80,9 @@ internal static class GenesisCommand
                 OrdersByCommittee = parsed.GetValue(ordering) is { } who ? who == "committee" : files.Length > 0,
             };
             RequirePossible(plan, files, parsed.GetValue(output)!);
-            Genesis genesis = files.Length > 0 ? OperatorFile.Assemble(files, plan.Name, plan.Shards, plan.Epoch) : Found(plan, parsed.GetValue(keys)!);
+            Genesis genesis = files.Length > 0
+                ? OperatorFile.Assemble(files, plan.Name, plan.Shards, plan.Epoch)
+                : Found(plan, parsed.GetValue(keys)!);
             if (parsed.GetValue(skew) is { } given)
                 genesis = genesis.With(GovernedParameter.ChallengeSkewMillis, SkewOf(given)!.Value);
             console.Write(Write(genesis, parsed.GetValue(output)!, parsed.GetValue(keys), console.Error), parsed.Has(SharedOptions.Json));
@@ -101,14 +106,16 @@ internal static class GenesisCommand
             throw new CommandFailedException("Independent operators order the ledger together.", "Use --ordering committee.");
         if (files.Length > MaxNodes)
             throw new CommandFailedException($"A genesis has at most {MaxNodes} operators.", "Let the others join later.");
-        IEnumerable<string> unique = files.SelectMany(static file => new[] { $"name {file.Node.Name}", $"URL {file.Node.Url}", $"key {file.Node.BlsKey}" });
+        IEnumerable<string> unique = files.SelectMany(
+            static file => new[] { $"name {file.Node.Name}", $"URL {file.Node.Url}", $"key {file.Node.BlsKey}" });
         if (unique.CountBy(static value => value).FirstOrDefault(static value => value.Value > 1).Key is { } shared)
             throw new CommandFailedException($"Two operators have the {shared}.", "Give each operator's file once.");
     }
 
     private static Genesis Found(NetworkPlan plan, string keys)
     {
-        string[] newNodes = [.. Enumerable.Range(0, plan.NodeUrls.Count).Select(NetworkFounder.NodeName).Where(node => !OperatorCommand.HasKey(keys, node))];
+        string[] newNodes = [.. Enumerable.Range(0, plan.NodeUrls.Count).Select(NetworkFounder.NodeName).Where(
+            node => !OperatorCommand.HasKey(keys, node))];
         Genesis genesis = NetworkFounder.Found(plan, new KeyRing(keys, seed: null));
         foreach (string node in plan.OrdersByCommittee ? newNodes : [])
             VotingPermit.Write(keys, node);
@@ -130,7 +137,9 @@ internal static class GenesisCommand
     }
 
     private static ulong? SkewOf(string text) =>
-        Quantity.TryParseDuration(text, out TimeSpan skew) && skew.TotalMilliseconds is >= 5 and <= 10_000 ? (ulong)skew.TotalMilliseconds : null;
+        Quantity.TryParseDuration(text, out TimeSpan skew) && skew.TotalMilliseconds is >= 5 and <= 10_000
+            ? (ulong)skew.TotalMilliseconds
+            : null;
 
     private static IReadOnlyList<Uri> UrlsOf(ParseResult parsed, Option<string> nodes, Option<string[]> urls)
     {

@@ -10,12 +10,14 @@ namespace Walrus.Cli.Founding;
 internal static class OperatorCommand
 {
     public static Command Create(CommandConsole console) =>
-        new("operator", "Prepares an independent operator of a network that the committee orders.") { CreateInit(console), CreateAllow(console) };
+        new("operator", "Prepares an independent operator of a network that the committee orders.") { CreateInit(console),
+            CreateAllow(console) };
 
     private static Command CreateInit(CommandConsole console)
     {
         (Option<string> keys, Option<string> name) = (KeysOption(), NameOption());
-        Option<string> url = new("--url") { Description = "The node's URL. With https, it gets a network key.", HelpName = "URL", Required = true };
+        Option<string> url =
+            new("--url") { Description = "The node's URL. With https, it gets a network key.", HelpName = "URL", Required = true };
         Option<string> output = new("--out") { Description = "The public file to write.", HelpName = "FILE", Required = true };
         Option<string> capacity = GenesisCommand.CapacityOption();
         Command command = new("init", "Makes an operator's keys, and the public file for `walrus genesis --operator`.")
@@ -24,13 +26,15 @@ internal static class OperatorCommand
         };
         command.SetAction(parsed =>
         {
-            (string folder, string node, string file) = (parsed.GetValue(keys)!, RequireName(parsed.GetValue(name)!), parsed.GetValue(output)!);
+            (string folder, string node, string file) =
+                (parsed.GetValue(keys)!, RequireName(parsed.GetValue(name)!), parsed.GetValue(output)!);
             Uri address = NetworkOptions.Find(parsed.GetValue(url)!) ?? throw new CommandFailedException(
                 $"Invalid value '{parsed.GetValue(url)}' for --url.", "Expected a URL that begins with http:// or https://.");
             if (Path.Exists(file))
                 throw new CommandFailedException($"'{file}' exists already.", "Choose another name for the public file.");
             bool isNew = !HasKey(folder, node);
-            OperatorFile made = OperatorFile.Create(new KeyRing(folder, seed: null), node, address, GenesisCommand.Capacity(parsed, capacity));
+            OperatorFile made = OperatorFile.Create(
+                new KeyRing(folder, seed: null), node, address, GenesisCommand.Capacity(parsed, capacity));
             // An older key may have voted.
             if (isNew)
                 VotingPermit.Write(folder, node);
@@ -45,7 +49,8 @@ internal static class OperatorCommand
     private static Command CreateAllow(CommandConsole console)
     {
         (Option<string> keys, Option<string> name) = (KeysOption(), NameOption());
-        Command command = new("allow-voting", "Lets a node vote now although it lost its signing record. It may then vote twice.") { keys, name };
+        Command command =
+            new("allow-voting", "Lets a node vote now although it lost its signing record. It may then vote twice.") { keys, name };
         command.SetAction(parsed =>
         {
             (string folder, string node) = (parsed.GetValue(keys)!, RequireName(parsed.GetValue(name)!));
@@ -59,9 +64,11 @@ internal static class OperatorCommand
 
     public static bool HasKey(string folder, string node) => File.Exists(Path.Combine(folder, $"{node}.protocol.key"));
 
-    private static Option<string> KeysOption() => new("--keys") { Description = "Folder of the key files.", HelpName = "DIR", Required = true };
+    private static Option<string> KeysOption() =>
+        new("--keys") { Description = "Folder of the key files.", HelpName = "DIR", Required = true };
 
-    private static Option<string> NameOption() => new("--name") { Description = "Name of the operator's node.", HelpName = "NAME", Required = true };
+    private static Option<string> NameOption() =>
+        new("--name") { Description = "Name of the operator's node.", HelpName = "NAME", Required = true };
 
     private static string RequireName(string name) =>
         name is { Length: > 0 and <= 64 } and not (NetworkFounder.GatewayAccount or NetworkFounder.DevelopmentAccount)

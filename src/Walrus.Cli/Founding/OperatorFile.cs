@@ -42,7 +42,8 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
         foreach (OperatorFile file in operators)
         {
             ulong rest = share - stake - GenesisDefaults.NodeBalance - S3Balance;
-            foreach ((Address account, ulong amount) in new[] { (file.Node.Account, GenesisDefaults.NodeBalance), (file.S3, S3Balance), (file.Gateway, rest) })
+            foreach ((Address account, ulong amount) in
+                new[] { (file.Node.Account, GenesisDefaults.NodeBalance), (file.S3, S3Balance), (file.Gateway, rest) })
                 balances[account] = balances.GetValueOrDefault(account) + amount;
         }
 
@@ -77,9 +78,11 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
                 ? throw new FormatException("Its url does not begin with http:// or https://.")
                 : new OperatorFile(node, Address.Parse(Text("gatewayAccount")), Address.Parse(Text("s3Account")));
         }
-        catch (Exception bad) when (bad is JsonException or FormatException or OverflowException or InvalidOperationException or ProtocolException)
+        catch (Exception bad)
+            when (bad is JsonException or FormatException or OverflowException or InvalidOperationException or ProtocolException)
         {
-            throw new CommandFailedException($"Invalid operator file '{path}': {bad.Message}", "`walrus operator init` writes such a file.");
+            throw new CommandFailedException(
+                $"Invalid operator file '{path}': {bad.Message}", "`walrus operator init` writes such a file.");
         }
     }
 

@@ -25,7 +25,8 @@ internal static class SetParameterCommand
         Argument<string> value = new Argument<string>("VALUE") { Description = "Its new value." }
             .Accept(static text => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _), "a whole number");
         Option<string> keys = NodeOperator.KeysOption();
-        Option<string> propose = Flag.Create("--propose", "Propose it even if your nodes are too few. Others vote with `walrus node vote`.");
+        Option<string> propose = Flag.Create(
+            "--propose", "Propose it even if your nodes are too few. Others vote with `walrus node vote`.");
         Command command = new("set-parameter", "Proposes a parameter's value, and votes for it with all your nodes.")
         {
             name, value, keys, propose,
@@ -67,7 +68,8 @@ internal static class SetParameterCommand
     private static RegisteredNodeBody[] VotersOf(NodeOperator owner, ShardMarket market) =>
         [.. market.Nodes.Where(node => node.Shards > 0 && owner.Find(node) is not null)];
 
-    private static CommandFailedException NoVoters() => new("These keys belong to no node with shards.", "Name your key folder with --keys.");
+    private static CommandFailedException NoVoters() =>
+        new("These keys belong to no node with shards.", "Name your key folder with --keys.");
 
     private static async Task<IReport> ProposeAsync(
         NodeOperator owner, GovernedChange change, bool needsQuorum, CancellationToken cancellationToken)

@@ -20,10 +20,12 @@ internal sealed record ConsensusBody(
 /// <param name="Name">Its name.</param>
 /// <param name="Shards">The weight of its vote.</param>
 /// <param name="Proposed">Blocks that it proposed.</param>
-/// <param name="Voted">Commit certificates that have its vote. A certificate takes only the first quorum, so a slow node is often missing.</param>
+/// <param name="Voted">Commit certificates that have its vote. A certificate takes only the first quorum, so a slow node is often
+/// missing.</param>
 /// <param name="FailedRounds">Rounds in which it was the proposer, and nothing was decided.</param>
 /// <param name="IsPassedOver">It has lately failed to propose, and loses its turns for two minutes.</param>
-internal sealed record ConsensusMemberBody(ObjectId Id, string Name, int Shards, int Proposed, int Voted, int FailedRounds, bool IsPassedOver);
+internal sealed record ConsensusMemberBody(
+    ObjectId Id, string Name, int Shards, int Proposed, int Voted, int FailedRounds, bool IsPassedOver);
 
 /// <summary>A decided block.</summary>
 /// <param name="Height">Its height.</param>
@@ -32,7 +34,8 @@ internal sealed record ConsensusMemberBody(ObjectId Id, string Name, int Shards,
 /// <param name="Round">The round that decided it.</param>
 /// <param name="Voters">The members in its commit certificate.</param>
 /// <param name="FailedProposers">The proposers of the rounds before it was first proposed.</param>
-internal sealed record DecidedBlockBody(ulong Height, ulong TimestampMs, string Proposer, int Round, string[] Voters, string[] FailedProposers);
+internal sealed record DecidedBlockBody(
+    ulong Height, ulong TimestampMs, string Proposer, int Round, string[] Voters, string[] FailedProposers);
 
 /// <summary>Two conflicting votes of one node.</summary>
 /// <param name="Id">The node.</param>

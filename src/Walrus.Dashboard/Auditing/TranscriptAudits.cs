@@ -63,7 +63,8 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
     private static string? FindStranger(LedgerMachine machine, ChallengeTranscript transcript)
     {
         Bytes32 chain = transcript.ChallengeChainEnd;
-        if (transcript.NetworkId != machine.Network.Bytes || (chain != machine.Genesis.ChallengeChainEnd && chain != machine.ChallengeChainEnd))
+        if (transcript.NetworkId != machine.Network.Bytes
+            || (chain != machine.Genesis.ChallengeChainEnd && chain != machine.ChallengeChainEnd))
             return "The transcript is of another network.";
         Committee? committee = new[] { machine.CurrentCommittee, machine.PreviousCommittee }.FirstOrDefault(known => known?.Epoch.Value == transcript.Epoch);
         return committee is null || (transcript.Committee.Length == committee.Members.Count && committee.Members.All(member => IsNamed(transcript, member)))

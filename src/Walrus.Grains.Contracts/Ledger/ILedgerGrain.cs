@@ -26,7 +26,9 @@ public interface ILedgerGrain : IGrainWithIntegerKey
     [Alias("advance-clock"), AlwaysInterleave]
     Task<long> AdvanceClockAsync(TimeSpan by);
 
-    /// <summary>Appends the journal entry of a block that the committee has decided, unless it is there. Returns the journal head.</summary>
+    /// <summary>
+    /// Appends the journal entry of a block that the committee has decided, unless it is there. Returns the journal head.
+    /// </summary>
     [Alias("append-decided"), AlwaysInterleave, ResponseTimeout("00:00:04")]
     Task<long> AppendDecidedAsync(ulong height, byte[] entry);
 }

@@ -80,7 +80,8 @@ public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replic
             await moved;
         ulong head = Height;
         if (head < signed.Height)
-            throw new LedgerDivergedException(signed.Height, $"{signer} signed it, but the journal ends at height {head}; restore the journal");
+            throw new LedgerDivergedException(
+                signed.Height, $"{signer} signed it, but the journal ends at height {head}; restore the journal");
         if (await archive.FindHeaderAsync(signed.Height) != signed && !await archive.IsSkippedAsync(signed.Height))
             throw new LedgerDivergedException(signed.Height, $"{signer} signed another block at this height; restore the journal");
     }

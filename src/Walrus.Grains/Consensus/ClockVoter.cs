@@ -18,7 +18,8 @@ namespace Walrus.Grains.Consensus;
 /// at the switch, or one from <c>clock/catch-up</c>. In development, they vote for any.
 /// </summary>
 internal sealed partial class ClockVoter(
-    ConsensusParts parts, LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, NetworkClock clock, ILogger<ClockVoter> logger)
+    ConsensusParts parts, LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, NetworkClock clock,
+    ILogger<ClockVoter> logger)
     : BackgroundService
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);

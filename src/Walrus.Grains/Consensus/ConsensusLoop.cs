@@ -32,6 +32,8 @@ internal sealed class ConsensusLoop(
 
     private HeightBlocks Height => _height!;
 
+    private bool IsDecided => voters.All.Any(static voter => voter.HasDecided);
+
     private long Now => clock.WallMilliseconds;
 
     private IEnumerable<Voter> Members => voters.OfNodes.Where(static voter => voter is { IsRunning: true, IsMember: true });
@@ -74,7 +76,7 @@ internal sealed class ConsensusLoop(
     {
         if (Height.IsOver)
             await StartHeightAsync();
-        for (int i = 0; i < EventsPerSync && !voters.All.Any(static voter => voter.HasDecided) && _events.Reader.TryRead(out Action? next); i++)
+        for (int i = 0; i < EventsPerSync && !IsDecided && _events.Reader.TryRead(out Action? next); i++)
             next();
         if (_time.GetElapsedTime(_tidiedAt) >= Second)
             Tidy();
@@ -89,7 +91,8 @@ internal sealed class ConsensusLoop(
         }
 
         watch.NoteRound(Height, voters.OfNodes, hasWork);
-        if (outputs.SelectMany(static own => own).OfType<Output.Decide>().FirstOrDefault() is { } decide)
+        IEnumerable<Output.Decide> decisions = outputs.SelectMany(static own => own).OfType<Output.Decide>();
+        if (decisions.FirstOrDefault(output => output.Decision.Height == Height.Context.Height) is { } decide)
         {
             await heights.AppendAsync(Height, decide.Decision, _stopping);
             await StartHeightAsync();

@@ -125,7 +125,8 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
     private async Task WaitForVoteAsync(ulong instantMs, CancellationToken cancellationToken)
     {
         long started = clock.Underlying.GetTimestamp();
-        for (Task moved = replica.NextMove(); replica.Read(machine => machine.Head.Header.TimestampMs < instantMs); moved = replica.NextMove())
+        bool IsEarlier() => replica.Read(machine => machine.Head.Header.TimestampMs < instantMs);
+        for (Task moved = replica.NextMove(); IsEarlier(); moved = replica.NextMove())
         {
             if (clock.Underlying.GetElapsedTime(started) > StageTimeout)
                 throw new TimeoutException("The clock did not move: operators with two thirds of the shards must run with --dev true.");

@@ -51,7 +51,8 @@ internal sealed class LedgerComparison(ServerOptions options)
         DateTimeOffset? newRestore = await FindNewRestoreAsync(cancellationToken);
         ulong? refilledFrom = await FindCommitteeHeadAsync(journal, genesis, cancellationToken);
         if (refilledFrom is not null && options.LedgerWasRestored)
-            throw new OptionException("--ledger-was-restored: the committee orders this ledger. Start without it, and this process catches up.");
+            throw new OptionException(
+                "--ledger-was-restored: the committee orders this ledger. Start without it, and this process catches up.");
         if (journal is null || genesis is null)
         {
             if (refilledFrom is null)
@@ -82,11 +83,14 @@ internal sealed class LedgerComparison(ServerOptions options)
             : throw Refuse(ahead[0], end?.Height ?? 0);
     }
 
-    /// <summary>The journal's height if the committee orders, so that later blocks come back from other operators; otherwise null.</summary>
+    /// <summary>
+    /// The journal's height if the committee orders, so that later blocks come back from other operators; otherwise null.
+    /// </summary>
     private async Task<ulong?> FindCommitteeHeadAsync(ILedgerJournal? journal, Genesis? genesis, CancellationToken cancellationToken)
     {
         ulong height = 0;
-        for (long position = genesis is null ? 0 : await journal!.GetHeadAsync(cancellationToken) - 1; position > 0 && height == 0; position--)
+        long head = genesis is null ? 0 : await journal!.GetHeadAsync(cancellationToken);
+        for (long position = head - 1; position > 0 && height == 0; position--)
         {
             JournalRecord record = (await journal!.FindAsync(position, cancellationToken))!.Value;
             if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is not JournalEntry.Appended last)

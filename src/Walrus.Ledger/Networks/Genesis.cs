@@ -54,7 +54,8 @@ public sealed record Genesis : IBcs<Genesis>
     /// <summary>This genesis with another value of a governed parameter.</summary>
     internal Genesis With(GovernedParameter parameter, ulong value) => this with
     {
-        Parameters = [.. Parameters.Where(set => set.Parameter != parameter).Append(new(parameter, value)).OrderBy(static set => set.Parameter)],
+        Parameters =
+            [.. Parameters.Where(set => set.Parameter != parameter).Append(new(parameter, value)).OrderBy(static set => set.Parameter)],
     };
 
     /// <summary>The id of the network.</summary>

@@ -80,9 +80,12 @@ internal static class ServiceCalls
         Send("POST", "/v1/consensus/messages", "sendConsensusMessages", "Send proposals and votes, as a member of the committee",
             [Parameter.Header("Walrus-Peer", "The sender, and its signature over the body.").Required()],
             Taken, Malformed, Refused(401, "The sender is not a member."), Busy),
-        Send("POST", "/v1/consensus/transactions", "forwardTransactions", "Forward signed transactions to a proposer", [], Taken, Malformed, Busy),
+        Send(
+            "POST", "/v1/consensus/transactions", "forwardTransactions", "Forward signed transactions to a proposer", [], Taken, Malformed,
+            Busy),
         Get("/v1/consensus/decisions/{height}", "getDecisions", "Get decided blocks with their commit certificates",
-            [Parameter.InPath("height", "The first height.", 1, Schema.Number), Parameter.Query("wait", "Wait up to 2 s for it.", Schema.Flag)],
+            [Parameter.InPath("height", "The first height.", 1, Schema.Number), Parameter.Query(
+                "wait", "Wait up to 2 s for it.", Schema.Flag)],
             Bytes("Up to 64 decisions."), Malformed, Busy),
         Get("/v1/checkpoints/{height}/signature", "signCheckpoint", "Get the node's signature under a block", [Parameter.InPath("height", "Height of the block.", 1, Schema.Number)],
             Success(200, "The signature.", new("""{"type":"object","required":["signed"],"properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}"""))),

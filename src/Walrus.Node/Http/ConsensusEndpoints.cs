@@ -22,7 +22,8 @@ internal static class ConsensusEndpoints
     {
         RefusalGuard guard = new(routes.ServiceProvider.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(ConsensusEndpoints)));
         // Members and strangers have separate budgets, so that a flood of transactions cannot hold up votes.
-        RequestBodies members = new(new MemoryBudget(256 << 20, time), MemoryWait), strangers = new(new MemoryBudget(64 << 20, time), MemoryWait);
+        RequestBodies members = new(new MemoryBudget(256 << 20, time), MemoryWait), strangers = new(
+            new MemoryBudget(64 << 20, time), MemoryWait);
         RequestSlots readers = new(StrangersAtOnce);
         void Map(string method, string pattern, RequestDelegate handler) =>
             routes.MapMethods(pattern, [method], guard.Around(context => HandleAsync(context, handler)));

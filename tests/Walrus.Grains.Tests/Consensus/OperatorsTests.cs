@@ -75,7 +75,8 @@ public sealed class OperatorsTests
         ObjectId[] accused = [.. honest.SelectMany(each => Status(network, each).DoubleVotes).Select(static vote => vote.Id).Distinct()];
         Assert.Equal(faults.HasFlag(OperatorFaults.VotesTwice) ? [culprit] : [], accused);
         Assert.Equal(accused.Length > 0, honest.Any(each =>
-            network.Services(each.Index).GetRequiredService<HealthBoard>().Check().Any(static active => active.Problem.Name == "double_vote")));
+            network.Services(each.Index).GetRequiredService<HealthBoard>().Check().Any(
+                static active => active.Problem.Name == "double_vote")));
     }
 
     [Fact]

@@ -11,11 +11,13 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// One height, as all nodes of this process share it: its context, and the blocks that are built and proposed for it. Blocks are executed on
+/// One height, as all nodes of this process share it: its context, and the blocks that are built and proposed for it. Blocks are executed
+/// on
 /// a layer above the replica's state, which is then dropped. Only the journal changes the replica.
 /// </summary>
 internal sealed class HeightBlocks(
-    HeightContext context, CertifyingCommittee keys, bool duringChallenge, LedgerReplica replica, TransactionPool pool, CertificateChecks certificates)
+    HeightContext context, CertifyingCommittee keys, bool duringChallenge, LedgerReplica replica, TransactionPool pool,
+    CertificateChecks certificates)
 {
     // By then, a step that its member sent to everyone has reached an honest proposer too.
     private static readonly TimeSpan FairWait = TimeSpan.FromMilliseconds(500);
@@ -64,14 +66,16 @@ internal sealed class HeightBlocks(
     }
 
     /// <summary>
-    /// During a challenge, a block must not omit a member's step: that could cost the member its reward. The rule ends once an honest member
+    /// During a challenge, a block must not omit a member's step: that could cost the member its reward. The rule ends once an honest
+    /// member
     /// must have had a round, so a member that shows each node another step cannot stall the ledger.
     /// </summary>
     public bool IsFair(Candidate candidate)
     {
         if (!duringChallenge || WeightOfRoundsBefore(candidate.Envelope.Round) > context.Validators.MaxFaulty)
             return true;
-        IEnumerable<TransactionDigest> included = _valid[candidate.Envelope.Header].Block.Transactions.Select(static signed => signed.Digest);
+        IEnumerable<TransactionDigest> included =
+            _valid[candidate.Envelope.Header].Block.Transactions.Select(static signed => signed.Digest);
         return !pool.FindChallengeSteps(FairWait).Except(included).Any();
     }
 
@@ -80,7 +84,9 @@ internal sealed class HeightBlocks(
     {
         Candidate block = decision.Block;
         Seal seal = Seal.Of(decision, context.Rotation.After(block.Envelope, block.TimestampMs, duringChallenge));
-        Block decoded = _valid.TryGetValue(block.Envelope.Header, out var known) ? known.Block : BcsFormat.FromBytes<Block>(block.Body.Span);
+        Block decoded = _valid.TryGetValue(block.Envelope.Header, out var known)
+            ? known.Block
+            : BcsFormat.FromBytes<Block>(block.Body.Span);
         return (seal, BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Appended(decoded) { Seal = BcsFormat.ToBytes(seal) }));
     }
 

@@ -9,7 +9,9 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>Connects consensus to this operator's journal: reads each height's context from the replica, and has decisions appended.</summary>
+/// <summary>
+/// Connects consensus to this operator's journal: reads each height's context from the replica, and has decisions appended.
+/// </summary>
 internal sealed class HeightKeeper(
     LedgerReplica replica, LedgerFounding founding, TransactionPool pool, DecisionSync sync, ConsensusWatch watch, IGrainFactory grains,
     NetworkClock clock, LedgerSequencerOptions options)
@@ -50,7 +52,8 @@ internal sealed class HeightKeeper(
 
     /// <summary>The time until a block is due without a transaction. Once it is due, the round's own timers take over.</summary>
     public TimeSpan UntilEmptyBlock(TimeSpan atMost) =>
-        TimeSpan.FromMilliseconds(Math.Clamp(_emptyBlockAtMs - (clock.WallMilliseconds + _last!.ClockOffsetMs), 0, atMost.TotalMilliseconds));
+        TimeSpan.FromMilliseconds(
+            Math.Clamp(_emptyBlockAtMs - (clock.WallMilliseconds + _last!.ClockOffsetMs), 0, atMost.TotalMilliseconds));
 
     /// <summary>Returns when the replica has the block. Any process of this operator may have appended it.</summary>
     public async Task AppendAsync(HeightBlocks height, Decision decision, CancellationToken cancellationToken)
@@ -100,7 +103,8 @@ internal sealed class HeightKeeper(
         return _appended;
     }
 
-    private sealed record Facts(BlockHeader Head, Committee Committee, long OffsetMs, long SkewMs, bool DuringChallenge, long EmptyBlockAtMs)
+    private sealed record Facts(
+        BlockHeader Head, Committee Committee, long OffsetMs, long SkewMs, bool DuringChallenge, long EmptyBlockAtMs)
     {
         public static Facts Of(LedgerMachine machine, TimeSpan idleBlock)
         {

@@ -12,8 +12,10 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// The transactions that wait for the committee (consensus 12): this operator's own, whose senders wait for an answer, and those that others
-/// have forwarded. A refusal promises that a transaction is in no block, now or later. So once one has left this process, only the ledger can
+/// The transactions that wait for the committee (consensus 12): this operator's own, whose senders wait for an answer, and those that
+/// others
+/// have forwarded. A refusal promises that a transaction is in no block, now or later. So once one has left this process, only the ledger
+/// can
 /// refuse it. Thread-safe; its lock is taken after the replica's.
 /// </summary>
 internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding founding, NetworkClock clock, LedgerSequencerOptions options)
@@ -55,7 +57,9 @@ internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding foun
         return await own.Reply;
     }
 
-    /// <summary>Takes a transaction from another process, if there is room. Returns false if no honest process would have sent it.</summary>
+    /// <summary>
+    /// Takes a transaction from another process, if there is room. Returns false if no honest process would have sent it.
+    /// </summary>
     public bool TryAddForwarded(byte[] bytes)
     {
         PendingSubmission forwarded = new(bytes, arrived: 0);
@@ -73,7 +77,9 @@ internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding foun
             proposed.TakeSignatureCheck(known.Signed);
     }
 
-    /// <summary>Fills a block. There are no fees, so the accounts take turns: those with a challenge's step first, then the longest waiting.</summary>
+    /// <summary>
+    /// Fills a block. There are no fees, so the accounts take turns: those with a challenge's step first, then the longest waiting.
+    /// </summary>
     public List<SignedTransaction> SelectBlock() => Locked(() =>
     {
         Queue<Queue<Entry>> turns = new(_accounts.Values.Select(static account => new Queue<Entry>(account.Ready()))
@@ -93,14 +99,18 @@ internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding foun
         return block;
     });
 
-    /// <summary>Members' steps in a storage challenge that the next block could take, and that have waited here for at least this long.</summary>
+    /// <summary>
+    /// Members' steps in a storage challenge that the next block could take, and that have waited here for at least this long.
+    /// </summary>
     public List<TransactionDigest> FindChallengeSteps(TimeSpan age) => Locked<List<TransactionDigest>>(() =>
         [.. from account in _accounts.Values
             from entry in account.Ready()
             where entry.IsChallengeStep && _time.GetElapsedTime(entry.Arrived) >= age
             select entry.Signed.Digest]);
 
-    /// <summary>This operator's transactions that should be sent now: to the proposer, or to all members if they are late or urgent.</summary>
+    /// <summary>
+    /// This operator's transactions that should be sent now: to the proposer, or to all members if they are late or urgent.
+    /// </summary>
     public List<(byte[] Framed, bool ToAll)> TakeDue(NodeId proposer) => Locked(() =>
     {
         List<(byte[], bool)> due = [];
@@ -150,7 +160,8 @@ internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding foun
 
     private static bool IsChallengeStep(LedgerMachine machine, Transaction transaction)
     {
-        ObjectId? node = transaction.Commands switch { [RevealNonce reveal] => reveal.Node, [CommitAnswers answers] => answers.Node, _ => null };
+        ObjectId? node =
+            transaction.Commands switch { [RevealNonce reveal] => reveal.Node, [CommitAnswers answers] => answers.Node, _ => null };
         return node is { } id && machine.CurrentCommittee.Find(id) is not null && machine.FindNode(id)!.Account == transaction.Sender;
     }
 

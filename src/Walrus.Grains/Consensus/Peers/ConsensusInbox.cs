@@ -73,6 +73,7 @@ internal sealed class ConsensusInbox(ConsensusLoop loop, TransactionPool pool, D
     /// <summary>Around an epoch change, the sender may be a block ahead or behind.</summary>
     private static bool IsMember(LedgerMachine machine, PeerCredential sender) =>
         machine.FindNode(sender.From)?.Account == sender.Account
-        && (machine.CurrentCommittee.Find(sender.From) ?? machine.NextCommittee?.Find(sender.From) ?? machine.PreviousCommittee?.Find(sender.From))
+        && (machine.CurrentCommittee.Find(sender.From) ?? machine.NextCommittee?.Find(sender.From) ?? machine.PreviousCommittee?.Find(
+            sender.From))
             is not null;
 }

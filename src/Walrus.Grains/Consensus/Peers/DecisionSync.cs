@@ -24,7 +24,9 @@ internal sealed class DecisionSync(PeerLinks links, ILedgerJournal journal, Ledg
 
     private ulong Head => replica.Read(static machine => machine.Head.Height);
 
-    /// <summary>Fetches from a peer for as long as it has news. A process without a member gets no votes, so it keeps waiting for blocks.</summary>
+    /// <summary>
+    /// Fetches from a peer for as long as it has news. A process without a member gets no votes, so it keeps waiting for blocks.
+    /// </summary>
     /// <param name="peer">A member.</param>
     /// <param name="follows">Whether to wait at the peer for the next block.</param>
     /// <param name="apply">Verifies and appends a decision. Returns whether it was the next one, and valid.</param>

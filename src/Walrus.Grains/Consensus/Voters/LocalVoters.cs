@@ -9,7 +9,9 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>The voters of this process: one for each of its nodes that is on the ledger, and one without a node. Decides who gets a new record.</summary>
+/// <summary>
+/// The voters of this process: one for each of its nodes that is on the ledger, and one without a node. Decides who gets a new record.
+/// </summary>
 internal sealed partial class LocalVoters(
     ConsensusParts parts, LocalNodes nodes, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, ILogger<LocalVoters> logger)
 {
@@ -27,7 +29,9 @@ internal sealed partial class LocalVoters(
 
     public Voter? Find(NodeId id) => Array.Find(_ofNodes, voter => voter.Id == id);
 
-    /// <summary>Reads the records. A node gets a new one if the switch to the committee came after this start: it cannot have voted yet.</summary>
+    /// <summary>
+    /// Reads the records. A node gets a new one if the switch to the committee came after this start: it cannot have voted yet.
+    /// </summary>
     public async Task LoadAsync(bool isFirstHeight, CancellationToken cancellationToken)
     {
         long switchedAtMs = (long)replica.Read(static machine => machine.Head.Header.TimestampMs) - (long)clock.Offset.TotalMilliseconds;

@@ -74,7 +74,8 @@ internal sealed class SigningRecordFile(IStorageDevice device, string node)
         if (length > file.Length - HeaderLength || !file.StartsWith(SHA256.HashData(file[HashLength..(HeaderLength + (int)length)])))
             return;
         if (file[HashLength] != Version)
-            throw new StorageFormatException($"{device.Location}: {NameOf(slot)} has version {file[HashLength]}; this release reads {Version}.");
+            throw new StorageFormatException(
+                $"{device.Location}: {NameOf(slot)} has version {file[HashLength]}; this release reads {Version}.");
         ulong number = BinaryPrimitives.ReadUInt64LittleEndian(file[(HashLength + 1)..]);
         BcsReader reader = new(file.Slice(HeaderLength, (int)length));
         if (number > _writes)

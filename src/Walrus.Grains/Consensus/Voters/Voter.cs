@@ -9,7 +9,8 @@ namespace Walrus.Grains.Consensus;
 /// A <see cref="Validator"/> with its key, its record and the outputs that are yet to be carried out. Without a node, it only verifies
 /// decisions.
 /// </summary>
-internal sealed class Voter(NodeId id, LocalNode? node, SigningRecordFile? record, Digest network, IAggregateVerifier signatures, long startedAtMs)
+internal sealed class Voter(
+    NodeId id, LocalNode? node, SigningRecordFile? record, Digest network, IAggregateVerifier signatures, long startedAtMs)
     : ISignatureScheme, IBlockValidator
 {
     private readonly List<Output> _outputs = [];
@@ -54,7 +55,9 @@ internal sealed class Voter(NodeId id, LocalNode? node, SigningRecordFile? recor
         HasDecided = outputs is [.., Output.Decide];
     }
 
-    /// <summary>Syncs the newest record, and only then hands out the other outputs. If that fails, they and the validator are dropped.</summary>
+    /// <summary>
+    /// Syncs the newest record, and only then hands out the other outputs. If that fails, they and the validator are dropped.
+    /// </summary>
     public async Task<Output[]> TakeOutputsAsync()
     {
         Output[] outputs = [.. _outputs];
@@ -69,7 +72,7 @@ internal sealed class Voter(NodeId id, LocalNode? node, SigningRecordFile? recor
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            (Validator, DiskFailure) = (null, failure.Message);
+            (Validator, DiskFailure, HasDecided) = (null, failure.Message, false);
             return [];
         }
     }

@@ -12,7 +12,9 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>Shows how ordering by the committee goes: in the status, the metrics and <c>/health</c>. Only the consensus loop writes to it.</summary>
+/// <summary>
+/// Shows how ordering by the committee goes: in the status, the metrics and <c>/health</c>. Only the consensus loop writes to it.
+/// </summary>
 internal sealed partial class ConsensusWatch
 {
     private const int KeptBlocks = 100;
@@ -29,7 +31,8 @@ internal sealed partial class ConsensusWatch
     private long? _waitingSince;
 
     public ConsensusWatch(
-        LedgerReplica replica, EvidenceLog evidence, HealthBoard board, NetworkClock clock, IMeterFactory meters, ILogger<ConsensusWatch> logger)
+        LedgerReplica replica, EvidenceLog evidence, HealthBoard board, NetworkClock clock, IMeterFactory meters,
+        ILogger<ConsensusWatch> logger)
     {
         (_replica, _evidence, _board, _time, _logger) = (replica, evidence, board, clock.Underlying, logger);
         Meter meter = meters.Create(WalrusTelemetry.Name);
@@ -48,7 +51,8 @@ internal sealed partial class ConsensusWatch
     public static int FewestToHalt(ValidatorSet validators)
     {
         int left = validators.TotalWeight, nodes = 0;
-        foreach (int weight in validators.Members.Select(static member => member.Weight).OrderDescending().TakeWhile(_ => left >= validators.Quorum))
+        foreach (int weight in
+            validators.Members.Select(static member => member.Weight).OrderDescending().TakeWhile(_ => left >= validators.Quorum))
             (left, nodes) = (left - weight, nodes + 1);
         return nodes;
     }
@@ -73,7 +77,8 @@ internal sealed partial class ConsensusWatch
                    context.Rotation.Absences.Any(absence => absence.Member == member.Index)),
         ];
         return new ConsensusBody(
-            context.Height, round.Number, NameOf(machine, ProposerOf(context, round.Number)), round.IsStalled, FewestToHalt(context.Validators),
+            context.Height, round.Number, NameOf(machine, ProposerOf(context, round.Number)), round.IsStalled,
+            FewestToHalt(context.Validators),
             members, recent, [.. _evidence.All.Select(evidence => Describe(machine, evidence))]);
     });
 
@@ -91,7 +96,8 @@ internal sealed partial class ConsensusWatch
         {
             _replica.Ordering.Fail(new TimeoutException(
                 $"the committee has not decided block {context.Height}. It needs nodes with {context.Validators.Quorum} of "
-                + $"{context.Validators.TotalWeight} shards, and clocks that agree. Reads continue. `walrus status` shows which nodes are away."));
+                + $"{context.Validators.TotalWeight} shards, and clocks that agree. Reads continue. "
+                + "`walrus status` shows which nodes are away."));
         }
 
         foreach (Voter voter in voters)

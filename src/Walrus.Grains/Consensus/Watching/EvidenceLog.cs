@@ -9,7 +9,9 @@ namespace Walrus.Grains.Consensus;
 /// <summary>Two signed votes of one node for one step.</summary>
 internal sealed record Evidence(ObjectId Node, uint Epoch, Vote First, Vote Second);
 
-/// <summary>Keeps each node's first double vote of its latest epoch with one. That is proof enough, and bounds what a node can make us store.</summary>
+/// <summary>
+/// Keeps each node's first double vote of its latest epoch with one. That is proof enough, and bounds what a node can make us store.
+/// </summary>
 internal sealed partial class EvidenceLog(ConsensusParts parts, ILogger<EvidenceLog> logger)
 {
     private const string Suffix = ".double-vote";

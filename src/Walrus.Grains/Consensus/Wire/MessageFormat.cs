@@ -7,7 +7,9 @@ using Request = Walrus.Consensus.Request;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>The bytes of consensus messages and of the signing record (consensus 11). Readers throw only <see cref="BcsException"/>.</summary>
+/// <summary>
+/// The bytes of consensus messages and of the signing record (consensus 11). Readers throw only <see cref="BcsException"/>.
+/// </summary>
 internal static class MessageFormat
 {
     private const int MaxBitmapBytes = 128;
@@ -116,7 +118,8 @@ internal static class MessageFormat
     }
 
     public static QuorumCertificate ReadCertificate(ref BcsReader reader) => new(
-        reader.U64(), ReadIndex(ref reader), ReadStep(ref reader), reader.Option(ReadDigest), ReadSigners(ref reader), ReadSignature(ref reader));
+        reader.U64(), ReadIndex(ref reader), ReadStep(ref reader), reader.Option(ReadDigest), ReadSigners(ref reader),
+        ReadSignature(ref reader));
 
     public static void WriteDigest(BcsWriter writer, Digest digest)
     {
@@ -153,7 +156,8 @@ internal static class MessageFormat
     }
 
     private static Vote ReadVote(ref BcsReader reader) => new(
-        reader.U64(), ReadIndex(ref reader), ReadStep(ref reader), reader.Option(ReadDigest), ReadIndex(ref reader), ReadSignature(ref reader));
+        reader.U64(), ReadIndex(ref reader), ReadStep(ref reader), reader.Option(ReadDigest), ReadIndex(ref reader),
+        ReadSignature(ref reader));
 
     private static void WriteCandidate(BcsWriter writer, Candidate block)
     {

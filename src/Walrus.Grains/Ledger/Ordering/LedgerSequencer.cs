@@ -73,7 +73,9 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     /// <summary>Appends a block that the committee has decided.</summary>
     public Task<long> AppendDecidedAsync(ulong height, byte[] entry) => (_decisions ?? throw Stopped()).AppendAsync(height, entry);
 
-    /// <summary>Moves the network's clock, durably. If the committee orders, this only has the operator's nodes vote for the move.</summary>
+    /// <summary>
+    /// Moves the network's clock, durably. If the committee orders, this only has the operator's nodes vote for the move.
+    /// </summary>
     public async Task<long> AdvanceClockAsync(TimeSpan by)
     {
         if (_decisions is { } decisions)

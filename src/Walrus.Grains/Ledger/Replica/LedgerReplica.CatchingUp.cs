@@ -68,7 +68,9 @@ public sealed partial class LedgerReplica
         }
     }
 
-    /// <summary>Completes when the replica has applied what was durable at some moment since the call, however often the journal fails.</summary>
+    /// <summary>
+    /// Completes when the replica has applied what was durable at some moment since the call, however often the journal fails.
+    /// </summary>
     public async Task WaitUntilCaughtUpAsync(CancellationToken cancellation)
     {
         while (true)
