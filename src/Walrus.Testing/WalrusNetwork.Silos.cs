@@ -1,10 +1,6 @@
-using System.Collections.Concurrent;
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.TestHost;
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -13,12 +9,6 @@ using Orleans.TestingHost;
 using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Client.Writing;
-using Walrus.Core.Bcs;
-using Walrus.Core.Encoding;
-using Walrus.Core.Identifiers;
-using Walrus.Core.Messages;
-using Walrus.Core.Parameters;
-using Walrus.Gateway.Payments;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
@@ -26,14 +16,9 @@ using Walrus.Hosting;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Transport;
-using Walrus.Ledger;
-using Walrus.Ledger.Accounts;
-using Walrus.Ledger.Networks;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;
-using Walrus.Storage.Journals;
-using Walrus.Storage.Slivers;
 
 namespace Walrus.Testing;
 

@@ -8,7 +8,6 @@ using Walrus.Client.Buffers;
 using Walrus.Core.Bcs;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Nodes;
-using Walrus.Http;
 
 namespace Walrus.Node.Http;
 
@@ -29,11 +28,7 @@ internal static class ConsensusEndpoints
             routes.MapMethods(pattern, [method], guard.Around(context => HandleAsync(context, handler)));
 
         Map(HttpMethods.Post, "/v1/consensus/messages", context => ReceiveMessagesAsync(context, node, inbox, members));
-        Map(HttpMethods.Post, "/v1/consensus/transactions", context => strangers.UseAsync(context, ConsensusLimits.BatchBytes, body =>
-        {
-            inbox.ReceiveTransactions(body.Span);
-            return ValueTask.FromResult(context.Response.StatusCode = StatusCodes.Status204NoContent);
-        }));
+        Map(HttpMethods.Post, "/v1/consensus/transactions", context => ReceiveTransactionsAsync(context, inbox, strangers));
         Map(HttpMethods.Get, "/v1/consensus/decisions/{height}", context => readers.UseAsync(() => ServeDecisionsAsync(context, inbox)));
     }
 
@@ -63,6 +58,13 @@ internal static class ConsensusEndpoints
                 StatusCodes.Status401Unauthorized, $"the {PeerCredential.Header} header is not signed by a member of the committee"),
         };
     }
+
+    private static async Task ReceiveTransactionsAsync(HttpContext context, ConsensusInbox inbox, RequestBodies bodies) =>
+        context.Response.StatusCode = await bodies.UseAsync(context, ConsensusLimits.BatchBytes, body =>
+        {
+            inbox.ReceiveTransactions(body.Span);
+            return ValueTask.FromResult(StatusCodes.Status204NoContent);
+        });
 
     private static async Task ServeDecisionsAsync(HttpContext context, ConsensusInbox inbox)
     {

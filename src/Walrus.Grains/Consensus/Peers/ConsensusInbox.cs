@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Walrus.Consensus;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
 using Walrus.Client.Watching;
 using Walrus.Consensus;
-using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
