@@ -80,7 +80,7 @@ internal sealed class NetworkProblems(
     private string? FindOldBlock(LedgerMachine machine)
     {
         TimeSpan age = clock.GetUtcNow() - EpochDeadlines.At(machine.Head.Header.TimestampMs);
-        return age > OldBlock && replica.Trouble is null
+        return age > OldBlock && machine.Head.Height > 0 && replica.Trouble is null
             ? $"The newest block of this process is {age.TotalSeconds:0} s old. Check its load and its link to the ledger's journal."
             : null;
     }

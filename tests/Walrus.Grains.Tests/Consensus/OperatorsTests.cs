@@ -48,8 +48,13 @@ public sealed class OperatorsTests
         Assert.Empty(Status(network, second).DoubleVotes);
     }
 
+    [Fact]
+    public Task Double_votes_are_shown() =>
+        A_faulty_operator_cannot_censor_fork_or_cost_a_reward(OperatorFaults.VotesTwice | OperatorFaults.DatesBehind);
+
     [Theory]
-    [InlineData(OperatorFaults.VotesTwice | OperatorFaults.DatesBehind)]
+    [Trait("Category", "Campaign")]
+    [InlineData(OperatorFaults.None)]
     [InlineData(OperatorFaults.DatesAhead)]
     [InlineData(OperatorFaults.ProposesInvalidBlocks)]
     public async Task A_faulty_operator_cannot_censor_fork_or_cost_a_reward(OperatorFaults faults)
@@ -61,7 +66,9 @@ public sealed class OperatorsTests
         faulty.Censor(network.Services(0).GetRequiredService<ProcessAccount>().Account.Address.ToString());
         faulty.Corrupt(faults);
 
-        await StoreAsync(network.Operators[0], "censored");
+        ObjectId owned = network.Ledger.Read(machine => machine.FindBlob(BlobId.Parse(blob))!.Objects.Keys.Single());
+        await network.Services(0).GetRequiredService<AccountSubmitters>().Operator
+            .SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(owned, 1)), Cancellation);
         await network.Clock.AdvanceEpochsAsync(1, Cancellation);
 
         await AssertOneLedgerAsync(network);

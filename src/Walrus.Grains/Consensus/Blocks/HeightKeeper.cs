@@ -68,7 +68,8 @@ internal sealed class HeightKeeper(
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested && !replica.HasFailed)
             {
-                replica.NoteSilence(new IOException($"block {decision.Height} is decided, but not in the journal. {failure.Message}"));
+                if (replica.Ordering.Trouble is null)
+                    replica.Answering.Fail(new IOException($"block {decision.Height} is decided, but not written. {failure.Message}"));
                 await Task.Delay(RetryPause, clock.Underlying, cancellationToken);
             }
         }

@@ -93,7 +93,7 @@ internal sealed partial class ConsensusWatch
         _round = new Round(context, number, isStalled);
         if (isStalled)
         {
-            _replica.Ordering.Fail(new TimeoutException(
+            _replica.Answering.Fail(new TimeoutException(
                 $"the committee has not decided block {context.Height}. It needs nodes with {context.Validators.Quorum} of "
                 + $"{context.Validators.TotalWeight} shards, and clocks that agree. Reads continue. "
                 + "`walrus status` shows which nodes are away."));

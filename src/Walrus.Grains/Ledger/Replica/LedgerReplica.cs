@@ -216,7 +216,8 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>The orderer gives no answer, or makes no blocks. A trouble that this process knows of explains it.</summary>
     internal void NoteSilence(Exception cause)
     {
-        if ((Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble ?? Copier?.Dates.Trouble) is null)
+        // The committee's silence is reported with its reason.
+        if (!OrdersByCommittee && (Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble ?? Copier?.Dates.Trouble) is null)
             Answering.Fail(cause);
     }
 
