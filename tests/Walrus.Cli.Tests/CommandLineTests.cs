@@ -87,7 +87,7 @@ public sealed class CommandLineTests
             "store-quilt", "read-quilt", "list-patches-in-quilt",
             "blob-id", "share", "fund-shared-blob", "burn-blobs", "get-blob-attribute", "set-blob-attribute", "remove-blob-attribute-fields", "remove-blob-attribute",
             "generate-wallet", "balance", "get-wal", "send-wal", "read-balance", "stake", "list-staked-wal", "request-withdraw-stake", "withdraw-stake",
-            "status", "info", "health", "verify", "cluster", "genesis", "node", "node-admin", "backup", "restore", "token",
+            "status", "info", "health", "verify", "cluster", "genesis", "operator", "node", "node-admin", "backup", "restore", "token",
             "json", "completion", "register", "encode", "decode", "convert-blob-id", "bench", "bench-table",
         ];
         Assert.Equal(expected, names.Where(name => name.Length > 0 && char.IsAsciiLetterLower(name[0])));

@@ -14,7 +14,13 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
     private static readonly string UnknownObject = $"0x{new string('9', 64)}";
 
     // What depends on the state of the network or the ledger, whatever a client sends.
-    private static readonly string[] OfTheNetwork = ["getCheckpoint 404", "headCheckpoint 404", "getEvents 404", "headEvents 404", "storeBlob 403", "storeQuilt 403", "appendToUpload 403"];
+    private static readonly string[] OfTheNetwork =
+    [
+        "getCheckpoint 404", "headCheckpoint 404", "getEvents 404", "headEvents 404",
+        "storeBlob 403", "storeQuilt 403", "appendToUpload 403",
+        "getBlocks 404", "headBlocks 404", "getConsensus 200", "headConsensus 200",
+        "getSnapshot 200", "headSnapshot 200", "getSnapshotCertificate 200", "headSnapshotCertificate 200",
+    ];
 
     private ContractClient _client = null!;
 

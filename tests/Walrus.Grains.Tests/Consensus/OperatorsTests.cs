@@ -109,6 +109,22 @@ public sealed class OperatorsTests
         }
     }
 
+    [Fact]
+    public async Task A_cluster_that_switches_votes_in_each_process_and_keeps_one_journal()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 13, Silos = 2 }, Cancellation);
+        List<ObjectId> nodes = [.. Enumerable.Range(0, 4).Select(index => Genesis.NodeId(NetworkId.Of(network.Genesis), index))];
+        await JointVote.AdoptAsync(nodes, new GovernedChange.SetParameter(GovernedParameter.CommitteeOrdering, 1), (node, command) =>
+            network.SubmitterOf(network.Keys.Account($"node-{nodes.IndexOf(node)}")).SubmitAsync(new TransactionBuilder().Add(command)));
+        await network.Clock.AdvanceEpochsAsync(2, Cancellation);
+
+        StoredBlob blob = await network.Client.StoreAsync("decided"u8.ToArray(), epochs: 5);
+        await network.Clock.AdvanceEpochsAsync(1, Cancellation);
+
+        await network.AssertAvailableAsync(blob.BlobId);
+        Assert.NotEmpty(network.Services(1).GetRequiredService<ConsensusWatch>().Describe()!.RecentBlocks);
+    }
+
     private static ConsensusBody Status(WalrusNetwork network, WalrusTestOperator at) =>
         network.Services(at.Index).GetRequiredService<ConsensusWatch>().Describe()!;
 
