@@ -6,6 +6,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Quilts;
 using Walrus.Dashboard.Auditing;
 using Walrus.Dashboard.Buckets;
+using Walrus.Dashboard.Buckets.Files;
 using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Development;
 using Walrus.Dashboard.Explorer;
@@ -67,7 +68,7 @@ public static class DashboardApp
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlobContents>(process));
         services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<StoredFiles>(process, viewer.GetRequiredService<LedgerBook>(), CreateQuiltFiles(process)));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<SliverSurvey>(process));
-        services.AddScoped<S3Session>().AddScoped<ObjectSurvey>();
+        services.AddSingleton<S3SignIns>().AddSingleton<ZipDownloads>().AddScoped<S3Session>().AddScoped<ObjectSurvey>();
         services.AddMudServices();
     }
 
@@ -103,6 +104,7 @@ public static class DashboardApp
             app.UseDevelopers();
         app.UseAntiforgery();
         app.MapEmbeddedFiles();
+        ZipDownloads.Map(app);
         // The policy on framing is in the headers already.
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode(static server => server.ContentSecurityFrameAncestorsPolicy = null);
         return app;

@@ -1,31 +1,23 @@
+using System.IO.Compression;
 using System.Security.Cryptography;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The page Buckets from signing in to deleting, in one window. It has its own server, so that S3's keepers add no blobs to the other tests' network.</summary>
-public sealed class BucketTests(Browser browser, Network network) : IClassFixture<Network>
+/// <summary>The page Buckets. It has its own server, so that S3's keepers add no blobs to the other tests' network.</summary>
+public sealed class BucketTests(Browser browser, Network network) : BucketWindow(browser, network), IClassFixture<Network>
 {
     private const string OddFolder = "a//b/../c+d %2F&é", OddName = "<img src=x> é+%41 #?.txt";
-
-    private static readonly LocatorAssertionsToContainTextOptions Slow = new() { Timeout = 60_000 };
-
-    private readonly List<string> _findings = [];
-    private Window _window = null!;
-
-    private IPage Page => _window.Page;
 
     [Fact]
     public async Task Files_are_uploaded_browsed_shared_and_deleted_with_the_rights_of_a_key()
     {
-        await using Window window = _window = await browser.OpenAsync(network.Dashboard);
-        Dictionary<string, string> root = ReadVariables(await File.ReadAllTextAsync(Path.Combine(network.Data, "s3.env")));
-        await window.GoAsync("/buckets");
-        await SignInAsync(new(root) { ["AWS_SECRET_ACCESS_KEY"] = "wrong" });
+        await OpenAsync("/buckets");
+        await SignInAsync(new(Root) { ["AWS_SECRET_ACCESS_KEY"] = "wrong" });
         await ExpectTextAsync("SignatureDoesNotMatch: ");
         await InspectAsync("sign-in");
-        await SignInAsync(root);
+        await SignInAsync(Root);
         await CreateBucketAsync("unused");
         await DeleteAsync("unused");
         await CreateBucketAsync("family.photos");
@@ -34,53 +26,104 @@ public sealed class BucketTests(Browser browser, Network network) : IClassFixtur
         await UseOddKeyAsync();
         await DropFolderAsync();
         await FollowNodesAsync();
-        Assert.Empty(window.Complaints);
+        Assert.Empty(Window.Complaints);
         await ChooseAsync(new string('x', 1025), [1]);
         await ExpectTextAsync("KeyTooLongError: ");
 
-        string kept = await Page.Context.StorageStateAsync() + await Page.EvaluateAsync<string>("JSON.stringify(sessionStorage)") + await Page.ContentAsync();
-        Assert.DoesNotContain(root["AWS_SECRET_ACCESS_KEY"], kept, StringComparison.Ordinal);
-        await UseReadOnlyKeyAsync(root);
-        Assert.True(_findings.Count == 0, string.Join('\n', _findings));
+        string kept = await Page.Context.StorageStateAsync() + await Page.ContentAsync();
+        Assert.DoesNotContain(Root["AWS_SECRET_ACCESS_KEY"], kept, StringComparison.Ordinal);
+        await UseReadOnlyKeyAsync();
+        Assert.True(Findings.Count == 0, string.Join('\n', Findings));
+    }
+
+    [Theory, InlineData(390), InlineData(1440)]
+    public async Task A_folder_is_uploaded_previewed_restored_and_deleted_whatever_the_CORS_rules_say(int width)
+    {
+        string bucket = $"album-{width}", folder = Directory.CreateDirectory(Path.Combine(Server.Data, bucket, "trip")).FullName;
+        File.Copy(Example("02-amber-dunes.webp"), Path.Combine(folder, "view.webp"));
+        await File.WriteAllTextAsync(Path.Combine(folder, "plan.txt"), "first plan");
+        await S3.CreateBucketAsync(bucket, isPublic: false, CancellationToken.None);
+        await OpenAsync($"/buckets/{bucket}?view=settings", width);
+        await SignInAsync(Root);
+        await Button("Turn on versioning").ClickAsync();
+        await ExpectTextAsync("Versioned");
+        await Page.GetByLabel("Origins").FillAsync("https://app.example");
+        await Button("Add rule for CORS").ClickAsync();
+        await ExpectTextAsync("https://app.example may use GET");
+
+        await Link("Files").ClickAsync();
+        await Page.Locator("input[webkitdirectory]:enabled").SetInputFilesAsync(folder);
+        await ExpectTextAsync("2 files stored");
+        await Link("trip/").ClickAsync();
+        await Link("view.webp").ClickAsync();
+        await Page.WaitForFunctionAsync("() => document.querySelector('.preview img')?.naturalWidth > 100");
+        await Link("trip").ClickAsync();
+        await ChooseAsync("plan.txt", "<b>second</b>"u8.ToArray());
+        await ExpectTextAsync("1 file stored");
+        await Link("plan.txt").ClickAsync();
+        await Expect(Page.Locator(".preview pre")).ToHaveTextAsync("<b>second</b>");
+        await Button("Restore version 1").ClickAsync();
+        await Expect(Page.Locator(".preview pre")).ToHaveTextAsync("first plan");
+
+        await Link(bucket).ClickAsync();
+        await SelectAsync("trip/");
+        IDownload download = await Page.RunAndWaitForDownloadAsync(() => Button("Download ZIP").ClickAsync());
+        string unpacked = Path.Combine(Server.Data, bucket, "unpacked");
+        await ZipFile.ExtractToDirectoryAsync(await download.PathAsync(), unpacked);
+        Assert.Equal("trip.zip", download.SuggestedFilename);
+        Assert.All(Directory.GetFiles(folder), file =>
+            Assert.Equal(File.ReadAllBytes(file), File.ReadAllBytes(Path.Combine(unpacked, "trip", Path.GetFileName(file)))));
+        await Button("Delete").ClickAsync();
+        await AnswerAsync("Delete");
+        await ExpectTextAsync("This folder is empty.");
+        Assert.Equal(0, (await S3.GetSizeAsync(bucket, CancellationToken.None)).Objects);
+        Assert.Empty(Window.Complaints);
     }
 
     private async Task UseOddKeyAsync()
     {
-        await Page.GetByLabel("New or existing folder").FillAsync(OddFolder);
-        await Button("Open folder").ClickAsync();
-        await ExpectTextAsync("c+d %2F&é");
+        await Button("New folder").ClickAsync();
+        await Page.Locator("dialog[open] input").FillAsync(OddFolder);
+        await AnswerAsync("Create");
+        await Expect(Page.Locator(".path")).ToContainTextAsync("c+d %2F&é", Slow);
         await ChooseAsync(OddName, [1, 2, 3]);
         await Expect(Page.Locator(".objects")).ToContainTextAsync(OddName, Slow);
-        await ExpectTextAsync("waiting for a quilt");
+        await ExpectTextAsync("Pending");
         await Page.ReloadAsync();
         IDownload download = await Page.RunAndWaitForDownloadAsync(() => Link($"Download {OddName}").ClickAsync());
         Assert.Equal([1, 2, 3], await File.ReadAllBytesAsync(await download.PathAsync()));
         Assert.Contains("é+%41", download.SuggestedFilename, StringComparison.Ordinal);
-        await DeleteAsync(OddName);
         await Link("family.photos").ClickAsync();
-        await Page.Locator(".drop[data-prefix='']").WaitForAsync();
+        await SelectAsync("a/");
+        await Button("Delete").ClickAsync();
+        await AnswerAsync("Delete");
+        await Expect(Page.Locator(".objects, dialog")).ToHaveCountAsync(0);
     }
 
     private async Task DropFolderAsync()
     {
-        string folder = Directory.CreateDirectory(Path.Combine(network.Data, "holidays")).FullName;
-        for (int day = 1; day <= 26; day++)
-            await File.WriteAllTextAsync(Path.Combine(folder, $"day {day:00}.txt"), day == 26 ? "" : "sun");
+        string folder = Directory.CreateDirectory(Path.Combine(Server.Data, "holidays")).FullName;
+        foreach ((int day, string text) in new[] { (1, "sun"), (2, ""), (10, "rain and wind") })
+            await File.WriteAllTextAsync(Path.Combine(folder, $"day {day}.txt"), text);
 
         // Only the browser's own protocol can drop a real folder.
         ICDPSession input = await Page.Context.NewCDPSessionAsync(Page);
-        LocatorBoundingBoxResult zone = (await Page.Locator(".drop:has(input:enabled)").BoundingBoxAsync())!;
+        LocatorBoundingBoxResult zone = (await Page.Locator(".browser:has(input[multiple]:enabled)").BoundingBoxAsync())!;
         foreach (string type in (string[])["dragEnter", "dragOver", "drop"])
         {
             object data = new { items = Array.Empty<string>(), files = new[] { folder }, dragOperationsMask = 1 };
             await input.SendAsync("Input.dispatchDragEvent", new() { ["type"] = type, ["x"] = zone.X + 30, ["y"] = zone.Y + 30, ["data"] = data });
         }
 
-        await ExpectTextAsync("26 files stored");
+        await ExpectTextAsync("3 files stored");
         await Link("holidays/").ClickAsync();
-        await Link("Next page").ClickAsync();
-        await ExpectTextAsync("Empty, so only its name is stored");
-        await Expect(Page.Locator(".objects tbody th")).ToHaveTextAsync(["day 26.txt"]);
+        await ExpectNamesAsync("day 1.txt", "day 2.txt", "day 10.txt");
+        await ExpectTextAsync("Empty");
+        await Button("Size").ClickAsync();
+        await ExpectNamesAsync("day 10.txt", "day 1.txt", "day 2.txt");
+        await Page.GetByLabel("Filter by name").FillAsync("Y 1");
+        await ExpectNamesAsync("day 10.txt", "day 1.txt");
+        await InspectAsync("folder");
         await Link("family.photos").ClickAsync();
         await Link("holidays/").WaitForAsync();
     }
@@ -96,31 +139,35 @@ public sealed class BucketTests(Browser browser, Network network) : IClassFixtur
         await ExpectTextAsync("stalled.jpg: Stopped.");
         await Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.IgnoreErrors });
         await ChooseAsync("harbour.jpg", photo);
-        await ExpectTextAsync("10 of 10 nodes have it, 4 would do");
-        await ChooseAsync("packing list.txt", photo[..2000]);
-        await Button("Share packing list.txt").WaitForAsync();
-        await Button("Share harbour.jpg").ClickAsync();
-        Assert.Equal(photo, await network.Gateway.GetByteArrayAsync(new Uri(await Page.GetByLabel("Anyone with this link").InputValueAsync())));
-        await InspectAsync("bucket");
+        await ExpectTextAsync("10/10 nodes");
+        await Link("harbour.jpg").ClickAsync();
+        await ExpectTextAsync("Any 4 can rebuild it.");
+        await Button("Share").ClickAsync();
+        Uri shared = new(await Page.GetByLabel("Anyone with this link").InputValueAsync());
+        Assert.Equal(photo, await Server.Gateway.GetByteArrayAsync(shared));
         await Button("Copy").ClickAsync();
         await ExpectTextAsync("Copied");
-        await network.StopNodeAsync(3);
+        await AnswerAsync("Close");
+        await Link("family.photos").ClickAsync();
+        await ExpectNamesAsync("holidays/", "harbour.jpg");
+        await Server.StopNodeAsync(3);
         try
         {
-            await Link("9 of 10 nodes have it, 4 would do").First.ClickAsync();
+            await Link("9/10 nodes").First.ClickAsync();
             await Page.Locator(".slivers").WaitForAsync();
             await Page.GoBackAsync();
         }
         finally
         {
-            await network.StartNodeAsync(3);
+            await Server.StartNodeAsync(3);
         }
     }
 
-    private async Task UseReadOnlyKeyAsync(Dictionary<string, string> root)
+    private async Task UseReadOnlyKeyAsync()
     {
         await Link("Buckets").First.ClickAsync();
         await ExpectTextAsync("The balance lasts");
+        await Expect(Page.Locator("tr:has-text('family.photos') [data-label=Objects]")).ToHaveTextAsync("4");
         await Button("Delete family.photos").ClickAsync();
         await Button("Delete for good").ClickAsync();
         await ExpectTextAsync("BucketNotEmpty: ");
@@ -135,35 +182,18 @@ public sealed class BucketTests(Browser browser, Network network) : IClassFixtur
         await Expect(Page.Locator("#keys, main form, .delete")).ToHaveCountAsync(0);
         await Link("family.photos").ClickAsync();
         await ExpectTextAsync("harbour.jpg");
-        await Expect(Page.Locator(".drop, .delete")).ToHaveCountAsync(0);
-        await Button("Sign out").ClickAsync();
+        await Expect(Page.Locator("[data-writable], input[type=file]")).ToHaveCountAsync(0);
+
+        // A second tab shares the sign-in, and its end.
+        IPage tab = await Page.Context.NewPageAsync();
+        await tab.GotoAsync("buckets/family.photos");
+        await Expect(tab.Locator("main")).ToContainTextAsync("harbour.jpg", Slow);
+        await tab.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
         await ExpectTextAsync("Sign in with");
-        await _window.GoAsync("/buckets");
-        await SignInAsync(root);
+        await tab.CloseAsync();
+        await Window.GoAsync("/buckets");
+        await SignInAsync(Root);
         await DeleteAsync(reader["AWS_ACCESS_KEY_ID"]);
-    }
-
-    /// <summary>The checks of <see cref="PageTests"/>, without loading the page again.</summary>
-    private async Task InspectAsync(string name)
-    {
-        foreach ((string theme, int width) in new[] { ("light", 390), ("dark", 390), ("dark", 1440), ("light", 1440) })
-        {
-            string place = $"{name}-{theme}{(width == 390 ? "-phone" : "")}";
-            await Page.SetViewportSizeAsync(width, 900);
-            await Page.EvaluateAsync("theme => document.documentElement.dataset.theme = theme", theme);
-            _findings.AddRange((await _window.FindBarriersAsync()).Concat(await _window.FindCutsAsync()).Select(finding => $"{place}: {finding}"));
-            if (await _window.OverflowAsync() is > 0 and int hidden)
-                _findings.Add($"{place}: {hidden} pixels too wide");
-            if (Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS") is { } folder)
-                await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"dashboard-{place}.png"), FullPage = true });
-        }
-    }
-
-    private async Task SignInAsync(Dictionary<string, string> key)
-    {
-        await Page.GetByLabel("Access key").FillAsync(key["AWS_ACCESS_KEY_ID"]);
-        await Page.GetByLabel("Secret key").FillAsync(key["AWS_SECRET_ACCESS_KEY"]);
-        await Button("Sign in").ClickAsync();
     }
 
     private async Task CreateBucketAsync(string name)
@@ -178,16 +208,4 @@ public sealed class BucketTests(Browser browser, Network network) : IClassFixtur
         await Button("Delete for good").ClickAsync();
         await Expect(Page.Locator("main")).Not.ToContainTextAsync(name, Slow);
     }
-
-    private Task ChooseAsync(string name, byte[] bytes) =>
-        Page.Locator(".drop input:enabled").SetInputFilesAsync(new FilePayload { Name = name, MimeType = "application/octet-stream", Buffer = bytes });
-
-    private Task ExpectTextAsync(string text) => Expect(Page.Locator("main")).ToContainTextAsync(text, Slow);
-
-    private ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
-
-    private ILocator Link(string name) => Page.GetByRole(AriaRole.Link, new() { Name = name, Exact = true });
-
-    private static Dictionary<string, string> ReadVariables(string text) =>
-        text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);
 }

@@ -140,7 +140,7 @@ public sealed class SignInTests(Browser browser) : IDisposable
         await page.GetByLabel("New bucket").FillAsync("photos");
         await Button(page, "Create bucket").ClickAsync();
         await page.GetByRole(AriaRole.Link, new() { Name = "photos" }).ClickAsync();
-        await page.Locator(".drop input:enabled").SetInputFilesAsync(
+        await page.Locator("input[multiple]:enabled").SetInputFilesAsync(
             new FilePayload { Name = "a.txt", MimeType = "text/plain", Buffer = [1] });
         await Expect(page.Locator("main")).ToContainTextAsync("1 file stored");
     }

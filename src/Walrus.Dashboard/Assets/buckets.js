@@ -1,17 +1,39 @@
+// Opens a modal dialog. Closing it through the browser gives the focus back to the button that opened it.
+export function ask(dialog) {
+  if (!dialog?.isConnected) return;
+  dialog.addEventListener('click', event => { if (event.target.matches('[data-close]')) dialog.close(); });
+  dialog.showModal();
+}
+
+export function download(address) {
+  Object.assign(document.createElement('a'), { href: address, download: '' }).click();
+}
+
 // Sends the files that are dropped on the zone, or chosen in it, to presigned links, one after another.
 export function acceptFiles(zone, page) {
   if (!zone) return;
   const queue = [];
   let running = null;
 
-  zone.addEventListener('dragover', event => { event.preventDefault(); zone.classList.add('over'); });
+  // Only a folder that the viewer may write to takes files.
+  const takes = event => event.dataTransfer.types.includes('Files') && zone.querySelector('[data-writable]');
+  zone.addEventListener('dragover', event => {
+    if (!takes(event)) return;
+    event.preventDefault();
+    zone.classList.add('over');
+  });
   zone.addEventListener('dragleave', () => zone.classList.remove('over'));
-  zone.addEventListener('click', event => { if (event.target.matches('[data-stop]')) running?.abort(); });
-  zone.addEventListener('change', event => { add([...event.target.files]); event.target.value = ''; });
   zone.addEventListener('drop', event => {
+    if (!takes(event)) return;
     event.preventDefault();
     zone.classList.remove('over');
     add([...event.dataTransfer.items].filter(item => item.kind === 'file').map(item => item.webkitGetAsEntry() ?? item.getAsFile()));
+  });
+  zone.addEventListener('click', event => { if (event.target.matches('[data-stop]')) running?.abort(); });
+  zone.addEventListener('change', event => {
+    if (event.target.type !== 'file') return;
+    add([...event.target.files]);
+    event.target.value = '';
   });
 
   async function add(entries) {
@@ -42,7 +64,7 @@ export function acceptFiles(zone, page) {
   }
 
   function enqueue(prefix, entries) {
-    for (const entry of entries) queue.push({ key: prefix + entry.name, entry });
+    for (const entry of entries) queue.push({ key: prefix + (entry.webkitRelativePath || entry.name), entry });
   }
 
   // A folder gives its entries in batches.

@@ -1,5 +1,5 @@
-// The previous viewer of this tab may have left an S3 key.
-sessionStorage.clear();
+// The previous viewer may still be signed in to S3.
+try { localStorage.removeItem('walrus-s3-session'); } catch { /* A browser that blocks its storage has kept nothing. */ }
 
 // A login link has its token in the fragment, which reaches no proxy and no log.
 function useLink() {

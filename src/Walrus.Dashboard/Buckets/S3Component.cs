@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
 using Walrus.Client.S3;
+using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Views;
 
 namespace Walrus.Dashboard.Buckets;
@@ -21,8 +23,13 @@ public abstract class S3Component : ComponentBase, IDisposable
 
     private protected bool IsBusy => _running > 0;
 
+    private protected CancellationToken Leaving => _leaving.Token;
+
     /// <summary>A number that changes every ten seconds, for parts that ask S3 again.</summary>
     private protected static long Round => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() / 10;
+
+    [Inject]
+    private IJSRuntime Script { get; set; } = null!;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -51,5 +58,53 @@ public abstract class S3Component : ComponentBase, IDisposable
         {
             _running--;
         }
+    }
+
+    /// <summary>Calls a function of buckets.js.</summary>
+    private protected async Task CallScriptAsync(string function, params object?[] arguments)
+    {
+        try
+        {
+            await using IJSObjectReference module =
+                await Script.InvokeAsync<IJSObjectReference>("import", $"./{EmbeddedFiles.UrlOf("buckets.js")}");
+            if (!_leaving.IsCancellationRequested)
+                await module.InvokeVoidAsync(function, arguments);
+        }
+        catch (Exception left) when (left is JSDisconnectedException or ObjectDisposedException)
+        {
+            // The viewer has left.
+        }
+    }
+}
+
+/// <summary>A part of the page of one bucket.</summary>
+public abstract class BucketComponent : S3Component
+{
+    [CascadingParameter]
+    private protected BucketClient Bucket { get; set; } = null!;
+
+    /// <summary>Null in a bucket of another user.</summary>
+    private protected S3BucketBody? Details => Array.Find(Session.Status.Buckets, bucket => bucket.Name == Bucket.Name);
+
+    private protected bool MayWrite => Details is not null && !Session.Status.Key.ReadOnly;
+
+    private protected bool MayConfigure => MayWrite && Session.Status.Key.Bucket is null;
+
+    private protected static string FolderOf(string key) => key[..(key.LastIndexOf('/') + 1)];
+
+    private protected string LinkToFolder(string prefix) =>
+        $"buckets/{Uri.EscapeDataString(Bucket.Name)}?prefix={Uri.EscapeDataString(prefix)}";
+
+    private protected string LinkToFile(string key, string? version = null) =>
+        $"buckets/{Uri.EscapeDataString(Bucket.Name)}?file={Uri.EscapeDataString(key)}"
+        + (version is null ? "" : $"&version={Uri.EscapeDataString(version)}");
+
+    /// <summary>A signed link that reads an object. <paramref name="type"/> overrides the stored one.</summary>
+    private protected string LinkToContent(string key, string? version, TimeSpan lifetime, string? disposition = null, string? type = null)
+    {
+        (string Name, string? Value)[] query =
+            [("versionId", version), ("response-content-disposition", disposition), ("response-content-type", type)];
+        return Session.Presign(
+            HttpMethod.Get, Bucket.Name, key, lifetime, query.Where(static pair => pair.Value is not null).ToDictionary()!);
     }
 }

@@ -1,74 +1,130 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Server.ProtectedBrowserStorage;
+using Microsoft.JSInterop;
 using Walrus.Client.S3;
 
 namespace Walrus.Dashboard.Buckets;
 
-/// <summary>
-/// The S3 key of one browser tab. It survives a reload in the tab's session storage, sealed by this process. A cookie would not do: browsers
-/// share cookies between the ports of a host, and S3 and the gateway serve their users' pages there.
-/// </summary>
-internal sealed class S3Session(DashboardOptions options, NavigationManager navigation, ProtectedSessionStorage storage) : IDisposable
+/// <summary>Values that a browser names by a random token, for a limited time.</summary>
+internal sealed class TokenTable<T>(TimeSpan lifetime) where T : class
 {
-    private const string Entry = "s3-key";
+    private readonly ConcurrentDictionary<string, (T Value, DateTimeOffset End)> _entries = new();
 
-    private readonly SocketsHttpHandler _network = options.S3.CreateHandler();
-    private (S3Client Client, S3StatusBody Status)? _user;
+    private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    public bool IsSignedIn => _user is not null;
+    public string Add(T value)
+    {
+        foreach (KeyValuePair<string, (T, DateTimeOffset End)> expired in _entries.Where(static entry => entry.Value.End < Now))
+            Remove(expired.Key);
+        string token = RandomNumberGenerator.GetHexString(64);
+        _entries[token] = (value, Now + lifetime);
+        return token;
+    }
 
-    public S3Client Client => _user?.Client ?? throw new S3ClientException(code: null, "You have signed out.");
+    public T? Find(string? token) =>
+        token is not null && _entries.TryGetValue(token, out var entry) && entry.End >= Now ? entry.Value : null;
 
-    public S3StatusBody Status => _user!.Value.Status;
+    public T? Remove(string token) => _entries.TryRemove(token, out var entry) && entry.End >= Now ? entry.Value : null;
+}
+
+/// <summary>The keys of all viewers who are signed in. They stay in this process's memory.</summary>
+internal sealed class S3SignIns(DashboardOptions options) : IDisposable
+{
+    private readonly SocketsHttpHandler _network = CreateHandler(options);
+
+    public TokenTable<S3Client> Clients { get; } = new(TimeSpan.FromHours(12));
+
+    public S3Client CreateClient(string accessKey, string secretKey) =>
+        new(_network, options.S3.Endpoint!, accessKey, secretKey, TimeProvider.System);
+
+    public void Dispose() => _network.Dispose();
+
+    /// <summary>Metadata and the names of users travel in headers.</summary>
+    private static SocketsHttpHandler CreateHandler(DashboardOptions options)
+    {
+        SocketsHttpHandler handler = options.S3.CreateHandler();
+        handler.RequestHeaderEncodingSelector = handler.ResponseHeaderEncodingSelector = static (_, _) => Encoding.UTF8;
+        return handler;
+    }
+}
+
+/// <summary>
+/// The sign-in of one tab. All tabs of a browser share its token through local storage. A cookie would not do: browsers share cookies
+/// between the ports of a host, and S3 and the gateway serve their users' pages there.
+/// </summary>
+internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, NavigationManager navigation, IJSRuntime script)
+{
+    // sign-in.js removes it.
+    private const string Entry = "walrus-s3-session";
+
+    private string? _token;
+
+    public bool IsSignedIn => signIns.Clients.Find(_token) is not null;
+
+    public S3Client Client => signIns.Clients.Find(_token) ?? throw new S3ClientException(code: null, "You have signed out.");
+
+    /// <summary>The last status that S3 gave for the key.</summary>
+    public S3StatusBody Status { get; private set; } = null!;
 
     /// <summary>The reason why this viewer cannot sign in, if there is one.</summary>
     public string? Obstacle => options.S3.Endpoint is null ? options.S3.Absence
         : IsOwnOrigin(options.Gateway) || IsOwnOrigin(options.S3.PublicUrl)
-            ? "Stored files are served from this dashboard's host and port, so a stored web page could read your key. Give the dashboard a host or port of its own with --dashboard-url."
+            ? "Stored files are served from this dashboard's host and port, so a stored web page could read your key. "
+                + "Give the dashboard a host or port of its own with --dashboard-url."
         : null;
+
+    /// <summary>The dashboard's origin, as the browser sends it.</summary>
+    public string Origin => new Uri(navigation.BaseUri).GetLeftPart(UriPartial.Authority);
 
     public async Task SignInAsync(string accessKey, string secretKey, CancellationToken cancellationToken)
     {
-        S3Client client = new(_network, options.S3.Endpoint!, accessKey, secretKey, TimeProvider.System);
-        S3StatusBody status = await client.GetStatusAsync(cancellationToken);
-        await storage.SetAsync(Entry, new[] { accessKey, secretKey });
-        _user = (client, status);
+        S3Client client = signIns.CreateClient(accessKey, secretKey);
+        Status = await client.GetStatusAsync(cancellationToken);
+        _token = signIns.Clients.Add(client);
+        await UseStorageAsync("setItem", Entry, _token);
     }
 
-    /// <summary>Signs in with the key that this tab used before a reload.</summary>
+    /// <summary>Joins the sign-in of another tab, or of this one before a reload.</summary>
     public async Task ResumeAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            if (!IsSignedIn && Obstacle is null && (await storage.GetAsync<string[]>(Entry)).Value is [string accessKey, string secretKey])
-                await SignInAsync(accessKey, secretKey, cancellationToken);
-        }
-        catch (CryptographicException)
-        {
-            // The server has restarted since it sealed the key.
-            await SignOutAsync();
-        }
+        string? token = IsSignedIn || Obstacle is not null ? null : await UseStorageAsync("getItem", Entry);
+        if (signIns.Clients.Find(token) is { } client)
+            (Status, _token) = (await client.GetStatusAsync(cancellationToken), token);
     }
 
+    /// <summary>Ends the sign-in in all tabs.</summary>
     public async Task SignOutAsync()
     {
-        _user = null;
-        await storage.DeleteAsync(Entry);
+        signIns.Clients.Remove(_token ?? "");
+        await UseStorageAsync("removeItem", Entry);
     }
 
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        S3Client client = Client;
-        S3StatusBody status = await client.GetStatusAsync(cancellationToken);
-        if (_user?.Client == client)
-            _user = (client, status);
+        string? token = _token;
+        S3StatusBody status = await Client.GetStatusAsync(cancellationToken);
+        if (token == _token)
+            Status = status;
     }
 
-    public string Presign(HttpMethod method, string bucket, string key, TimeSpan lifetime, Dictionary<string, string>? query = null) =>
-        Client.Presign(options.S3.ForBrowser(navigation.BaseUri)!, method, bucket, key, lifetime, query);
+    /// <summary>A link for this browser. A part that renders just after the sign-in has ended gets an empty one.</summary>
+    public string Presign(HttpMethod method, string bucket, string key, TimeSpan lifetime, Dictionary<string, string> query) =>
+        signIns.Clients.Find(_token)?.Presign(options.S3.ForBrowser(navigation.BaseUri)!, method, bucket, key, lifetime, query) ?? "";
 
-    public void Dispose() => _network.Dispose();
+    private async Task<string?> UseStorageAsync(string function, params object?[] arguments)
+    {
+        try
+        {
+            return await script.InvokeAsync<string?>($"localStorage.{function}", arguments);
+        }
+        catch (JSException)
+        {
+            // The browser blocks its storage, so the sign-in ends with this page.
+            return null;
+        }
+    }
 
-    private bool IsOwnOrigin(Uri? url) => url?.GetLeftPart(UriPartial.Authority) == new Uri(navigation.BaseUri).GetLeftPart(UriPartial.Authority);
+    private bool IsOwnOrigin(Uri? url) => url?.GetLeftPart(UriPartial.Authority) == Origin;
 }

@@ -3,20 +3,23 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Dashboard.Http;
 
-/// <summary>The security headers of the dashboard's pages: no content from other origins, and no framing.</summary>
+/// <summary>The security headers of the dashboard's pages: no code from other origins, and no framing.</summary>
 internal static class SecurityHeaders
 {
     // MudBlazor gives some elements a style attribute. Style sheets and scripts come from here alone.
     private const string Policy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; img-src 'self' data:; "
-        + "base-uri 'self'; form-action 'self'; frame-ancestors 'none'; connect-src 'self'";
+        "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; "
+        + "base-uri 'self'; form-action 'self'; frame-ancestors 'none';";
 
     public static void UseSecurityHeaders(this IApplicationBuilder app, DashboardOptions options) => app.Use((http, next) =>
     {
         IHeaderDictionary headers = http.Response.Headers;
-        // Files go from the browser straight to the gateway and to S3.
+        // Files go from the browser straight to the gateway and to S3, and previews come from S3.
         string page = $"{http.Request.Scheme}://{http.Request.Host}";
-        string?[] parts = [Policy, options.GatewayUrl(page) is { } gateway ? new Uri(gateway).GetLeftPart(UriPartial.Authority) : null, options.S3.PolicySource(page)];
+        string? gateway = options.GatewayUrl(page) is { } url ? new Uri(url).GetLeftPart(UriPartial.Authority) : null;
+        string? s3 = options.S3.PolicySource(page);
+        string previews = s3 is null ? "img-src 'self' data:;" : $"img-src 'self' data: {s3}; media-src {s3}; frame-src {s3};";
+        string?[] parts = [Policy, previews, "connect-src 'self'", gateway, s3];
         headers.ContentSecurityPolicy = string.Join(' ', parts.OfType<string>());
         headers.XContentTypeOptions = "nosniff";
         // With no-referrer, the forms for signing in and out would not name their origin.

@@ -1,10 +1,9 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Server.ProtectedBrowserStorage;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
 using Walrus.Dashboard.Buckets;
+using Walrus.Dashboard.Buckets.Files;
 using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Tests.Pages;
@@ -28,14 +27,15 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     }
 
     [Theory]
-    [InlineData(7, Level.Good, "3 of 3 nodes have it, 3 would do")]
-    [InlineData(1, Level.Warning, "2 of 3 nodes have it, 3 would do")]
-    [InlineData(0, Level.Alarm, "2 of 3 nodes have it, 3 would do")]
-    public void Safety_counts_shards_and_not_just_nodes(int present, Level level, string sentence)
+    [InlineData(7, Level.Good, "3/3 nodes")]
+    [InlineData(1, Level.Warning, "2/3 nodes")]
+    [InlineData(0, Level.Alarm, "2/3 nodes")]
+    public void Safety_counts_shards_and_not_just_nodes(int present, Level level, string label)
     {
         NodeSlivers[] nodes = [new(default, "a", [.. Enumerable.Range(0, 7)], [.. Enumerable.Range(0, present)]), new(default, "b", [7, 8], [7, 8]), new(default, "c", [9], [9])];
         ObjectSafety safety = ObjectSafety.Of(default, nodes, shardsToRead: 4);
-        Assert.Equal((level, sentence), (safety.Level, safety.Sentence));
+        Assert.Equal((level, label), (safety.Level, safety.Label));
+        Assert.EndsWith("Any 3 can rebuild it.", safety.Explanation, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -72,6 +72,5 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
         Assert.Matches("^walrus send-wal --to 0x[0-9a-f]{64} ", (await page.WaitForElementAsync(".cost pre", TimeSpan.FromSeconds(30))).TextContent);
     }
 
-    private void Use(DashboardOptions options) =>
-        Services.AddSingleton(options).AddSingleton<IDataProtectionProvider>(new EphemeralDataProtectionProvider()).AddScoped<ProtectedSessionStorage>();
+    private void Use(DashboardOptions options) => Services.AddSingleton(options);
 }

@@ -4,18 +4,19 @@ using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Views;
 
-namespace Walrus.Dashboard.Buckets;
+namespace Walrus.Dashboard.Buckets.Files;
 
-/// <summary>The safety of an object in one sentence, with the blob that it is about.</summary>
-internal sealed record ObjectSafety(Level Level, string Sentence, BlobId? Blob = null, string? Note = null)
+/// <summary>The safety of an object as a badge and a sentence, with the blob that it is about.</summary>
+internal sealed record ObjectSafety(Level Level, string Label, string Explanation, BlobId? Blob = null)
 {
-    /// <summary>"4 would do" holds for any four: it counts the nodes with the fewest shards.</summary>
+    /// <summary>"Any 4" counts the nodes with the fewest shards.</summary>
     public static ObjectSafety Of(BlobId blob, IReadOnlyList<NodeSlivers> nodes, int shardsToRead)
     {
         int holders = nodes.Count(static node => node.Present?.Length == node.Shards.Length), shards = 0;
         int enough = 1 + nodes.Select(static node => node.Shards.Length).Order().TakeWhile(count => (shards += count) < shardsToRead).Count();
         Level level = holders == nodes.Count ? Level.Good : CountPresent(nodes) >= shardsToRead ? Level.Warning : Level.Alarm;
-        return new ObjectSafety(level, $"{holders} of {Words.Count(nodes.Count, "node")} {(holders == 1 ? "has" : "have")} it, {enough} would do", blob);
+        string explanation = $"Stored on {holders} of {Words.Count(nodes.Count, "node")}. Any {enough} can rebuild it.";
+        return new ObjectSafety(level, $"{holders}/{Words.Count(nodes.Count, "node")}", explanation, blob);
     }
 
     public static int CountPresent(IEnumerable<NodeSlivers> nodes) => nodes.Sum(static node => node.Present?.Length ?? 0);
@@ -26,33 +27,40 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
 {
     private const int MaxBlobs = 16, ObjectsAtOnce = 4;
 
+    private static readonly ObjectSafety
+        Pending = new(Level.Notice, "Pending", "Small files wait in the database for a few minutes, and then go to the nodes together."),
+        Empty = new(Level.Good, "Empty", "Only its name is stored.");
+
     private readonly SemaphoreSlim _turns = new(ObjectsAtOnce);
     private readonly CancellationTokenSource _leaving = new();
     private readonly Dictionary<BlobId, Task<ImmutableArray<NodeSlivers>>> _answers = [];
     private string? _moment;
 
     /// <summary>The object is as safe as its weakest blob. Answers of the nodes are reused while <paramref name="moment"/> stays the same.</summary>
-    public async Task<ObjectSafety> AskAsync(string bucket, string key, int shardsToRead, string moment, CancellationToken cancellationToken)
+    public async Task<ObjectSafety> AskAsync(
+        string bucket, string key, string? version, int shardsToRead, string moment, CancellationToken cancellationToken)
     {
         await _turns.WaitAsync(cancellationToken);
         try
         {
-            S3PlacementBody placement = await session.Client.GetPlacementAsync(bucket, key, cancellationToken);
+            S3PlacementBody placement = await session.Client.GetPlacementAsync(bucket, key, version, cancellationToken);
             if (placement.BlobIds is [])
-                return placement.IsWaiting ? new(Level.Notice, "In the database, waiting for a quilt") : new(Level.Good, "Empty, so only its name is stored");
+                return placement.IsWaiting ? Pending : Empty;
 
             List<(BlobId Blob, ImmutableArray<NodeSlivers> Nodes)> blobs = [];
             foreach (BlobId blob in placement.BlobIds.Take(MaxBlobs).Select(static id => BlobId.Parse(id)))
                 blobs.Add((blob, await AskAsync(blob, moment).WaitAsync(cancellationToken)));
             (BlobId weakest, ImmutableArray<NodeSlivers> nodes) = blobs.MinBy(static blob => ObjectSafety.CountPresent(blob.Nodes));
             ObjectSafety safety = ObjectSafety.Of(weakest, nodes, shardsToRead);
-            return placement switch
+            string note = placement switch
             {
-                { IsWaiting: true } => safety with { Level = safety.Level == Level.Good ? Level.Notice : safety.Level, Note = "a part still waits in the database" },
-                { BlobIds.Length: > MaxBlobs and int count } => safety with { Note = $"the weakest of the first {MaxBlobs} of its {count} blobs" },
-                { BlobIds.Length: > 1 and int count } => safety with { Note = $"the weakest of its {count} blobs" },
-                _ => safety,
+                { IsWaiting: true } => " A part still waits in the database.",
+                { BlobIds.Length: > MaxBlobs and int count } => $" This is the weakest of the first {MaxBlobs} of its {count} blobs.",
+                { BlobIds.Length: > 1 and int count } => $" This is the weakest of its {count} blobs.",
+                _ => "",
             };
+            Level level = placement.IsWaiting && safety.Level == Level.Good ? Level.Notice : safety.Level;
+            return safety with { Level = level, Explanation = safety.Explanation + note };
         }
         finally
         {

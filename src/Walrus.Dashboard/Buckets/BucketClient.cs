@@ -1,0 +1,256 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Xml;
+using System.Xml.Linq;
+using Walrus.Client.S3;
+
+namespace Walrus.Dashboard.Buckets;
+
+/// <summary>A folder, an object or a version in a listing. Only a listing of versions sets <c>Version</c>.</summary>
+internal sealed record BucketEntry(string Key, string? Version = null, ulong Size = 0, DateTimeOffset? Modified = null)
+{
+    public bool IsLatest { get; init; } = true;
+
+    public bool IsDeleteMarker { get; init; }
+
+    public bool IsFolder => BucketClient.IsFolder(Key);
+}
+
+/// <summary>One page of a listing. The next one starts behind <c>Next</c>, if there is one.</summary>
+internal sealed record BucketPage(BucketEntry[] Entries, BucketEntry? Next);
+
+/// <summary>The S3 calls of the file browser, for one bucket. The documents that it returns have no namespace.</summary>
+internal sealed class BucketClient(S3Client s3, string name)
+{
+    public const int PageSize = 1000;
+
+    // A copy may have to encrypt its bytes again, and a browser may pause a download.
+    private static readonly TimeSpan TransferTimeout = TimeSpan.FromMinutes(30);
+
+    private static readonly string[] KeptHeaders = ["x-amz-storage-class", "x-amz-server-side-encryption"];
+
+    private static readonly XmlWriterSettings Writing = new()
+    {
+        CheckCharacters = false,
+        Encoding = new UTF8Encoding(false),
+        NewLineHandling = NewLineHandling.Entitize,
+    };
+
+    public string Name => name;
+
+    /// <summary>"Enabled", "Suspended", or null if the bucket never had versions.</summary>
+    public string? Versioning { get; private set; }
+
+    /// <summary>The configuration of the object lock; null without one.</summary>
+    public XElement? Lock { get; private set; }
+
+    /// <summary>The viewer wants listings with deleted files.</summary>
+    public bool ShowsDeleted { get; set; }
+
+    /// <summary>The empty key stands for the whole bucket.</summary>
+    public static bool IsFolder(string key) => key is "" or [.., '/'];
+
+    public async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        Versioning = (await FindSettingAsync("versioning", "VersioningConfiguration", cancellationToken))?.Element("Status")?.Value;
+        Lock = Versioning is null ? null : await FindSettingAsync("object-lock", "ObjectLockConfiguration", cancellationToken);
+    }
+
+    /// <summary>Names travel URL-encoded, because XML cannot carry every character of a key.</summary>
+    public async Task<BucketPage> ListAsync(
+        string prefix, bool hasFolders, bool hasVersions, BucketEntry? after, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> query = new() { ["prefix"] = prefix, ["delimiter"] = hasFolders ? "/" : "", ["encoding-type"] = "url" };
+        query[hasVersions ? "key-marker" : "marker"] = after?.Key ?? "";
+        if (hasVersions)
+            (query["versions"], query["version-id-marker"]) = ("", after?.Version ?? "");
+        XElement page = await ReadAsync(
+            new(HttpMethod.Get, name) { Query = query }, hasVersions ? "ListVersionsResult" : "ListBucketResult", cancellationToken);
+
+        BucketEntry[] entries = [.. page.Elements().Select(ReadEntry).OfType<BucketEntry>()];
+        BucketEntry? next = (page.Element("NextKeyMarker") ?? page.Element("NextMarker")) is { } marker
+            ? new BucketEntry(Uri.UnescapeDataString(marker.Value), (string?)page.Element("NextVersionIdMarker"))
+            : entries.LastOrDefault();
+        return new BucketPage(entries, (bool?)page.Element("IsTruncated") == true ? next : null);
+    }
+
+    /// <summary>The objects with these keys and in these folders, a page at a time.</summary>
+    public async IAsyncEnumerable<BucketEntry[]> ExpandAsync(
+        string[] keys, bool hasVersions, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        ILookup<bool, string> needsListing = keys.ToLookup(key => hasVersions || IsFolder(key));
+        foreach (string[] files in needsListing[false].Chunk(PageSize))
+            yield return [.. files.Select(static key => new BucketEntry(key))];
+        foreach (string key in needsListing[true])
+        {
+            BucketEntry? after = null;
+            do
+            {
+                BucketPage page = await ListAsync(key, hasFolders: false, hasVersions, after, cancellationToken);
+                BucketEntry[] found = Array.FindAll(page.Entries, entry => IsFolder(key) || entry.Key == key);
+                if (found.Length > 0)
+                    yield return found;
+                after = found.Length == page.Entries.Length ? page.Next : null;
+            }
+            while (after is not null);
+        }
+    }
+
+    /// <summary>The headers of an object, with names in lower case.</summary>
+    public async Task<Dictionary<string, string>> DescribeAsync(string key, string? version, CancellationToken cancellationToken) =>
+        (await s3.CallAsync(About(HttpMethod.Head, key, version), cancellationToken)).Headers;
+
+    public async Task<byte[]> ReadStartAsync(string key, string? version, int length, CancellationToken cancellationToken)
+    {
+        S3Call call = About(HttpMethod.Get, key, version) with { Headers = new() { ["range"] = $"bytes=0-{length - 1}" } };
+        return (await s3.CallAsync(call, cancellationToken)).Body;
+    }
+
+    /// <summary>Streams an object into the target that <paramref name="open"/> returns for its date.</summary>
+    public Task DownloadAsync(string key, Func<DateTimeOffset?, Task<Stream>> open, CancellationToken cancellationToken) => s3.CallAsync(
+        About(HttpMethod.Get, key, version: null) with { Timeout = TransferTimeout },
+        async (answer, arrived, stop) =>
+        {
+            await using Stream source = await answer.Content.ReadAsStreamAsync(stop);
+            await using Stream target = await open(answer.Content.Headers.LastModified);
+            byte[] buffer = new byte[64 << 10];
+            for (int count; (count = await source.ReadAsync(buffer, stop)) > 0; arrived())
+                await target.WriteAsync(buffer.AsMemory(0, count), stop);
+            return true;
+        },
+        cancellationToken);
+
+    /// <summary>An empty object keeps a folder without files.</summary>
+    public Task CreateFolderAsync(string key, CancellationToken cancellationToken) =>
+        s3.CallAsync(new(HttpMethod.Put, name, key) { Body = [] }, cancellationToken);
+
+    /// <summary>Makes a copy of an old version the current one.</summary>
+    public Task RestoreAsync(string key, string version, CancellationToken cancellationToken) =>
+        CopyAsync(key, version, key, [], cancellationToken);
+
+    /// <summary>It replaces no other object, and deletes none that was written during the move.</summary>
+    public async Task MoveAsync(string key, string target, CancellationToken cancellationToken)
+    {
+        string etag = await CopyAsync(key, version: null, target, new() { ["if-none-match"] = "*" }, cancellationToken);
+        await s3.CallAsync(new(HttpMethod.Delete, name, key) { Headers = new() { ["if-match"] = etag } }, cancellationToken);
+    }
+
+    /// <summary>Deletes a page of objects or versions, and returns a sentence for each that S3 has kept.</summary>
+    public async Task<string[]> DeleteAsync(IEnumerable<BucketEntry> entries, CancellationToken cancellationToken)
+    {
+        XElement list = new("Delete", new XElement("Quiet", true), entries.Select(static entry => new XElement(
+            "Object", new XElement("Key", entry.Key), entry.Version is null ? null : new XElement("VersionId", entry.Version))));
+        S3Call call = new(HttpMethod.Post, name) { Query = new() { ["delete"] = "" }, Body = Encode(list) };
+        XElement result = await ReadAsync(call, "DeleteResult", cancellationToken);
+        return [.. result.Elements("Error").Select(static error => $"{error.Element("Key")?.Value}: {error.Element("Message")?.Value}")];
+    }
+
+    /// <summary>A setting of the bucket, such as <c>cors</c>; null if it has none.</summary>
+    public Task<XElement?> FindSettingAsync(string setting, string root, CancellationToken cancellationToken) =>
+        OrNullAsync(ReadAsync(new(HttpMethod.Get, name) { Query = new() { [setting] = "" } }, root, cancellationToken));
+
+    public async Task<string?> FindPolicyAsync(CancellationToken cancellationToken) =>
+        await OrNullAsync(s3.CallAsync(new(HttpMethod.Get, name) { Query = new() { ["policy"] = "" } }, cancellationToken)) is { } answer
+            ? Encoding.UTF8.GetString(answer.Body)
+            : null;
+
+    /// <summary>Replaces a setting of the bucket, or deletes it if the document is null.</summary>
+    public Task SetAsync(string setting, XElement? document, CancellationToken cancellationToken) =>
+        s3.SetBucketAsync(name, setting, document is null ? null : Encoding.UTF8.GetString(Encode(document)), cancellationToken);
+
+    /// <summary>Replaces a setting of an object, such as <c>tagging</c>.</summary>
+    public Task SetAsync(string key, string? version, string setting, XElement document, CancellationToken cancellationToken) =>
+        s3.CallAsync(About(HttpMethod.Put, key, version, setting) with { Body = Encode(document) }, cancellationToken);
+
+    public async Task<XElement[]> ListTagsAsync(string key, string? version, CancellationToken cancellationToken) =>
+        [.. (await ReadAsync(About(HttpMethod.Get, key, version, "tagging"), "Tagging", cancellationToken)).Descendants("Tag")];
+
+    private static BucketEntry? ReadEntry(XElement xml) => xml.Name.LocalName switch
+    {
+        "CommonPrefixes" => new BucketEntry(Uri.UnescapeDataString(xml.Value)),
+        "Contents" or "Version" or "DeleteMarker" => new BucketEntry(
+            Uri.UnescapeDataString((string?)xml.Element("Key") ?? ""), (string?)xml.Element("VersionId"), (ulong?)xml.Element("Size") ?? 0,
+            (DateTimeOffset?)xml.Element("LastModified"))
+        {
+            IsLatest = (bool?)xml.Element("IsLatest") ?? true,
+            IsDeleteMarker = xml.Name == "DeleteMarker",
+        },
+        _ => null,
+    };
+
+    private static async Task<T?> OrNullAsync<T>(Task<T> reading) where T : class
+    {
+        try
+        {
+            return await reading;
+        }
+        catch (S3ClientException missing) when (missing.Code is "NoSuchBucketPolicy" or "NoSuchCORSConfiguration"
+            or "NoSuchLifecycleConfiguration" or "ObjectLockConfigurationNotFoundError")
+        {
+            return null;
+        }
+    }
+
+    private static byte[] Encode(XElement document)
+    {
+        using MemoryStream bytes = new();
+        using (XmlWriter writer = XmlWriter.Create(bytes, Writing))
+            document.WriteTo(writer);
+        return bytes.ToArray();
+    }
+
+    /// <summary>S3 copies metadata and tags. This adds ACL, encryption and storage class, and returns the source's ETag.</summary>
+    private async Task<string> CopyAsync(
+        string key, string? version, string target, Dictionary<string, string> headers, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> source = await DescribeAsync(key, version, cancellationToken);
+        foreach (string kept in KeptHeaders.Where(source.ContainsKey))
+            headers[kept] = source[kept];
+        foreach ((string header, string value) in await DescribeAclAsync(key, version, cancellationToken))
+            headers[header] = value;
+        headers["x-amz-copy-source"] = SignatureV4.EncodePath($"/{name}/{key}") + (version is null ? "" : $"?versionId={version}");
+        headers["x-amz-copy-source-if-match"] = source["etag"];
+        S3Call copy = new(HttpMethod.Put, name, target) { Headers = headers, Timeout = TransferTimeout };
+        await s3.CallAsync(copy, "CopyObjectResult", cancellationToken);
+        return source["etag"];
+    }
+
+    /// <summary>The headers that give another object the same ACL. Without them, a private file of a public bucket would open.</summary>
+    private async Task<(string, string)[]> DescribeAclAsync(string key, string? version, CancellationToken cancellationToken)
+    {
+        S3Call call = About(HttpMethod.Get, key, version, "acl");
+        if ((await s3.CallAsync(call, cancellationToken)).Headers.ContainsKey(S3Extensions.DefaultAclHeader))
+            return [];
+        (string, string)[] headers =
+        [
+            .. from grant in (await ReadAsync(call, "AccessControlPolicy", cancellationToken)).Descendants("Grant")
+               let grantee = grant.Element("Grantee")!
+               let permission = grant.Element("Permission")!.Value.ToLowerInvariant().Replace('_', '-')
+               group grantee.Element("URI") is { } uri ? $"uri={uri.Value}" : $"id={grantee.Element("ID")?.Value}" by permission into same
+               select ($"x-amz-grant-{same.Key}", string.Join(',', same)),
+        ];
+        return headers is [] ? [("x-amz-acl", "private")] : headers;
+    }
+
+    private S3Call About(HttpMethod method, string key, string? version, string? setting = null)
+    {
+        S3Call call = new(method, name, key);
+        if (version is not null)
+            call.Query["versionId"] = version;
+        if (setting is not null)
+            call.Query[setting] = "";
+        return call;
+    }
+
+    private async Task<XElement> ReadAsync(S3Call call, string root, CancellationToken cancellationToken)
+    {
+        XElement document = await s3.CallAsync(call, root, cancellationToken);
+        foreach (XElement element in document.DescendantsAndSelf())
+        {
+            element.Name = element.Name.LocalName;
+            element.RemoveAttributes();
+        }
+
+        return document;
+    }
+}

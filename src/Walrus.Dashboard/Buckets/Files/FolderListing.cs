@@ -1,0 +1,47 @@
+using Walrus.Dashboard.Views;
+
+namespace Walrus.Dashboard.Buckets.Files;
+
+internal enum FolderColumn { Name, Size, Modified }
+
+/// <summary>
+/// The entries of a folder. S3 lists by name only, so the dashboard reads several pages to sort and filter them itself. A larger folder
+/// continues behind the key <c>Next</c>.
+/// </summary>
+internal sealed record FolderListing(string Prefix, BucketEntry[] Entries, string? Next)
+{
+    private const int MaxPages = 5;
+
+    /// <summary>Lists the names that start with <paramref name="start"/>, behind the key <paramref name="after"/>.</summary>
+    public static async Task<FolderListing> ReadAsync(
+        BucketClient bucket, string prefix, string start, string? after, bool hasDeleted, CancellationToken cancellationToken)
+    {
+        List<BucketEntry> entries = [];
+        for (int pages = 0; pages == 0 || (after is not null && pages < MaxPages); pages++)
+        {
+            // The latest version of a key comes first, so the next page skips the rest of its versions.
+            BucketPage page = await bucket.ListAsync(
+                prefix + start, hasFolders: true, hasDeleted, after is null ? null : new BucketEntry(after), cancellationToken);
+            entries.AddRange(page.Entries.Where(entry => entry.IsLatest && entry.Key != prefix));
+            after = page.Next?.Key;
+        }
+
+        return new FolderListing(prefix, [.. entries], after);
+    }
+
+    public string NameOf(BucketEntry entry) => entry.Key[Prefix.Length..];
+
+    /// <summary>The entries whose names contain the filter, with folders first.</summary>
+    public BucketEntry[] Arrange(string filter, FolderColumn column, bool isDescending)
+    {
+        IEnumerable<BucketEntry> byName = Entries.Where(entry => NameOf(entry).Contains(filter, StringComparison.OrdinalIgnoreCase))
+            .OrderBy(entry => NaturalOrder.KeyOf(NameOf(entry)), StringComparer.OrdinalIgnoreCase);
+        IEnumerable<BucketEntry> sorted = column switch
+        {
+            FolderColumn.Size => byName.OrderBy(static entry => entry.Size),
+            FolderColumn.Modified => byName.OrderBy(static entry => entry.Modified),
+            _ => byName,
+        };
+        return [.. (isDescending ? sorted.Reverse() : sorted).OrderBy(static entry => !entry.IsFolder)];
+    }
+}

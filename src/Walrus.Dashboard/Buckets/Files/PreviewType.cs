@@ -1,0 +1,43 @@
+using System.Buffers;
+using System.Text.Unicode;
+using Microsoft.AspNetCore.StaticFiles;
+
+namespace Walrus.Dashboard.Buckets.Files;
+
+internal enum PreviewKind { Other, Picture, Video, Audio, Pdf }
+
+/// <summary>
+/// The way a browser can show a file. A preview's link forces <c>MediaType</c>, so a stored web page never runs, whatever its name.
+/// </summary>
+internal sealed record PreviewType(PreviewKind Kind, string? MediaType)
+{
+    private static readonly FileExtensionContentTypeProvider Extensions = new()
+    {
+        Mappings = { [".avif"] = "image/avif", [".flac"] = "audio/flac", [".ogg"] = "audio/ogg", [".opus"] = "audio/ogg" },
+    };
+
+    /// <summary>The stored type decides. Many tools store none, and then the extension does.</summary>
+    public static PreviewType Of(string key, string? storedType = null)
+    {
+        string? type = storedType?.Split(';')[0].Trim().ToLowerInvariant();
+        if (type is null or "" or "binary/octet-stream" or "application/octet-stream")
+            Extensions.TryGetContentType(key, out type);
+        PreviewKind kind = type?.Split('/') switch
+        {
+            ["image", "png" or "jpeg" or "gif" or "webp" or "avif" or "bmp" or "svg+xml" or "x-icon"] => PreviewKind.Picture,
+            ["video", "mp4" or "webm" or "ogg" or "quicktime"] => PreviewKind.Video,
+            ["audio", "mpeg" or "mp4" or "aac" or "ogg" or "webm" or "flac" or "wav" or "x-wav" or "x-m4a"] => PreviewKind.Audio,
+            ["application", "pdf"] => PreviewKind.Pdf,
+            _ => PreviewKind.Other,
+        };
+        return new PreviewType(kind, kind == PreviewKind.Other ? null : type);
+    }
+
+    /// <summary>The start of a file as text; null if it is not UTF-8. A last character that is cut in half is left out.</summary>
+    public static string? ReadText(byte[] start)
+    {
+        char[] text = new char[start.Length];
+        OperationStatus status = Utf8.ToUtf16(start, text, out _, out int length, replaceInvalidSequences: false, isFinalBlock: false);
+        return status == OperationStatus.InvalidData || start.Contains((byte)0) ? null : new string(text, 0, length);
+    }
+}
