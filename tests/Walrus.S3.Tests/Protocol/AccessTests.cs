@@ -62,6 +62,42 @@ public sealed class AccessTests(Networks networks)
         await AssertAllowedAsync(callers.Anonymous, []);
     }
 
+    [Theory, InlineData("x-amz-acl: private"), InlineData("x-amz-acl: public-read")]
+    public async Task Routes_for_versions_copies_and_management_are_closed_too(string acl)
+    {
+        Callers callers = await CreateAsync(Database.Sqlite, acl);
+        (TestBucket owner, string source) = (callers.Owner, $"x-amz-copy-source: {callers.Owner.Name}/key");
+        await owner.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        string old = (await owner.PutAsync("key", [2])).Headers["x-amz-version-id"];
+        await owner.PutAsync("key", [3]);
+        TestBucket[] writers = [owner, callers.OfBucket], users = [.. writers, callers.Reader];
+        TestBucket[] all = [.. users, callers.Stranger, callers.Anonymous];
+        string[] management =
+        [
+            "GET /_walrus/keys", "POST /_walrus/keys", "DELETE /_walrus/keys/x", $"PUT /_walrus/quotas/{owner.Name}?bytes=1",
+            "GET /_walrus/verify", "GET /_walrus/extents?ids=1", "POST /_walrus/snapshot", "GET /_walrus/restore", "POST /_walrus/restore",
+        ];
+        (string Line, string Headers, TestBucket[] Allowed)[] routes =
+        [
+            ($"GET key?versionId={old}", "", users), ($"GET key?acl&versionId={old}", "", users),
+            ($"GET key?tagging&versionId={old}", "", users), ($"DELETE key?tagging&versionId={old}", "", writers),
+            ("PUT copy", source, writers), ($"PUT copy?partNumber=1&{Upload}", source, writers),
+            ($"DELETE key?versionId={old}", "", writers), ("GET /", "", all[..^1]), ("GET /_walrus/status", "", all[..^1]),
+            ("DELETE ?ownershipControls", "", [owner]), ("DELETE ?publicAccessBlock", "", [owner]), ("DELETE ?policy", "", [owner]),
+            .. management.Select(static line => (line, "", Array.Empty<TestBucket>())),
+        ];
+
+        foreach ((string line, string headers, TestBucket[] allowed) in routes)
+        {
+            // Refusals come first, while the request would still change something.
+            foreach (TestBucket caller in all.OrderBy(allowed.Contains))
+            {
+                Reply reply = await caller.SendAsync(line, headers: headers);
+                Assert.True(reply.Status != 403 == allowed.Contains(caller), $"{line}: caller {all.IndexOf(caller)} got {reply.Outcome}");
+            }
+        }
+    }
+
     [Fact]
     public async Task An_ACL_gives_what_it_names_unless_public_access_is_blocked()
     {

@@ -49,6 +49,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
         (reader.Variables["AWS_ACCESS_KEY_ID"], reader.Variables["AWS_SECRET_ACCESS_KEY"]) = (key.AccessKey, key.SecretKey!);
         await AssertObjectsAsync(reader, version);
         await reader.SendAsync(HttpMethod.Delete, Waiting, expected: HttpStatusCode.Forbidden);
+        await AssertAsOpenAsBeforeAsync(root.Variables["AWS_ENDPOINT_URL"]);
 
         // Maintenance packs, compacts and cleans up what the earlier version left.
         for (int hour = 0; hour < 2; hour++)
@@ -99,6 +100,25 @@ public sealed class OldBucketTests(PostgresServer postgres)
         string etag = Find("ETag", await s3.SendAsync(HttpMethod.Get, Upload, query: upload));
         string parts = $"<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>{etag}</ETag></Part></CompleteMultipartUpload>";
         await s3.SendAsync(HttpMethod.Post, Upload, Encoding.UTF8.GetBytes(parts), query: upload);
+    }
+
+    /// <summary>Anyone could read and list the public bucket, and do nothing else.</summary>
+    private static async Task AssertAsOpenAsBeforeAsync(string endpoint)
+    {
+        string[] reads = ["GET /two blobs", "HEAD /two blobs", "GET ", "GET ?list-type=2", "GET ?location", "GET ?acl"];
+        string[] others = ["PUT /new", "DELETE /two blobs", "POST /new?uploads", "GET ?uploads", "PUT ?acl", "DELETE ?policy", "DELETE "];
+        using HttpClient anonymous = new();
+        foreach (string bucket in (string[])["public", "private"])
+        {
+            foreach (string line in reads.Concat(others))
+            {
+                string[] words = line.Split(' ', 2);
+                using HttpRequestMessage request = new(new HttpMethod(words[0]), $"{endpoint}/{bucket}{words[1]}");
+                using HttpResponseMessage answer = await anonymous.SendAsync(request);
+                int expected = bucket == "public" && reads.Contains(line) ? 200 : 403;
+                Assert.Equal((bucket, line, expected), (bucket, line, (int)answer.StatusCode));
+            }
+        }
     }
 
     private static async Task AssertObjectsAsync(S3Probe s3, string version)

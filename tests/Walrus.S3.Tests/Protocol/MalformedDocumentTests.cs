@@ -1,0 +1,82 @@
+using System.Net.Http.Headers;
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Tests.Protocol;
+
+/// <summary>A malformed or oversized policy, rule or form gets S3's own code and a sentence that names the cause.</summary>
+public sealed class MalformedDocumentTests(Networks networks)
+{
+    private const string On = "<Status>Enabled</Status>", Expires = "<Expiration><Days>1</Days></Expiration>";
+    private const string AnyOrigin = "<AllowedOrigin>*</AllowedOrigin>", Get = "<AllowedMethod>GET</AllowedMethod>";
+
+    [Theory]
+    [InlineData("cors", "<AllowedOrigin>", 1, "MalformedXML", "CORSConfiguration")]
+    [InlineData("cors", Get, 1, "MalformedXML", "needs an AllowedOrigin")]
+    [InlineData("cors", AnyOrigin + "<AllowedMethod>PATCH</AllowedMethod>", 1, "InvalidRequest", "'PATCH'")]
+    [InlineData("cors", Get + "<AllowedOrigin>*.*</AllowedOrigin>", 1, "InvalidRequest", "more than one wildcard")]
+    [InlineData("cors", AnyOrigin + Get + "<AllowedOrigins/>", 1, "MalformedXML", "AllowedOrigins")]
+    [InlineData("cors", AnyOrigin + Get, 101, "MalformedXML", "1 to 100 rules")]
+    [InlineData("lifecycle", Expires, 1, "MalformedXML", "Enabled or Disabled")]
+    [InlineData("lifecycle", On, 1, "InvalidRequest", "does nothing")]
+    [InlineData("lifecycle", On + "<Expiration><Days>0</Days></Expiration>", 1, "InvalidArgument", "Days")]
+    [InlineData("lifecycle", On + "<Expiration><Date>2030-01-01T12:00:00Z</Date></Expiration>", 1, "InvalidArgument", "midnight")]
+    [InlineData("lifecycle", On + Expires + "<Filter><Suffix>.log</Suffix></Filter>", 1, "MalformedXML", "Suffix")]
+    [InlineData("lifecycle", On + Expires + "<ID>same</ID>", 2, "InvalidArgument", "'same'")]
+    [InlineData("lifecycle", On + Expires, 1001, "MalformedXML", "1 to 1000 rules")]
+    [InlineData("lifecycle", On + Expires, 4000, "MaxMessageLengthExceeded", "262144 bytes")]
+    public async Task A_bad_rule_is_refused(string setting, string rule, int copies, string code, string words)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        (string root, string name) = setting == "cors" ? ("CORSConfiguration", "CORSRule") : ("LifecycleConfiguration", "Rule");
+        string rules = string.Concat(Enumerable.Repeat($"<{name}>{rule}</{name}>", copies));
+
+        AssertRefused(await bucket.SendAsync($"PUT ?{setting}", $"<{root}>{rules}</{root}>".ToUtf8()), code, words);
+        Assert.Equal(404, (await bucket.SendAsync($"GET ?{setting}")).Status);
+    }
+
+    [Fact]
+    public async Task Policies_tags_and_grants_have_limits()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string tags = string.Concat(Enumerable.Range(0, 51).Select(static n => $"<Tag><Key>{n}</Key><Value/></Tag>"));
+        string grants = string.Join(',', Enumerable.Repeat("id=admin", 101));
+
+        AssertRefused(await bucket.SendAsync("PUT ?policy", new string(' ', 20_481).ToUtf8()), "MalformedPolicy", "20480 bytes");
+        AssertRefused(
+            await bucket.SendAsync("PUT ?tagging", $"<Tagging><TagSet>{tags}</TagSet></Tagging>".ToUtf8()), "InvalidTag", "is 50");
+        AssertRefused(await bucket.SendAsync("PUT ?acl", headers: $"x-amz-grant-read: {grants}"), "MalformedACLError", "100 grants");
+    }
+
+    [Theory]
+    [InlineData("other", 1, """{"other": "x"}""", "InvalidArgument", "field 'key'")]
+    [InlineData("key", 1025, """{"a": ""}""", "KeyTooLongError", "1024")]
+    [InlineData("key", 70_000, """{"a": ""}""", "MaxPostPreDataLengthExceededError", "65536 bytes")]
+    [InlineData("key", 1, "not JSON", "InvalidPolicyDocument", "JSON in base64")]
+    [InlineData("key", 1, """["ends-with", "$key", "x"]""", "InvalidPolicyDocument", "ends-with")]
+    [InlineData("key", 1, """["content-length-range", -1, 5]""", "InvalidPolicyDocument", "content-length-range")]
+    public async Task A_bad_form_is_refused(string field, int length, string conditions, string code, string words)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+
+        AssertRefused(await bucket.PostFormAsync(new() { [field] = new string('x', length) }, [1], conditions), code, words);
+        Assert.Empty(await bucket.ListAsync());
+    }
+
+    [Theory]
+    [InlineData("key", "\r\n--b--\r\n", "InvalidArgument", "no field 'file'")]
+    [InlineData("key", "", "MalformedPOSTRequest", "not a complete form")]
+    [InlineData("file", "\r\n--b--\r\n", "InvalidArgument", "before its file")]
+    public async Task An_incomplete_form_is_refused(string field, string end, string code, string words)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        ByteArrayContent form = new($"--b\r\nContent-Disposition: form-data; name=\"{field}\"\r\n\r\nvalue{end}".ToUtf8());
+        form.Headers.ContentType = MediaTypeHeaderValue.Parse("multipart/form-data; boundary=b");
+
+        AssertRefused(
+            await bucket.SendAsync(new HttpRequestMessage(HttpMethod.Post, $"{bucket.Network.S3.Url}/{bucket.Name}") { Content = form }),
+            code, words);
+    }
+
+    private static void AssertRefused(Reply reply, string code, string words) =>
+        Assert.Contains(words, reply.Is($"400 {code}").All("Message")[0], StringComparison.Ordinal);
+}
