@@ -76,6 +76,7 @@ public sealed class AccessTests(Networks networks)
         [
             "GET /_walrus/keys", "POST /_walrus/keys", "DELETE /_walrus/keys/x", $"PUT /_walrus/quotas/{owner.Name}?bytes=1",
             "GET /_walrus/verify", "GET /_walrus/extents?ids=1", "POST /_walrus/snapshot", "GET /_walrus/restore", "POST /_walrus/restore",
+            "GET /_walrus/restore-locked", "POST /_walrus/restore-locked",
         ];
         (string Line, string Headers, TestBucket[] Allowed)[] routes =
         [
@@ -83,6 +84,7 @@ public sealed class AccessTests(Networks networks)
             ($"GET key?tagging&versionId={old}", "", users), ($"DELETE key?tagging&versionId={old}", "", writers),
             ("PUT copy", source, writers), ($"PUT copy?partNumber=1&{Upload}", source, writers),
             ($"DELETE key?versionId={old}", "", writers), ("GET /", "", all[..^1]), ("GET /_walrus/status", "", all[..^1]),
+            ($"GET key?walrus-receipt&versionId={old}", "", users),
             ("DELETE ?ownershipControls", "", [owner]), ("DELETE ?publicAccessBlock", "", [owner]), ("DELETE ?policy", "", [owner]),
             .. management.Select(static line => (line, "", Array.Empty<TestBucket>())),
         ];
