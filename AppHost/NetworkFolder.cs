@@ -42,9 +42,13 @@ internal static class NetworkFolder
                 Epoch = network.Epoch ?? UsualEpoch,
                 NodeUrls = [.. Enumerable.Range(0, network.Nodes).Select(index => new Uri(UrlOf(network, index)))],
                 Capacity = Capacity,
+                Gateways = network.Gateways,
+                OrdersByCommittee = network.Topology == Topology.Operators,
                 Development = true,
             },
             new KeyRing(network.KeysFolder, seed: null));
+        if (network.Topology == Topology.Operators)
+            OperatorTopology.HandOutKeys(network);
         // Whole or not at all: every process believes what is there.
         string unfinished = network.GenesisFile + ".new";
         File.WriteAllBytes(unfinished, BcsFormat.ToBytes(genesis));
@@ -53,11 +57,15 @@ internal static class NetworkFolder
 
     private static void RequireSame(Genesis genesis, NetworkSettings network)
     {
+        bool hasOperators = genesis.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1));
+        Require("Topology", Describe(network.Topology == Topology.Operators), Describe(hasOperators));
         Require("Nodes", network.Nodes, genesis.Nodes.Length);
         Require("Shards", network.Shards, genesis.Shards);
         TimeSpan epoch = TimeSpan.FromMilliseconds(genesis.EpochDurationMs);
         Require("Epoch", network.Epoch ?? epoch, epoch);
         Require("NodeBasePort", UrlOf(network, 0), genesis.Nodes[0].Url);
+
+        static string Describe(bool hasOperators) => hasOperators ? "operators" : "a cluster (local, postgres or azure)";
 
         void Require<T>(string name, T asked, T founded)
         {

@@ -16,8 +16,8 @@ internal static class NetworkPorts
     {
         IEnumerable<(int Port, string Option)> ports =
         [
-            (network.GatewayPort, "Walrus:GatewayPort"),
-            (network.DashboardPort, "Walrus:DashboardPort"),
+            .. Enumerable.Range(0, network.Gateways).Select(index => (network.PortsOfGateway(index).Gateway, "Walrus:GatewayPort")),
+            .. Enumerable.Range(0, network.Gateways).Select(index => (network.PortsOfGateway(index).Dashboard, "Walrus:DashboardPort")),
             .. Enumerable.Range(0, network.Nodes).Select(index => (network.NodePort(index), "Walrus:NodeBasePort")),
             .. from name in AspireUrls
                from url in configuration[name]?.Split(';', StringSplitOptions.RemoveEmptyEntries) ?? []

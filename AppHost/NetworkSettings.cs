@@ -16,6 +16,9 @@ internal enum Topology
 
     /// <summary>In Azure storage.</summary>
     Azure,
+
+    /// <summary>Nowhere in common: each operator keeps its own copy, and the committee orders it.</summary>
+    Operators,
 }
 
 /// <summary>
@@ -23,6 +26,8 @@ internal enum Topology
 /// </summary>
 internal sealed record NetworkSettings
 {
+    private const int PortsPerOperator = 10;
+
     /// <summary>Where the processes find each other and keep the ledger.</summary>
     public required Topology Topology { get; init; }
 
@@ -69,7 +74,13 @@ internal sealed record NetworkSettings
     // The folder of a container is named on any system.
     public string In(string name) => $"{Data}/{name}";
 
+    /// <summary>Each independent operator has a gateway; a cluster has one.</summary>
+    public int Gateways => Topology == Topology.Operators ? Nodes : 1;
+
     public int NodePort(int index) => NodeBasePort + index;
+
+    public (int Gateway, int Dashboard) PortsOfGateway(int index) =>
+        (GatewayPort + PortsPerOperator * index, DashboardPort + PortsPerOperator * index);
 
     /// <summary>Reads the settings. What is published runs on many machines, in folders of their own.</summary>
     /// <exception cref="SettingException">A value cannot be used.</exception>
@@ -78,21 +89,23 @@ internal sealed record NetworkSettings
         IConfigurationSection section = builder.Configuration.GetSection("Walrus");
         bool isPublished = builder.ExecutionContext.IsPublishMode;
         Topology topology = TopologyOf(section, isPublished ? Topology.Postgres : Topology.Local);
-        if (isPublished && topology == Topology.Local)
-            throw new SettingException("Walrus:Topology local: files of one machine cannot be published. Expected postgres or azure.");
+        if (isPublished && topology is Topology.Local or Topology.Operators)
+            throw new SettingException($"Walrus:Topology {section["Topology"]} cannot be published. Expected postgres or azure.");
+        int nodes = Number(section, "Nodes", 4, 1, 150);
+        int lastPort = 65535 - (topology == Topology.Operators ? PortsPerOperator * (nodes - 1) : 0);
         bool hasS3Database = isPublished ? topology == Topology.Azure : builder.Configuration.GetConnectionString("s3db") is not null;
         NetworkSettings settings = new()
         {
             Topology = topology,
             IsPublished = isPublished,
-            Nodes = Number(section, "Nodes", 4, 1, 150),
+            Nodes = nodes,
             Shards = Number(section, "Shards", 100, 4, 1000),
             Epoch = EpochOf(section),
-            GatewayPort = Number(section, "GatewayPort", 31415, 1, 65535),
-            DashboardPort = Number(section, "DashboardPort", 31416, 1, 65535),
+            GatewayPort = Number(section, "GatewayPort", 31415, 1, lastPort),
+            DashboardPort = Number(section, "DashboardPort", 31416, 1, lastPort),
             // A network with another gateway port may run beside one that has the usual ports.
             S3Port = !isPublished && section["S3Port"] is null && section["GatewayPort"] is not null ? null : Number(section, "S3Port", 31417, 1, 65535),
-            S3Database = hasS3Database ? "s3db" : topology == Topology.Postgres ? "walrusdb" : null,
+            S3Database = topology == Topology.Operators ? null : hasS3Database ? "s3db" : topology == Topology.Postgres ? "walrusdb" : null,
             NodeBasePort = Number(section, "NodeBasePort", 9185, 1, 65535 - 150),
             Bind = AddressOf(section, isPublished ? "0.0.0.0" : "127.0.0.1"),
             // The user of the image owns this folder, and so a new volume that is mounted there.
@@ -108,7 +121,7 @@ internal sealed record NetworkSettings
         ? usual
         : Enum.TryParse(text, ignoreCase: true, out Topology topology) && !char.IsAsciiDigit(text[0])
             ? topology
-            : throw Invalid("Topology", text, "local, postgres or azure");
+            : throw Invalid("Topology", text, "local, postgres, azure or operators");
 
     private static string AddressOf(IConfigurationSection section, string usual) => section["Bind"] is not { } text
         ? usual

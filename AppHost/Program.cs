@@ -25,6 +25,13 @@ catch (SettingException invalid)
     return 2;
 }
 
+if (network.Topology == Topology.Operators)
+{
+    OperatorTopology.Add(builder, network);
+    builder.Build().Run();
+    return 0;
+}
+
 SharedPlace shared = SharedPlace.Add(builder, network);
 OrleansService cluster = builder.AddOrleans("walrus").WithClusterId("walrus").WithServiceId("walrus").WithClustering(shared.Members);
 
@@ -74,7 +81,7 @@ if (network.S3Database is { } names)
 if (builder.ExecutionContext.IsRunMode)
 {
     DevelopmentCommands.Add(gateway, nodes);
-    QuietConsole.Prepare(builder, gateway);
+    QuietConsole.Prepare(builder, gateway, whyNoS3: "a cluster needs PostgreSQL for its names; set ConnectionStrings:s3db");
 }
 else
 {

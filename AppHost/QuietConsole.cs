@@ -7,7 +7,7 @@ namespace Walrus.AppHost;
 internal static class QuietConsole
 {
     /// <summary>Leaves out what is repeated while processes start and run, and says when the network is ready.</summary>
-    public static void Prepare(IDistributedApplicationBuilder builder, IResourceBuilder<ProjectResource> gateway)
+    public static void Prepare(IDistributedApplicationBuilder builder, IResourceBuilder<ProjectResource> gateway, string whyNoS3)
     {
         builder.Services.AddLogging(static logging => logging
             // The questions whether processes are healthy; the dashboard shows the answers.
@@ -15,11 +15,9 @@ internal static class QuietConsole
             .AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None)
             // The network needs neither the certificates nor the containers that it misses.
             .AddFilter("Aspire.Hosting.Dcp.DcpHost", LogLevel.Error));
-        gateway.OnResourceReady(static (resource, _, _) =>
+        gateway.OnResourceReady((resource, _, _) =>
         {
-            Console.WriteLine(resource.GetEndpoint("s3") is { Exists: true } s3
-                ? $"s3: {s3.Url}"
-                : "s3: off, because a cluster needs PostgreSQL for its names; set ConnectionStrings:s3db");
+            Console.WriteLine(resource.GetEndpoint("s3") is { Exists: true } s3 ? $"s3: {s3.Url}" : $"s3: off, because {whyNoS3}");
             Console.WriteLine($"ready: {resource.GetEndpoint("dashboard").Url}");
             return Task.CompletedTask;
         });

@@ -74,6 +74,29 @@ groups:
         annotations:
           summary: The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}.
 
+      - alert: WalrusRoundsFail
+        expr: increase(walrus_consensus_failed_rounds_total[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Rounds keep failing when {{ $labels.member }} is the proposer.
+
+      # The series starts with the first double vote, which increase() would miss.
+      - alert: WalrusDoubleVote
+        expr: >-
+          increase(walrus_consensus_double_votes_total[1h]) > 0
+          or (walrus_consensus_double_votes_total > 0 unless walrus_consensus_double_votes_total offset 1h)
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.member }} voted twice in one round; {{ $labels.instance }} has the evidence.
+
+      - alert: WalrusOneNodeCanHalt
+        expr: walrus_consensus_halting_nodes == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: One node alone can halt the ledger, because it holds a third of the shards or more.
+
       - alert: WalrusEpochOverdue
         expr: walrus_epoch_overdue_seconds > 600
         labels: {severity: critical}

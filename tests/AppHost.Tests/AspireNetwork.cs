@@ -20,12 +20,12 @@ internal sealed class AspireNetwork : IAsyncDisposable
     public HttpClient Gateway { get; private set; } = null!;
 
     /// <summary>Starts the application with the settings that it has by itself, but for places, and waits until the gateway is healthy.</summary>
-    public static async Task<AspireNetwork> StartAsync()
+    public static async Task<AspireNetwork> StartAsync(Topology topology = Topology.Local)
     {
         AspireNetwork network = new();
         try
         {
-            await network.OpenAsync();
+            await network.OpenAsync(topology);
             return network;
         }
         catch
@@ -43,6 +43,13 @@ internal sealed class AspireNetwork : IAsyncDisposable
         Assert.True(result.Success, $"{resource}: {command}: {result.Message}");
     }
 
+    /// <summary>Waits until the resource is healthy, and returns a client of its gateway.</summary>
+    public async Task<HttpClient> ConnectAsync(string resource)
+    {
+        await UntilHealthyAsync(resource);
+        return _application!.CreateHttpClient(resource, "http");
+    }
+
     public Task UntilHealthyAsync(string resource) => _application!.ResourceNotifications.WaitForResourceHealthyAsync(resource, _limit.Token);
 
     public Task UntilEndedAsync(string resource) =>
@@ -57,16 +64,22 @@ internal sealed class AspireNetwork : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private async Task OpenAsync()
+    private async Task OpenAsync(Topology topology)
     {
         ServerPorts ports = ServerPorts.Find();
-        IDistributedApplicationTestingBuilder builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(
-            [$"--Walrus:Data={_folder.Path}", $"--Walrus:GatewayPort={ports.Gateway}", $"--Walrus:DashboardPort={ServerPorts.FindRow(1)}", $"--Walrus:NodeBasePort={ports.NodeBase}"], _limit.Token);
+        // The ports of four operators lie ten apart.
+        int gateway = ServerPorts.FindRow(topology == Topology.Operators ? 32 : 2);
+        string[] settings =
+        [
+            $"--Walrus:Topology={topology}", $"--Walrus:Data={_folder.Path}", $"--Walrus:GatewayPort={gateway}",
+            $"--Walrus:DashboardPort={gateway + 1}", $"--Walrus:NodeBasePort={ports.NodeBase}",
+        ];
+        IDistributedApplicationTestingBuilder builder =
+            await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(settings, _limit.Token);
         // Every look at a process that has not started yet would be a page of text.
         builder.Services.AddLogging(static logging => logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None));
         _application = await builder.BuildAsync(_limit.Token);
         await _application.StartAsync(_limit.Token);
-        await UntilHealthyAsync("gateway");
-        Gateway = _application.CreateHttpClient("gateway");
+        Gateway = await ConnectAsync(topology == Topology.Operators ? "operator-0" : "gateway");
     }
 }

@@ -31,6 +31,31 @@ public sealed class AspireNetworkTests
         Assert.Equal(epoch + 1, await EpochAsync(network));
     }
 
+    [Fact]
+    [Trait("Category", "Campaign")]
+    public async Task Independent_operators_store_and_read_after_the_first_has_stopped()
+    {
+        await using AspireNetwork network = await AspireNetwork.StartAsync(Topology.Operators);
+        using HttpClient second = await network.ConnectAsync("operator-1"), third = await network.ConnectAsync("operator-2");
+        await network.UntilHealthyAsync("operator-3");
+        byte[] early = "stored at the first operator"u8.ToArray(), late = "stored without it"u8.ToArray();
+        StoredBlob before = await new WalrusTestClient(network.Gateway).StoreAsync(early, epochs: 5);
+
+        int epoch = await EpochAsync(network);
+        await network.CommandAsync("operator-0", "next-epoch");
+        Assert.Equal(epoch + 1, await EpochAsync(network));
+        await network.CommandAsync("operator-3", "damage");
+
+        await network.CommandAsync("operator-0", "stop");
+        await network.UntilEndedAsync("operator-0");
+        StoredBlob after = await new WalrusTestClient(second).StoreAsync(late, epochs: 5);
+        Assert.Equal(early, await new WalrusTestClient(third).ReadAsync(before.BlobId));
+        Assert.Equal(late, await new WalrusTestClient(third).ReadAsync(after.BlobId));
+
+        using JsonDocument status = JsonDocument.Parse(await third.GetStringAsync(new Uri("/v1/network/status", UriKind.Relative)));
+        Assert.Equal("the committee", status.RootElement.GetProperty("ledger").GetProperty("orderer").GetString());
+    }
+
     private static async Task<int> EpochAsync(AspireNetwork network)
     {
         string info = await network.Gateway.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative));

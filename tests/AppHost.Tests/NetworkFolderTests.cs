@@ -32,6 +32,24 @@ public sealed class NetworkFolderTests : IDisposable
     }
 
     [Fact]
+    public void Each_operator_gets_its_own_keys_and_no_others()
+    {
+        NetworkSettings network = Settings with { Topology = Topology.Operators };
+        NetworkFolder.Prepare(network);
+        NetworkFolder.Prepare(network);
+
+        Assert.Equal(
+            ["development.account.key", "gateway.account.key", "node-0.account.key", "node-0.protocol.key"], KeysIn("operator-0/keys"));
+        Assert.Equal(
+            ["development.account.key", "gateway-3.account.key", "node-3.account.key", "node-3.protocol.key"], KeysIn("operator-3/keys"));
+        Assert.Equal(["buckets.key", "development.account.key", "treasury.account.key"], KeysIn("keys"));
+        Assert.StartsWith("Walrus:Topology", Refuse(Settings), StringComparison.Ordinal);
+
+        string[] KeysIn(string folder) =>
+            [.. new DirectoryInfo(network.In(folder)).GetFiles("*.key").Select(static file => file.Name).Order(StringComparer.Ordinal)];
+    }
+
+    [Fact]
     public void An_older_network_gets_the_key_of_the_buckets_once()
     {
         NetworkSettings network = Settings with { S3Database = "s3db" };
@@ -49,6 +67,7 @@ public sealed class NetworkFolderTests : IDisposable
     {
         NetworkFolder.Prepare(Settings);
         Assert.StartsWith("Walrus:Nodes", Refuse(Settings with { Nodes = 5 }), StringComparison.Ordinal);
+        Assert.StartsWith("Walrus:Topology", Refuse(Settings with { Topology = Topology.Operators }), StringComparison.Ordinal);
         Assert.StartsWith("Walrus:Shards", Refuse(Settings with { Shards = 11 }), StringComparison.Ordinal);
         Assert.StartsWith("Walrus:Epoch", Refuse(Settings with { Epoch = TimeSpan.FromHours(2) }), StringComparison.Ordinal);
         Assert.StartsWith("Walrus:NodeBasePort", Refuse(Settings with { NodeBasePort = 3 }), StringComparison.Ordinal);

@@ -22,7 +22,7 @@ internal static class Site
             ("challenges", "/challenges"), ("challenge", $"/challenges/{epoch - 1}"),
             ("ledger", "/ledger"), ("block", $"/ledger/blocks/{info.HeadHeight - 3}"), ("no-block", "/ledger/blocks/99999999"),
             ("transaction", $"/ledger/transactions/{transaction}"), ("account", $"/ledger/accounts/{account}"),
-            ("economy", "/economy"), ("development", "/development"), ("nowhere", "/some/where"),
+            ("consensus", "/consensus"), ("economy", "/economy"), ("development", "/development"), ("nowhere", "/some/where"),
         ];
     }
 

@@ -62,6 +62,7 @@ internal static class StatusCommand
             .Add("redundancy", status.Tolerance.Describe())
             .Add("ledger", $"epoch {status.Epoch}, block {ledger.Height}, {ledger.LagSeconds} s old{(ledger.IsStalled ? ", stalled" : "")}")
             .Add("orderer", ledger.DescribeOrderer())
+            .Add("proposer", ledger.Proposer)
             .Add("database", ledger.DescribeDatabase())
             .Add("capacity", $"{HumanText.Size(used)} of {HumanText.Size(total)} sold ({(total == 0 ? 0 : (UInt128)used * 100 / total)}%)")
             .Add("challenges", status.NoChallenges)

@@ -62,10 +62,13 @@ internal sealed record LedgerStatusBody(
     ulong Height,
     [Description("Age of the last block. An idle network makes one every 30 seconds.")] long LagSeconds,
     bool IsStalled,
-    [Description("The process that makes the blocks; null if none of this cluster says so.")] string? Orderer,
+    [Description("The process that makes the blocks, or 'the committee'; null if none of this cluster says so.")] string? Orderer,
     [Description("Where the journal is: postgres, azure, local, memory, or remote for another cluster's gateway.")] string Database,
-    bool DatabaseAnswers)
+    bool DatabaseAnswers,
+    [OmitNull, Description("The node that proposes the next block, if the committee orders.")] string? Proposer)
 {
+    public const string Committee = "the committee";
+
     public string DescribeOrderer() => Orderer ?? (Database == "remote" ? "in another cluster" : "none found");
 
     public string DescribeDatabase() => $"{Database}, {(DatabaseAnswers ? "answers" : "does not answer")}";

@@ -1,3 +1,4 @@
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Committees;
@@ -23,6 +24,7 @@ public static class Notices
         return
         [
             .. OfNetwork(moment)
+                .Concat(OfConsensus(moment))
                 .Concat(moment.Ledger.Current.Members.OrderBy(member => moment.Ledger.NameOf(member.Node), NaturalOrder.Comparer).SelectMany(member => OfMember(moment, member)))
                 .OrderByDescending(static notice => notice.Level),
         ];
@@ -53,6 +55,16 @@ public static class Notices
 
     private static bool LacksAnswers(LedgerFacts ledger, CommitteeMember member) =>
         ledger.Round is null && ledger.Challenge.Rounds.Any(static round => round.Opening is not null) && !ledger.Challenge.Answered.ContainsKey(member.Node);
+
+    private static IEnumerable<Notice> OfConsensus(NetworkMoment moment)
+    {
+        if (moment.Consensus is not { } consensus)
+            yield break;
+        if (consensus.FewestToHalt == 1)
+            yield return new(Level.Warning, "One node alone can halt the ledger: it holds a third of the shards or more.", "consensus");
+        foreach (DoubleVoteBody vote in consensus.DoubleVotes.Where(vote => vote.Epoch + 1 >= moment.Ledger.Status.Epoch.Value))
+            yield return new(Level.Warning, $"{vote.Name} voted twice. Two processes share its key, or it is faulty.", "consensus");
+    }
 
     private static IEnumerable<Notice> OfNetwork(NetworkMoment moment)
     {

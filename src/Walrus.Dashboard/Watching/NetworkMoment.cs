@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Dashboard.Watching;
@@ -29,6 +30,9 @@ public sealed record NetworkMoment
 
     /// <summary>The reason why this process cannot follow the ledger, or null.</summary>
     public string? Trouble { get; init; }
+
+    /// <summary>The state of ordering by the committee; null while one operator orders.</summary>
+    internal ConsensusBody? Consensus { get; init; }
 
     /// <summary>A node's probe result; null when it was not asked yet, or is in no committee.</summary>
     public NodeSign? SignOf(ObjectId node) => Nodes?.GetValueOrDefault(node);

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -27,6 +29,7 @@ public sealed partial class NetworkWatch(
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _ending = new();
+    private readonly ConsensusWatch? _consensus;
     private ImmutableList<Action> _viewers = [];
     private TaskCompletionSource<NetworkView> _first = NewSignal();
     private Task _watching = Task.CompletedTask;
@@ -42,6 +45,12 @@ public sealed partial class NetworkWatch(
     /// <summary>A watch that records no trends.</summary>
     public NetworkWatch(LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger)
         : this(replica, clock, probe, historian, meters, logger, trends: null) { }
+
+    /// <summary>A watch that also follows the consensus of <paramref name="process"/>.</summary>
+    public NetworkWatch(
+        LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters,
+        ILogger<NetworkWatch> logger, NetworkTrends? trends, IServiceProvider process)
+        : this(replica, clock, probe, historian, meters, logger, trends) => _consensus = process.GetService<ConsensusWatch>();
 
     /// <summary>Where a failure to look at the network is reported.</summary>
     internal HealthBoard? Board { get; set; }
@@ -161,6 +170,7 @@ public sealed partial class NetworkWatch(
             Trends = trends?.Points ?? [],
             History = _history,
             Trouble = replica.Trouble,
+            Consensus = _consensus?.Describe(),
         };
     }
 

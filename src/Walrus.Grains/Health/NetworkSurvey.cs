@@ -2,6 +2,7 @@ using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -16,7 +17,7 @@ namespace Walrus.Grains.Health;
 /// </summary>
 internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
-    IGrainFactory grains, NetworkClock clock)
+    IGrainFactory grains, NetworkClock clock, ConsensusWatch consensus)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan GoneMemory = TimeSpan.FromHours(1);
@@ -51,7 +52,10 @@ internal sealed class NetworkSurvey(
         Task<ProbeResult[]> probing = probe.AskAsync(NodesWithDuties, CancellationToken.None);
         (Task<ProcessStatusBody[]> asking, Task<bool> reading) = (AskProcessesAsync(), JournalAnswersAsync());
         (ProbeResult[] probed, ProcessStatusBody[] processes, bool journalAnswers) = (await probing, await asking, await reading);
-        string? orderer = processes.FirstOrDefault(static process => process.IsOrderer)?.Name;
+        string? proposer = consensus.Describe()?.Proposer;
+        string? orderer = proposer is null
+            ? processes.FirstOrDefault(static process => process.IsOrderer)?.Name
+            : LedgerStatusBody.Committee;
         return replica.Read(machine =>
         {
             Committee planned = machine.ForecastCommittee();
@@ -59,7 +63,7 @@ internal sealed class NetworkSurvey(
             ToleranceBody tolerance = Tolerate(nodes, machine.Genesis.Shards);
             LedgerStatusBody ledger = new(
                 machine.Head.Height, ((long)clock.GetUnixMilliseconds() - (long)machine.Head.Header.TimestampMs) / 1000,
-                replica.Trouble is not null, orderer, JournalKind, journalAnswers);
+                replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer);
             return new NetworkStatusBody(
                 Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes);

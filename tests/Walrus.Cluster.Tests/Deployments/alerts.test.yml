@@ -19,6 +19,8 @@ tests:
       - {series: 'walrus_node_damage_total{instance="node:9185", node="0"}', values: 2x600}
       - {series: 'walrus_node_unproven{instance="node:9185", node="0"}', values: 0x600}
       - {series: 'walrus_capacity_left_days{instance="gateway:31415"}', values: 400x600}
+      - {series: 'walrus_consensus_failed_rounds_total{instance="gateway:31415", member="node-1"}', values: 1x100 2x100 3x400}
+      - {series: 'walrus_consensus_halting_nodes{instance="gateway:31415"}', values: 2x600}
     promql_expr_test:
       - {expr: 'count_over_time(ALERTS{alertstate="firing"}[10h])', eval_time: 10h, exp_samples: []}
 
@@ -212,3 +214,37 @@ tests:
         exp_alerts:
           - exp_labels: {instance: 'gateway:31415', severity: critical, chore: prolong, result: lost}
             exp_annotations: {summary: 'S3 objects are lost; the log of gateway:31415 names their blobs.'}
+
+  - name: The committee has an absent member, a faulty one, and one with too many shards
+    interval: 1m
+    input_series:
+      - {series: 'walrus_consensus_failed_rounds_total{instance="a:1", member="node-1"}', values: 1x10 2+1x30}
+      - {series: 'walrus_consensus_double_votes_total{instance="a:1", member="node-2"}', values: _x20 1x99 2x10}
+      - {series: 'walrus_consensus_halting_nodes{instance="a:1"}', values: 2x10 1x20}
+    alert_rule_test:
+      - alertname: WalrusRoundsFail
+        eval_time: 25m
+      - alertname: WalrusRoundsFail
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {instance: 'a:1', member: node-1, severity: warning}
+            exp_annotations: {summary: 'Rounds keep failing when node-1 is the proposer.'}
+      - alertname: WalrusDoubleVote
+        eval_time: 19m
+      - alertname: WalrusDoubleVote
+        eval_time: 20m
+        exp_alerts: &double-vote
+          - exp_labels: {instance: 'a:1', member: node-2, severity: critical}
+            exp_annotations: {summary: 'Node node-2 voted twice in one round; a:1 has the evidence.'}
+      - alertname: WalrusDoubleVote
+        eval_time: 90m
+      - alertname: WalrusDoubleVote
+        eval_time: 121m
+        exp_alerts: *double-vote
+      - alertname: WalrusOneNodeCanHalt
+        eval_time: 20m
+      - alertname: WalrusOneNodeCanHalt
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {instance: 'a:1', severity: warning}
+            exp_annotations: {summary: 'One node alone can halt the ledger, because it holds a third of the shards or more.'}

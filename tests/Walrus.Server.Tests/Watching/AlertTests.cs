@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Text.RegularExpressions;
 using Walrus.Testing;
@@ -7,13 +9,15 @@ namespace Walrus.Server.Tests.Watching;
 /// <summary>The rules, the dashboard and the page about them, held to what a running server exports.</summary>
 public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<WatchedNetwork>
 {
+    private const string Consensus = "walrus_consensus_";
+
     private static readonly string[] Kinds = ["_bucket", "_count", "_sum"];
     private static readonly string Rules = FileOf("deploy/alerts.yml");
 
     [Theory, InlineData("deploy/alerts.yml"), InlineData("deploy/dashboard.json")]
     public async Task Every_metric_that_is_named_is_exported(string file)
     {
-        string[] named = [.. Metrics().Matches(await File.ReadAllTextAsync(FileOf(file))).Select(static name => name.Value).Distinct()];
+        string[] named = [.. (await MetricsInAsync(file)).Where(static name => !IsOfConsensus(name))];
         Assert.NotEmpty(named);
         await network.StoreAndReadAsync(seed: 1);
         await network.UseS3Async();
@@ -38,6 +42,22 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
             .Where(static name => name.StartsWith("walrus_", StringComparison.Ordinal))
             .Select(static name => Kinds.FirstOrDefault(kind => name.EndsWith(kind, StringComparison.Ordinal)) is { } kind ? name[..^kind.Length] : name);
         Assert.All(exported.Distinct(), name => Assert.Contains($"| `{name}` |", page, StringComparison.Ordinal));
+    }
+
+    // These have series only where the committee orders, and some only after a fault.
+    [Fact]
+    public async Task The_page_and_the_rules_name_the_instruments_of_consensus()
+    {
+        ConcurrentBag<string> published = [];
+        using MeterListener listener = new();
+        listener.InstrumentPublished = (instrument, _) =>
+            published.Add(instrument.Name.Replace('.', '_') + (instrument is Counter<long> ? "_total" : ""));
+        listener.Start();
+        await using WalrusNetwork process = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10 });
+
+        Assert.Equal(
+            published.Where(IsOfConsensus).Distinct().Order(), (await MetricsInAsync("docs/metrics.md")).Where(IsOfConsensus).Order());
+        Assert.All((await MetricsInAsync("deploy/alerts.yml")).Where(IsOfConsensus), name => Assert.Contains(name, published));
     }
 
     [Fact]
@@ -88,6 +108,11 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
         using HttpResponseMessage answer = await network.Gateway.PostAsync(new Uri(path, UriKind.Relative), content: null);
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
+
+    private static bool IsOfConsensus(string metric) => metric.StartsWith(Consensus, StringComparison.Ordinal);
+
+    private static async Task<IEnumerable<string>> MetricsInAsync(string file) =>
+        Metrics().Matches(await File.ReadAllTextAsync(FileOf(file))).Select(static name => name.Value).Distinct();
 
     private static string FileOf(string path) => Path.Combine(AppContext.BaseDirectory, path);
 
