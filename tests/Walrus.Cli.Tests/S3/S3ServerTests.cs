@@ -53,7 +53,8 @@ public sealed class S3ServerTests : IDisposable
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await _http.SendAsync(signer.CreateRequest(HttpMethod.Get, "/photos/large"))).StatusCode);
         (await RunAsync("status")).AssertFails(1, "ServiceUnavailable: ", "walrus s3 restore");
 
-        JsonElement restored = (await RunAsync("restore --json")).Json();
+        // A slow restore reports its progress on standard error.
+        JsonElement restored = JsonElement.Parse((await RunAsync("restore --json")).Out);
         Assert.Equal((2, 3), (restored.GetProperty("buckets").GetInt32(), restored.GetProperty("objects").GetInt32()));
         foreach ((string path, byte[] bytes) in objects)
             Assert.Equal(bytes, await _http.GetByteArrayAsync(signer.Presign(HttpMethod.Get, path, TimeSpan.FromMinutes(5))));
