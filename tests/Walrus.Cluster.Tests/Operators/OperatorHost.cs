@@ -1,0 +1,93 @@
+using System.Text.Json;
+using Walrus.Client.Json;
+using Walrus.Client.Ledger;
+using Walrus.Cluster.Tests.Hosts;
+using Walrus.Servers.Hosts;
+using Walrus.Testing;
+
+namespace Walrus.Cluster.Tests.Operators;
+
+/// <summary>An independent operator as <c>docs/operators.md</c> sets it up: one process, with all its files in its host's folder.</summary>
+internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
+{
+    private readonly HttpClient _gateway = client.CreateClient(new Uri($"http://{host.Address}:{HostCluster.GatewayPort}"));
+
+    public TestHost Host => host;
+
+    public string Name => host.Name;
+
+    public string NodeUrl => $"https://{host.Address}:{HostCluster.NodeBasePort}";
+
+    public string GatewayUrl => $"http://{host.Address}:{HostCluster.GatewayPort}";
+
+    /// <summary>Null until the first start.</summary>
+    public HostService? Service { get; private set; }
+
+    public WalrusTestClient Blobs => new(_gateway);
+
+    public LedgerClient Ledger => new(_gateway);
+
+    /// <summary>Runs a script in the host's folder, where <c>walrus</c> talks to this operator's gateway.</summary>
+    public Task<string> RunAsync(string script) => host.RunAsync($$"""
+        export WALRUS_URL={{GatewayUrl}}
+        walrus() { dotnet {{Path.Combine(AppContext.BaseDirectory, "walrus.dll")}} "$@"; }
+        {{script}}
+        """);
+
+    /// <summary>Makes the keys and the public file.</summary>
+    public Task<string> InitAsync() =>
+        RunAsync($"walrus operator init --keys keys --name {Name} --url {NodeUrl} --capacity 10GB --out {Name}.json --json");
+
+    /// <summary>Starts the operator's server, and waits until it is ready.</summary>
+    public Task StartAsync(params string[] moreOptions) => StartAsync(HostCluster.Server,
+    [
+        "--genesis", "genesis.bin", "--keys", "keys", "--node-name", Name, "--node-port", $"{HostCluster.NodeBasePort}",
+        "--public-url", NodeUrl, "--node-tls", "true", .. moreOptions,
+    ]);
+
+    /// <summary>Starts a server program on the operator's data folder, and waits until it is ready.</summary>
+    public Task StartAsync(string[] program, string[] options)
+    {
+        // The call count and the temporary folder are as in HostCluster.
+        Dictionary<string, string> environment = new() { ["DOTNET_TC_CallCountThreshold"] = "7d0", ["TMPDIR"] = host.Folder };
+        string[] listener = ["--bind", "0.0.0.0", "--gateway-port", $"{HostCluster.GatewayPort}"];
+        string[] command = [.. program, "--data", "data", .. listener, .. options];
+        if (Service is null)
+        {
+            Service = host.Start(command, environment);
+            return WaitUntilReadyAsync();
+        }
+
+        Service.Command.Clear();
+        Service.Command.AddRange(command);
+        return RestartAsync();
+    }
+
+    public Task RestartAsync()
+    {
+        Service!.Start();
+        return WaitUntilReadyAsync();
+    }
+
+    public Task KillAsync() => Service!.KillAsync();
+
+    public async Task<ConsensusBody> GetConsensusAsync() =>
+        ApiJson.Read<ConsensusBody>(JsonElement.Parse(await _gateway.GetStringAsync(new Uri("/v1/ledger/consensus", UriKind.Relative))));
+
+    /// <summary>The fields of all events of one kind, oldest first.</summary>
+    public async Task<JsonElement[]> GetEventsAsync(string kind)
+    {
+        List<JsonElement> found = [];
+        for (ulong from = 0; ;)
+        {
+            LedgerEventPage page = await Ledger.GetEventsAsync(from, kinds: [kind]);
+            found.AddRange(page.Events.Select(static answer => answer.Fields));
+            if ((from = page.Next) >= page.End)
+                return [.. found];
+        }
+    }
+
+    public void Dispose() => _gateway.Dispose();
+
+    private Task WaitUntilReadyAsync() => Service!.WaitForLineAsync(static line => line == "ready");
+}

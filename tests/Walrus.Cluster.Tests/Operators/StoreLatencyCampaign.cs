@@ -1,0 +1,46 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+
+namespace Walrus.Cluster.Tests.Operators;
+
+/// <summary>Times stores of 1 KB among seven operators, one at a time, with a round trip of 100 ms on every link, the client's too.</summary>
+[Trait("Category", "Campaign")]
+public sealed class StoreLatencyCampaign(ITestOutputHelper output)
+{
+    private const int Samples = 41;
+
+    private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(100), Limit = TimeSpan.FromSeconds(1.5);
+
+    [Fact]
+    public async Task A_small_store_among_seven_distant_operators_is_quick()
+    {
+        await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);
+        await network.FoundAsync(operators: 7, epoch: "1h");
+        BlobLoad load = new(network);
+        await network.UntilAsync("the first blob is stored", async () => await load.TryStoreAsync(network.Operators[0]) is null);
+
+        await MeasureAsync(network, "while the code is compiled");
+        await MeasureAsync(network, "without a delay");
+        await Task.WhenAll(network.Hosts.Hosts.Select(static host => host.SetDelayAsync(RoundTrip / 4)));
+        TimeSpan median = await MeasureAsync(network, $"at {RoundTrip.TotalMilliseconds} ms");
+
+        Assert.InRange(median, RoundTrip, Limit);
+    }
+
+    private static async Task<TimeSpan> MeasureAsync(OperatorNetwork network, string condition)
+    {
+        List<TimeSpan> times = [];
+        while (times.Count < Samples)
+        {
+            long started = Stopwatch.GetTimestamp();
+            await network.Operators[0].Blobs.StoreAsync(RandomNumberGenerator.GetBytes(1000));
+            times.Add(Stopwatch.GetElapsedTime(started));
+        }
+
+        times.Sort();
+        network.Note($"{Samples} stores {condition}: least {At(0)}, median {At(50)}, 90th percentile {At(90)}, most {At(100)}.");
+        return times[Samples / 2];
+
+        string At(int percent) => $"{times[(Samples - 1) * percent / 100].TotalMilliseconds:F0} ms";
+    }
+}
