@@ -15,6 +15,7 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
 {
     private readonly List<T> _answers = [];
     private readonly HashSet<Task<T>> _running = [];
+    private int _standIns;
 
     /// <summary>The errors of the candidates that failed.</summary>
     public List<StorageNodeException> Failures { get; } = [];
@@ -53,8 +54,9 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
         }
         catch (TimeoutException)
         {
-            // Those under way may still answer; as many again are asked beside them.
-            Ask(waiting, _running.Count + Math.Min(parallel, needed - _answers.Count), cancellationToken);
+            // Those under way may still answer. Twice as many stand in each time, because one silent node holds many candidates in a row.
+            _standIns = Math.Min(parallel, Math.Max(needed - _answers.Count, 2 * _standIns));
+            Ask(waiting, _running.Count + _standIns, cancellationToken);
             return;
         }
 

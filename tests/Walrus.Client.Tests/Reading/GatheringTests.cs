@@ -71,11 +71,32 @@ public sealed class GatheringTests
         Assert.Equal(4, _asked);
     }
 
+    [Theory, InlineData(32, 5), InlineData(4, 9), InlineData(1, 28)]
+    public async Task A_row_of_silent_candidates_is_passed_in_growing_steps(int parallel, int waits)
+    {
+        ImpatientTime time = new();
+        Gathering<int> gathering = new(needed: 1, parallel, Slow, time, _discarded.Add);
+        Assert.Equal([7], await gathering.RunAsync([.. Enumerable.Repeat(Silence(), 28), Answer(7)], Test));
+        Assert.Equal(waits, time.Waits);
+    }
+
     [Fact]
     public async Task Unused_answers_are_discarded_and_other_errors_end_it()
     {
         await Assert.ThrowsAsync<InvalidOperationException>(
             () => Gathering(2, 2).RunAsync([Answer(5), _ => Task.FromException<int>(new InvalidOperationException())], Test));
         Assert.All(_discarded, value => Assert.Equal(5, value));
+    }
+
+    /// <summary>Ends every wait at once, and counts them.</summary>
+    private sealed class ImpatientTime : TimeProvider
+    {
+        public int Waits { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Waits++;
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
     }
 }
