@@ -14,6 +14,7 @@ using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.SignIn;
 using Walrus.Dashboard.Watching;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -78,6 +79,7 @@ public static class DashboardApp
         EpochHistorian historian = ActivatorUtilities.CreateInstance<EpochHistorian>(process);
         NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, probe, historian, trends);
         watch.Board = process.GetService<HealthBoard>();
+        watch.Consensus = process.GetService<ConsensusWatch>();
         return watch;
     }
 

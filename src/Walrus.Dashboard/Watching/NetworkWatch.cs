@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
@@ -29,7 +28,6 @@ public sealed partial class NetworkWatch(
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _ending = new();
-    private readonly ConsensusWatch? _consensus;
     private ImmutableList<Action> _viewers = [];
     private TaskCompletionSource<NetworkView> _first = NewSignal();
     private Task _watching = Task.CompletedTask;
@@ -46,11 +44,8 @@ public sealed partial class NetworkWatch(
     public NetworkWatch(LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger)
         : this(replica, clock, probe, historian, meters, logger, trends: null) { }
 
-    /// <summary>A watch that also follows the consensus of <paramref name="process"/>.</summary>
-    public NetworkWatch(
-        LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters,
-        ILogger<NetworkWatch> logger, NetworkTrends? trends, IServiceProvider process)
-        : this(replica, clock, probe, historian, meters, logger, trends) => _consensus = process.GetService<ConsensusWatch>();
+    /// <summary>The source of <see cref="NetworkMoment.Consensus"/>.</summary>
+    internal ConsensusWatch? Consensus { get; set; }
 
     /// <summary>Where a failure to look at the network is reported.</summary>
     internal HealthBoard? Board { get; set; }
@@ -170,7 +165,7 @@ public sealed partial class NetworkWatch(
             Trends = trends?.Points ?? [],
             History = _history,
             Trouble = replica.Trouble,
-            Consensus = _consensus?.Describe(),
+            Consensus = Consensus?.Describe(),
         };
     }
 
