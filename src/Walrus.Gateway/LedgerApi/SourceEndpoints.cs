@@ -66,7 +66,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         if (_snapshots?.Offer is not { } offer || offer.Summary.Height != height)
             throw NoSnapshot();
         using IDisposable pass = _downloads.TryEnter()
-            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many snapshots are being read; try again later");
+            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many snapshots are being read");
         LedgerReads.SetHeight(http, reads.Height);
         (http.Response.ContentType, http.Response.ContentLength) = (WalrusJson.BcsMediaType, (long)offer.Summary.Length);
         if (HttpMethods.IsHead(http.Request.Method))

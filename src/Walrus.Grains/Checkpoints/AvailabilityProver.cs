@@ -96,9 +96,8 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
     /// The orderer may have vanished before its last blocks were signed. If those changed no blob, the last checkpoint proves the same.
     /// </summary>
     private Checkpoint? FindEquivalent(BlockHeader head) =>
-        replica.Retention is not null && (keeper.Newest ?? keeper.Earlier) is { } last && last.Header.AvailabilityRoot == head.AvailabilityRoot
-            ? last
-            : null;
+        replica.Retention is not null && (keeper.Newest ?? keeper.Earlier) is { } last
+        && last.Header.AvailabilityRoot == head.AvailabilityRoot ? last : null;
 
     private async Task<ImmutableArray<CommitteeHandover>> HandoversAsync(Epoch from, Epoch to, CancellationToken cancellationToken)
     {

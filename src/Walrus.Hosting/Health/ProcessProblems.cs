@@ -46,7 +46,8 @@ internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, 
         if (services.GetService<LedgerSources>() is { } sources)
         {
             board.Watch(new Problem("ledger_ahead"), () => replica.Copier?.Dates.Trouble);
-            board.Watch(new Problem("ledger_contact") { Grace = ContactGrace }, () => replica.Copier is null ? null : sources.PartialFailure);
+            board.Watch(
+                new Problem("ledger_contact") { Grace = ContactGrace }, () => replica.Copier is null ? null : sources.PartialFailure);
         }
 
         if (parts.Gateway is not null)

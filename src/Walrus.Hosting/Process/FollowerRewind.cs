@@ -45,8 +45,9 @@ internal static class FollowerRewind
         return true;
     }
 
-    /// <summary>The height of the last block that the journal shares with the first contact; below its first block if there is none.</summary>
-    private static async Task<ulong> FindSharedAsync(ServerOptions options, ILedgerJournal journal, ulong last, CancellationToken cancellationToken)
+    /// <summary>The last height that the journal shares with the first contact; below its first block if there is none.</summary>
+    private static async Task<ulong> FindSharedAsync(
+        ServerOptions options, ILedgerJournal journal, ulong last, CancellationToken cancellationToken)
     {
         using FollowerStart follower = new(options);
         using SocketNodeConnector nodes = new();
@@ -56,7 +57,8 @@ internal static class FollowerRewind
             BlockHeader head = await contact.GetHeadAsync(cancellationToken);
             if (head.Network != (await JournalBlocks.FindAsync(journal, last, cancellationToken))!.Header.Network)
                 throw new OptionException($"--ledger-was-restored: {contact.Url} belongs to another network. Nothing was changed.");
-            (ulong shared, ulong upper) = (await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) - 1, Math.Min(last, head.Height));
+            ulong shared = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) - 1;
+            ulong upper = Math.Min(last, head.Height);
             while (shared < upper)
             {
                 ulong middle = upper - (upper - shared) / 2;

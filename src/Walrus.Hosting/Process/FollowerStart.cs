@@ -36,7 +36,7 @@ internal sealed class FollowerStart : IDisposable
         }
     }
 
-    /// <summary>The contacts, for use before the ledger is open. One that is a node of the genesis is reached with its network key.</summary>
+    /// <summary>The contacts, for use before the ledger is open. A node of the genesis is reached with its network key.</summary>
     public IEnumerable<LedgerSource> Reach(Genesis genesis, IStorageNodeConnector nodes) => Settings.Contacts.Select(contact =>
         genesis.Nodes.FirstOrDefault(node => !node.NetworkKey.IsEmpty && new Uri(node.Url) == contact.Url) is { } pinned
             ? LedgerSource.OfNode(nodes, contact.Url, pinned.NetworkKey)

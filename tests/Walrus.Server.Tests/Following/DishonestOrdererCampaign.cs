@@ -26,7 +26,7 @@ public sealed class DishonestOrdererCampaign : IDisposable
     {
         string[] urls = [.. Enumerable.Range(0, 4).SelectMany(node => new[] { "--node-url", NodeUrl(node) })];
         CommandRun genesis = await CommandRun.OfAsync(
-            ["genesis", "--out", In("genesis.bin"), "--keys", In("keys"), "--shards", $"{Shards}", "--epoch", "1d", "--development", .. urls]);
+            ["genesis", "--out", In("genesis.bin"), "--keys", In("keys"), "--n-shards", $"{Shards}", "--development", .. urls]);
         Assert.True(genesis.ExitCode == 0, genesis.Error);
         await using HostedServer founder = await HostedServer.StartAsync(
             [.. Arguments(0), "--roles", "node,gateway", "--gateway-port", $"{_ports.Gateway}", "--dev", "true"],
@@ -86,7 +86,8 @@ public sealed class DishonestOrdererCampaign : IDisposable
         }
     }
 
-    private static async Task<bool> AllAsync(Func<int, Task<bool>> holds) => !(await Task.WhenAll(Independent.Select(holds))).Contains(false);
+    private static async Task<bool> AllAsync(Func<int, Task<bool>> holds) =>
+        !(await Task.WhenAll(Independent.Select(holds))).Contains(false);
 
     private static Task<HttpResponseMessage> AdvanceAsync(HostedServer founder, int epochs) =>
         founder.Gateway.PostAsJsonAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), new { epochs });

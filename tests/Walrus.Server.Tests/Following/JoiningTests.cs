@@ -36,7 +36,8 @@ public sealed class JoiningTests
 
         for (int start = 0; start < 2; start++)
         {
-            HostedServer follower = await operators.StartFollowerAsync(operators.NodeUrl(1), "--dev", "true", "--join-from-snapshot", "true");
+            HostedServer follower = await operators.StartFollowerAsync(
+                operators.NodeUrl(1), "--dev", "true", "--join-from-snapshot", "true");
             ulong height = await operators.ReachedAsync(follower);
             WalrusTestClient reader = new(follower.Gateway);
             Assert.Equal([1, 2], await reader.ReadAsync(before));

@@ -59,16 +59,18 @@ internal sealed class TwoOperators : IAsyncDisposable
     public async Task<HostedServer> StartFollowerAsync(string ledger, params string[] more)
     {
         string[] arguments =
-            ["--roles", "gateway", "--gateway-port", $"{FollowerPort}", "--data", FollowerData, "--genesis", GenesisFile, "--ledger", ledger];
-        _servers.Add(await HostedServer.StartAsync([.. arguments, .. more], environment: null));
+            ["--roles", "gateway", "--gateway-port", $"{FollowerPort}", "--data", FollowerData, "--genesis", GenesisFile];
+        _servers.Add(await HostedServer.StartAsync([.. arguments, "--ledger", ledger, .. more], environment: null));
         return _servers[^1];
     }
 
-    public async Task<BlobId> StoreAsync(byte[] bytes) => (await new WalrusTestClient(Founder.Gateway).StoreAsync(bytes, epochs: 20)).BlobId;
+    public async Task<BlobId> StoreAsync(byte[] bytes) =>
+        (await new WalrusTestClient(Founder.Gateway).StoreAsync(bytes, epochs: 20)).BlobId;
 
     public async Task AdvanceAsync(int epochs)
     {
-        using HttpResponseMessage answer = await Founder.Gateway.PostAsJsonAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), new { epochs });
+        Uri advance = new("/dev/v1/clock/advance", UriKind.Relative);
+        using HttpResponseMessage answer = await Founder.Gateway.PostAsJsonAsync(advance, new { epochs });
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 

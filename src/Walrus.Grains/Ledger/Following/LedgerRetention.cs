@@ -30,7 +30,7 @@ internal sealed class LedgerRetention(ILedgerBookmark note, Genesis genesis, Tim
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Whether a blob that ended with the start of this epoch must still be kept and served. True until the times are loaded.</summary>
+    /// <summary>Whether a blob that ended as this epoch began must still be kept and served. True until the times are loaded.</summary>
     public bool IsEarly(Epoch epoch) => !FollowsAnyClock && (_confirmedMs?.Any(entry => NowMs < DueMs(entry, epoch.Value)) ?? true);
 
     /// <summary>Whether something that ended at this block, in this epoch, may be deleted now.</summary>
@@ -60,7 +60,8 @@ internal sealed class LedgerRetention(ILedgerBookmark note, Genesis genesis, Tim
             if (epoch is not { } now || IsRecorded(now))
                 return;
             long slack = Math.Min(MaxSlackMs, (long)genesis.EpochDurationMs / 20);
-            var times = _confirmedMs.Where(entry => DueMs(entry, uint.MaxValue) > NowMs).ToImmutableDictionary().SetItem(now.Value, NowMs + slack);
+            var counting = _confirmedMs.Where(entry => DueMs(entry, uint.MaxValue) > NowMs);
+            var times = counting.ToImmutableDictionary().SetItem(now.Value, NowMs + slack);
             BcsWriter writer = new();
             writer.Vector(times, static (w, entry) =>
             {
@@ -79,6 +80,8 @@ internal sealed class LedgerRetention(ILedgerBookmark note, Genesis genesis, Tim
     private static ImmutableDictionary<uint, long> Parse(ReadOnlyMemory<byte> bytes)
     {
         BcsReader reader = new(bytes.Span);
-        return bytes.IsEmpty ? [] : reader.Vector(static (ref BcsReader r) => KeyValuePair.Create(r.U32(), (long)r.U64())).ToImmutableDictionary();
+        return bytes.IsEmpty
+            ? []
+            : reader.Vector(static (ref BcsReader r) => KeyValuePair.Create(r.U32(), (long)r.U64())).ToImmutableDictionary();
     }
 }

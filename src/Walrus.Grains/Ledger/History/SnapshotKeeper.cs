@@ -101,7 +101,7 @@ internal sealed partial class SnapshotKeeper(
         IEnumerable<ReadOnlyMemory<byte>> frames = snapshot.Write(position, offset, openTurns);
         _position = follower.Position;
         if (epochs is not null)
-            return _writing = new Writing(Task.Run(() => epochs.WriteAsync((long)position, frames, givingUp.Token)), givingUp, IsOfEpoch: true);
+            return _writing = new Writing(Task.Run(() => epochs.WriteAsync((long)position, frames, givingUp.Token)), givingUp, true);
         _blocks = 0;
         _bytes = 0;
         return _writing = new Writing(Task.Run(() => WriteAsync((long)position, frames, givingUp.Token)), givingUp);

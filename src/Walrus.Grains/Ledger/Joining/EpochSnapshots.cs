@@ -25,7 +25,8 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
     /// <summary>The length of a journal that holds the genesis and the snapshot's block.</summary>
     public const long JoinedPosition = 2;
 
-    private readonly Channel<long> _written = Channel.CreateBounded<long>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
+    private readonly Channel<long> _written =
+        Channel.CreateBounded<long>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
 
     /// <summary>The positions of snapshots as they are written. Only the newest waits here.</summary>
     public ChannelReader<long> Written => _written.Reader;
@@ -47,7 +48,8 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
 
     /// <summary>The bytes to serve, in pieces.</summary>
     /// <exception cref="InvalidSnapshotException">The snapshot is not one of this journal.</exception>
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(long position, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
+        long position, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         bool isFirst = true;
         await foreach (ReadOnlyMemory<byte> frame in stores.States.ReadAsync(position, cancellationToken))

@@ -31,8 +31,9 @@ internal sealed class SnapshotJoin(
     /// <summary>Is told why an offered snapshot was not taken.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
 
-    /// <summary>Tries each contact and some of the members that it names. Returns the snapshot's block, or null if none offers one.</summary>
-    public async Task<BlockHeader?> RunAsync(IEnumerable<LedgerSource> contacts, IStorageNodeConnector nodes, CancellationToken cancellationToken)
+    /// <summary>Tries each contact and some members that it names. Returns the snapshot's block, or null if none offers one.</summary>
+    public async Task<BlockHeader?> RunAsync(
+        IEnumerable<LedgerSource> contacts, IStorageNodeConnector nodes, CancellationToken cancellationToken)
     {
         foreach (LedgerSource contact in contacts)
         {
@@ -102,7 +103,7 @@ internal sealed class SnapshotJoin(
         return head;
     }
 
-    /// <summary>Writes the snapshot as it arrives; the store keeps nothing unless the hash is right. Returns the bytes of its block.</summary>
+    /// <summary>Writes the snapshot as it arrives; the store keeps nothing unless the hash is right. Returns its block.</summary>
     private async Task<byte[]> DownloadAsync(LedgerSource source, SnapshotSummary summary, CancellationToken cancellationToken)
     {
         using HttpResponseMessage answer = await source.OpenSnapshotAsync(summary.Height, cancellationToken);
