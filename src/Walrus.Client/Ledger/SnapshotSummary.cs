@@ -4,7 +4,7 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>What the committee of an epoch signs about the snapshot with which that epoch begins.</summary>
+/// <summary>The statement that an epoch's committee signs about the snapshot with which that epoch begins.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Height">The block that changed the epoch.</param>
 /// <param name="Hash">The hash of the snapshot's bytes, as they are served.</param>

@@ -135,7 +135,7 @@ public sealed record ServerOptions
 
     internal IReadOnlyList<Uri> MoreLedgerUrls { get; init; } = [];
 
-    /// <summary>Whether <c>--dev true</c> was given. Its default is no consent to another operator's clock.</summary>
+    /// <summary>Whether <c>--dev true</c> was given. Its default does not accept another operator's clock.</summary>
     internal bool FollowsAnyClock { get; init; }
 
     /// <summary>Whether a new follower begins at a signed snapshot instead of the genesis.</summary>

@@ -11,7 +11,7 @@ namespace Walrus.Sdk;
 internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnector connector, Genesis genesis)
 {
     private static readonly TimeSpan NextNodeDelay = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan GatewayPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan GatewayTimeout = TimeSpan.FromSeconds(10);
 
     private volatile (Uri Url, ReadOnlyMemory<byte> Key)[] _committee = [];
 
@@ -23,7 +23,7 @@ internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnec
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<T> first = ask(gateway, done.Token);
-        await ((Task)first.WaitAsync(GatewayPatience, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)first.WaitAsync(GatewayTimeout, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (cancellationToken.IsCancellationRequested || (first.IsCompleted && !IsAway(first.Exception?.InnerException)))
             return await first.ConfigureAwait(false);
 

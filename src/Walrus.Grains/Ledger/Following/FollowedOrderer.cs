@@ -12,7 +12,8 @@ internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier
 {
     private const int MembersPerAttempt = 4;
 
-    public Task StartAsync(CancellationToken cancellation) => replica.OrdersByCommittee ? own.StartAsync(cancellation) : Task.CompletedTask;
+    public Task StartAsync(CancellationToken cancellationToken) =>
+        replica.OrdersByCommittee ? own.StartAsync(cancellationToken) : Task.CompletedTask;
 
     public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
     {

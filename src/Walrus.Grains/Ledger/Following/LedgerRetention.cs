@@ -8,7 +8,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Decides when nodes may delete by a ledger that others order: once the committee has signed the block, and once the epoch could have
-/// begun by this machine's clock. An orderer could hold time back and then release ten epochs, all dated in the past. So this records the
+/// started by this machine's clock. An orderer could hold time back and then release ten epochs, all dated in the past. So this records the
 /// time of the last confirmation in each epoch c. Epoch E is early until E − c − 1 epoch durations have passed since then.
 /// </summary>
 /// <param name="note">Keeps the times across starts.</param>

@@ -16,7 +16,7 @@ internal sealed record FollowSettings(IReadOnlyList<LedgerSource> Contacts)
 }
 
 /// <summary>
-/// The places from which a follower gets the ledger. Blocks carry no signature of the orderer, and anybody can make a valid one. So only
+/// The places from which a follower gets the ledger. Blocks carry no signature of the orderer, and valid ones are easy to make. So only
 /// the contacts that the operator named are believed about the order of new blocks; a member must show the committee's signatures.
 /// </summary>
 internal sealed class LedgerSources(FollowSettings settings, CommitteeDirectory committees, IStorageNodeConnector connector)

@@ -6,7 +6,7 @@ using Walrus.Ledger.Checkpoints;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Copies blocks from a member that nobody vouches for: only those that lead to a checkpoint of the current committee.</summary>
+/// <summary>Copies blocks from an untrusted member: only those that lead to a checkpoint of the current committee.</summary>
 internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding founding, BlockWriter writer)
 {
     /// <summary>Returns whether the ledger grew. A member that is away, behind or lying is of no use, and the next one is asked.</summary>

@@ -13,7 +13,7 @@ namespace Walrus.Grains.Ledger;
 /// <summary>Once an epoch, hashes the snapshot that this process took and gathers the committee's signatures for it.</summary>
 internal sealed class SnapshotCertifier : BackgroundService
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500), LongestPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500), MaxPause = TimeSpan.FromMinutes(10);
 
     private readonly EpochSnapshots _snapshots;
     private readonly LedgerReplica _replica;
@@ -74,7 +74,7 @@ internal sealed class SnapshotCertifier : BackgroundService
     /// <summary>Other operators may take minutes to write theirs. Gives up when the epoch is over.</summary>
     private async Task<Certificate?> GatherAsync(SnapshotSummary summary, CancellationToken stopping)
     {
-        for (TimeSpan pause = FirstPause; ; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks)))
+        for (TimeSpan pause = FirstPause; ; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, MaxPause.Ticks)))
         {
             using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stopping);
             await Task.WhenAny(Task.Delay(pause, _time, waiting.Token), _snapshots.Written.WaitToReadAsync(waiting.Token).AsTask());
