@@ -112,10 +112,11 @@ public sealed class ValidatorTests
     }
 
     [Fact]
-    public void A_height_starts_only_after_the_decision_before_it()
+    public void The_journal_may_skip_a_height_but_never_repeat_one()
     {
-        Input skip = new Input.StartHeight(_node.Context with { Height = 2 });
+        Input skip = new Input.StartHeight(_node.Context with { Height = 3 });
+        _node.Handle(skip);
         InvalidOperationException refused = Assert.Throws<InvalidOperationException>(() => _node.Handle(skip));
-        Assert.Equal("Height 2 does not follow the last decision.", refused.Message);
+        Assert.Equal("Height 3 has started before.", refused.Message);
     }
 }

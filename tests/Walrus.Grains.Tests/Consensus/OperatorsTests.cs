@@ -50,13 +50,13 @@ public sealed class OperatorsTests
 
     [Fact]
     public Task Double_votes_are_shown() =>
-        A_faulty_operator_cannot_censor_fork_or_cost_a_reward(OperatorFaults.VotesTwice | OperatorFaults.DatesBehind);
+        A_faulty_operator_cannot_censor_fork_or_cost_a_reward(OperatorFaults.VotesTwice | OperatorFaults.ProposesInvalidBlocks);
 
     [Theory]
     [Trait("Category", "Campaign")]
     [InlineData(OperatorFaults.None)]
     [InlineData(OperatorFaults.DatesAhead)]
-    [InlineData(OperatorFaults.ProposesInvalidBlocks)]
+    [InlineData(OperatorFaults.VotesTwice | OperatorFaults.DatesBehind)]
     public async Task A_faulty_operator_cannot_censor_fork_or_cost_a_reward(OperatorFaults faults)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four, Cancellation);

@@ -87,8 +87,9 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _intake.StopTaking();
+        // In this order: a closed intake never waits, so the loop would write empty blocks until it is cancelled.
         await _stopping.CancelAsync();
+        _intake.StopTaking();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _intake.CompleteAsync();
         _stopping.Dispose();
