@@ -91,6 +91,8 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         using ZipArchive package = ZipFile.OpenRead(file);
         string[] names = [.. package.Entries.Select(entry => entry.FullName)];
         Assert.All(["icon.png", "LICENSE", ".md", ".pdb"], end => Assert.Contains(names, name => name.EndsWith(end, StringComparison.Ordinal)));
+        using StreamReader readme = new(package.Entries.First(entry => entry.Name.EndsWith(".md", StringComparison.Ordinal)).Open());
+        Assert.DoesNotMatch(@"\]\((?!https://|#)", readme.ReadToEnd());
         Assert.Equal(names.Contains("tools/server/Walrus.Server.dll"), names.Contains("tools/server/Dockerfile"));
         bool hasServer = names.Any(name => name.EndsWith("/Walrus.Server.dll", StringComparison.Ordinal));
         Assert.InRange(new FileInfo(file).Length, 0, hasServer ? 64 << 20 : 2 << 20);
