@@ -11,6 +11,7 @@ namespace Walrus.ServiceDefaults.Tests;
 public sealed class TelemetryEndTests
 {
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_collector_that_is_away_does_not_keep_a_process_that_stops()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);

@@ -24,13 +24,6 @@ internal static class Repository
     /// <summary>Every file that holds text, relative to the root.</summary>
     public static IEnumerable<string> Texts => Files(TextExtensions);
 
-    /// <summary>The product's text files and pages, without the generated lists of public names.</summary>
-    public static IEnumerable<string> ProductTexts =>
-        from path in Texts
-        where ProductFolders.Contains(FirstFolder(path)) || FirstFolder(path) is "README.md" or "CHANGELOG.md" or "docs" or "deploy"
-        where !Path.GetFileName(path).StartsWith("PublicAPI.", StringComparison.Ordinal)
-        select path;
-
     /// <summary>Files with one of the extensions, relative to the root, with forward slashes, in order.</summary>
     public static IEnumerable<string> Files(params string[] extensions) =>
         Walk(Root)

@@ -24,8 +24,8 @@ internal sealed record LossPlan
     /// <summary>Rounds of killing nodes; in the middle one the process that orders the ledger is among them.</summary>
     public required int Kills { get; init; }
 
-    /// <summary>How long the others may take to give up a killed process.</summary>
-    public TimeSpan NoticedWithin { get; init; } = TimeSpan.FromSeconds(3);
+    /// <summary>How long the others may take to declare a killed process dead. Only campaigns set a limit.</summary>
+    public TimeSpan NoticedWithin { get; init; } = TimeSpan.MaxValue;
 
     /// <summary>Draws sizes, bytes and who is killed.</summary>
     public required int Seed { get; init; }

@@ -74,7 +74,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Category", "Cluster")]
+    [Trait("Category", "Campaign")]
     public async Task Starts_stores_and_reads_are_quick()
     {
         List<WalrusNetwork> networks = [];

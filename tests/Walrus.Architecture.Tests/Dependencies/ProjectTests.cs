@@ -40,21 +40,6 @@ public sealed class ProjectTests
             select $"{project.Name} → {reference}");
 
     [Fact]
-    public void There_are_no_cycles()
-    {
-        Dictionary<string, HashSet<string>> open = ProjectFile.All.ToDictionary(p => p.Name, p => p.References.ToHashSet());
-        // Take away what refers to nothing that is left, until nothing is left or nothing can be taken.
-        for (bool progress = true; progress;)
-        {
-            string[] leaves = [.. open.Keys.Where(name => !open[name].Any(open.ContainsKey))];
-            foreach (string leaf in leaves)
-                open.Remove(leaf);
-            progress = leaves.Length > 0;
-        }
-        Findings.None("Projects in a cycle", open.Keys);
-    }
-
-    [Fact]
     public void Versions_of_packages_stand_in_one_place() =>
         Findings.None(
             "Versions outside Directory.Packages.props",

@@ -164,6 +164,7 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task A_silent_node_is_waited_for_once_and_then_avoided()
     {
         EncodedBlob blob = Stored(20_000);

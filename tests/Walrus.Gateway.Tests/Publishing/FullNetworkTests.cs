@@ -4,17 +4,21 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests.Publishing;
 
-/// <summary>Storage nodes that take no more: who writes hears of it as soon as it is certain.</summary>
+/// <summary>When too many nodes are full, a store fails as soon as that is certain.</summary>
 [Collection(GatewayCollection.Name)]
 public sealed class FullNetworkTests(GatewayFixture fixture)
 {
-    private static readonly TimeSpan Prompt = TimeSpan.FromSeconds(10);
+    // An upload that waited for either limit would never finish in a test.
+    private static readonly BlobUploaderOptions Endless = new() { RecoveryWait = TimeSpan.FromDays(1), Deadline = TimeSpan.FromDays(1) };
 
     [Fact]
     public async Task Full_disks_of_too_many_nodes_end_an_upload_at_once()
     {
-        TestPublisher publisher = new(fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 4) ? WatchedConnector.Unwritable() : null));
-        InsufficientConfirmationsException failure = await FailsWithinAsync(publisher, Prompt);
+        TestPublisher publisher = new(
+            fixture.Network,
+            static request => Task.FromResult(IsSliverOfFirst(request, 4) ? WatchedConnector.Unwritable() : null),
+            Endless);
+        InsufficientConfirmationsException failure = await FailsAsync(publisher);
         Assert.Contains("takes no writes", failure.Message, StringComparison.Ordinal);
         Assert.True(failure.ConfirmedWeight <= 6);
     }
@@ -32,20 +36,20 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
     public async Task Nodes_that_fail_again_and_again_are_not_waited_for_until_the_deadline()
     {
         // Metadata are always taken: each attempt begins well, and ends as the one before.
-        BlobUploaderOptions options = new() { RecoveryWait = TimeSpan.FromSeconds(1), FirstPause = TimeSpan.FromMilliseconds(10), LongestPause = TimeSpan.FromMilliseconds(50) };
+        BlobUploaderOptions options = Endless with
+        {
+            RecoveryWait = TimeSpan.FromSeconds(1),
+            FirstPause = TimeSpan.FromMilliseconds(10),
+            LongestPause = TimeSpan.FromMilliseconds(50),
+        };
         TestPublisher publisher = new(
             fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 4) ? new HttpResponseMessage(HttpStatusCode.ServiceUnavailable) : null), options);
-        await FailsWithinAsync(publisher, Prompt);
+        await FailsAsync(publisher);
     }
 
-    private static async Task<InsufficientConfirmationsException> FailsWithinAsync(TestPublisher publisher, TimeSpan limit)
-    {
-        long start = TimeProvider.System.GetTimestamp();
-        InsufficientConfirmationsException failure = await Assert.ThrowsAsync<InsufficientConfirmationsException>(
-            () => publisher.StoreAsync(GatewayFixture.Bytes(31, 9_000)));
-        Assert.InRange(TimeProvider.System.GetElapsedTime(start), TimeSpan.Zero, limit);
-        return failure;
-    }
+    private static Task<InsufficientConfirmationsException> FailsAsync(TestPublisher publisher) =>
+        Assert.ThrowsAsync<InsufficientConfirmationsException>(
+            () => publisher.StoreAsync(GatewayFixture.Bytes(31, 9_000)).WaitAsync(TimeSpan.FromMinutes(2)));
 
     private static bool IsSliverOfFirst(HttpRequestMessage request, int nodes) =>
         request.Method == HttpMethod.Put

@@ -139,6 +139,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Nodes_that_refuse_connections_are_not_waited_for()
     {
         RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(74, 500), isDeletable: true);
