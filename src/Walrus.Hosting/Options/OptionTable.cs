@@ -70,7 +70,7 @@ internal static class OptionTable
         "storage nodes in this process; with a cluster secret, the cluster is founded once so many have started");
     public static readonly TypedOption<int?> Shards = Optional(
         "shards", Number(RedStuffParameters.MinShards, RedStuffParameters.MaxShards), $"{ServerOptions.DefaultShards}",
-        "shards of the network, fixed at genesis; they bound the blob size: 100 = 149 MB, 301 = 1.33 GB, 1000 = 13.6 GiB");
+        "shards of the network, fixed at genesis; they bound the blob size: 100 = 149 MB, 301 = 1.33 GB, 1000 = 14.6 GB");
     public static readonly TypedOption<TimeSpan?> Epoch = Optional(
         "epoch", Duration(TimeSpan.FromMilliseconds(500)), ShowDuration(ServerOptions.DefaultEpoch), "epoch duration, fixed at genesis");
     public static readonly TypedOption<string?> Genesis = Optional(
