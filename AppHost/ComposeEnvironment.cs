@@ -1,8 +1,11 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Files;
 using YamlDotNet.Serialization;
+
 using Map = System.Collections.Generic.Dictionary<string, object>;
 
 namespace Walrus.AppHost;
@@ -65,12 +68,8 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             .Select(static name => $"{name}={RandomNumberGenerator.GetHexString(64)}\n"));
         if (added.Length == 0)
             return;
-        FileStreamOptions ownerOnly = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-            ownerOnly.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         File.Delete(draft);
-        using (StreamWriter writer = new(draft, ownerOnly))
-            writer.Write(added + kept);
+        DurableFile.Create(draft, Encoding.UTF8.GetBytes(added + kept), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         File.Move(draft, variables, overwrite: true);
     }
 

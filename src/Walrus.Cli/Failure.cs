@@ -1,6 +1,7 @@
 using Walrus.Client.Text;
 using Walrus.Core;
 using Walrus.Core.Parameters;
+using Walrus.Core.Platforms;
 
 namespace Walrus.Cli;
 
@@ -25,6 +26,8 @@ internal sealed record Failure(string Message, string Next)
         IOException { HResult: ExistsOnUnix or ExistsOnWindows } taken => new Failure(taken.Message, "Choose another name."),
         IOException io => new Failure(io.Message, "Check the path and the free space."),
         OutOfMemoryException => new Failure("There is not enough memory.", "Use fewer threads, or a machine with more memory."),
+        PlatformNotSupportedException or TypeInitializationException when WindowsProcess.LacksRuntime =>
+            new Failure(WindowsProcess.RuntimeMissing, WindowsProcess.RuntimeRemedy),
         _ => null,
     };
 

@@ -76,8 +76,7 @@ internal static class StartBanner
 
         // Output that is redirected may be a log, which must not hold a key that outlives the process.
         console.WriteLine(options is { Dev: true, S3Settings.RootKey: null } && (options.KeysFolder is null || !Console.IsOutputRedirected)
-            ? "s3 key               export "
-                + string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"))
+            ? $"s3 key               {Exports(host)}"
             : $"s3 key               {(s3.EnvironmentFile is { } file ? $"in {file}; " : "")}`walrus s3 env` prints the exports");
         string? key = options.ClusterSecret is not null ? "the cluster secret"
             : options.KeysFolder is { } keys ? Path.Combine(keys, "buckets.key")
@@ -87,6 +86,10 @@ internal static class StartBanner
         if (!options.Dev && account.Balance == 0)
             console.WriteLine($"s3 account           has no WAL yet: {account.FundingCommand}");
     }
+
+    private static string Exports(S3Host host) => OperatingSystem.IsWindows()
+        ? string.Join("; ", host.Variables.Select(static variable => $"$env:{variable.Name} = '{variable.Value}'"))
+        : "export " + string.Join(' ', host.Variables.Select(static variable => $"{variable.Name}={variable.Value}"));
 
     private static void PrintGateway(TextWriter console, ServerOptions options, ServerProcess process, Uri url)
     {
@@ -105,10 +108,14 @@ internal static class StartBanner
             console.WriteLine($"development account  {account.Address}{(account.KeyFile is { } file ? $", key in {file}" : "")}");
         console.WriteLine();
         console.WriteLine("try:");
-        console.WriteLine($"  echo hello, walrus > hello.txt && curl -T hello.txt {token}'{gateway}/v1/blobs?epochs=5'");
-        console.WriteLine($"  curl {gateway}/v1/blobs/<the blobId printed above>");
+        // In Windows PowerShell, curl is another command, and > writes UTF-16.
+        (string curl, string write) = OperatingSystem.IsWindows()
+            ? ("curl.exe", "Set-Content hello.txt 'hello, walrus';")
+            : ("curl", "echo hello, walrus > hello.txt &&");
+        console.WriteLine($"  {write} {curl} -T hello.txt {token}'{gateway}/v1/blobs?epochs=5'");
+        console.WriteLine($"  {curl} {gateway}/v1/blobs/<the blobId printed above>");
         bool hasControls = options.Dev && url.IsLoopback;
-        console.WriteLine(hasControls ? $"  curl -X POST {gateway}/dev/v1/nodes/0/stop" : $"  curl {gateway}/v1/ledger/info");
+        console.WriteLine(hasControls ? $"  {curl} -X POST {gateway}/dev/v1/nodes/0/stop" : $"  {curl} {gateway}/v1/ledger/info");
         console.WriteLine();
     }
 

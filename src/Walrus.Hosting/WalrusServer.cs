@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Core.Platforms;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
@@ -36,6 +37,14 @@ public static class WalrusServer
     /// <returns>0 when it was asked to stop, 2 when an option or a file keeps it from starting, 1 when another start may help.</returns>
     public static async Task<int> RunAsync(string[] args, Action<IHostApplicationBuilder>? configure = null)
     {
+        if (OperatingSystem.IsWindows())
+            WindowsProcess.UseUnicodeOutput();
+        if (WindowsProcess.LacksRuntime)
+        {
+            await Console.Error.WriteLineAsync($"{WindowsProcess.RuntimeMissing} {WindowsProcess.RuntimeRemedy}");
+            return NeverStarts;
+        }
+
         if (BackupCommands.IsAskedFor(args))
             return await BackupCommands.RunAsync(args);
 

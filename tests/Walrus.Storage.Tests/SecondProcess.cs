@@ -66,9 +66,9 @@ internal sealed class SecondProcess : IAsyncDisposable
         using Process process = Process.Start(start)!;
         string said = await process.StandardOutput.ReadToEndAsync(cancellationToken);
         await process.WaitForExitAsync(cancellationToken);
-        const int killed = 128 + 9;
+        int killed = OperatingSystem.IsWindows() ? -1 : 128 + 9;
         Assert.True(process.ExitCode == killed, $"{point} was not reached: the process ended with {process.ExitCode}.");
-        return said.Split('\n')[..^1];
+        return said.Split(Environment.NewLine)[..^1];
     }
 
     /// <summary>The next line it says; null when it has ended.</summary>
@@ -81,7 +81,7 @@ internal sealed class SecondProcess : IAsyncDisposable
         _process.Kill();
         string rest = await _process.StandardOutput.ReadToEndAsync(cancellationToken);
         // The last line may be cut.
-        return rest.Split('\n')[..^1];
+        return rest.Split(Environment.NewLine)[..^1];
     }
 
     /// <summary>Has the other process append one record and flush one sliver; returns once both are durable.</summary>

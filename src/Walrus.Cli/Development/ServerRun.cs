@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
+using Walrus.Core.Platforms;
 
 namespace Walrus.Cli.Development;
 
@@ -16,6 +18,13 @@ internal sealed partial class ServerRun : IDisposable
         bool isLibrary = Path.GetExtension(server) == ".dll";
         ProcessStartInfo start = isLibrary ? new("dotnet", [server, .. arguments]) : new(server, arguments);
         start.RedirectStandardOutput = true;
+        if (OperatingSystem.IsWindows())
+        {
+            start.StandardOutputEncoding = Encoding.UTF8;
+            start.RedirectStandardInput = true;
+            start.Environment[WindowsProcess.StopWithInputVariable] = "1";
+        }
+
         _process = Process.Start(start)!;
     }
 
@@ -26,11 +35,12 @@ internal sealed partial class ServerRun : IDisposable
             yield return line;
     }
 
-    /// <summary>Asks it to end in order.</summary>
+    /// <summary>Asks the server to shut down.</summary>
     public void Stop()
     {
-        // On Windows, Ctrl-C reaches all processes of the console.
-        if (!OperatingSystem.IsWindows() && !_process.HasExited)
+        if (OperatingSystem.IsWindows())
+            _process.StandardInput.Close();
+        else if (!_process.HasExited)
             _ = Kill(_process.Id, Terminate);
     }
 

@@ -29,6 +29,7 @@ internal static class UpCommand
         using ServerRun run = new(server, options);
         using CancellationTokenRegistration stop = interruption.Token.Register(run.Stop);
         ServerBanner banner = new();
+        Report next = new(output => WriteNext(output, banner, OperatingSystem.IsWindows()), json => Describe(banner).WriteJson(json));
         foreach (string line in run.Lines())
         {
             bool wasReady = banner.IsReady;
@@ -36,7 +37,7 @@ internal static class UpCommand
             if (!asJson)
                 console.Out.WriteLine(line);
             if (banner.IsReady && !wasReady)
-                console.Write(new Report(output => WriteNext(output, banner), json => Describe(banner).WriteJson(json)), asJson);
+                console.Write(next, asJson);
             console.Out.Flush();
         }
 
@@ -47,18 +48,30 @@ internal static class UpCommand
     private static FieldReport Describe(ServerBanner banner) =>
         new FieldReport().Add("url", banner.Url).Add("dashboard", banner.DashboardUrl).Add("s3", banner.S3Url).Add("wallet", banner.Wallet);
 
-    private static void WriteNext(TextWriter output, ServerBanner banner)
+    // PowerShell also ends a string at typographic quotes. Doubling escapes them.
+    private static string QuoteForPowerShell(string text) =>
+        $"'{string.Concat(text.Select(static c => c is '\'' or (>= '\u2018' and <= '\u201b') ? $"{c}{c}" : $"{c}"))}'";
+
+    /// <summary>Prints commands to paste into another terminal.</summary>
+    internal static void WriteNext(TextWriter output, ServerBanner banner, bool forPowerShell)
     {
+        string Quote(string text) => forPowerShell ? QuoteForPowerShell(text) : S3Environment.Quote(text);
+        void Export(string name, string value) =>
+            output.WriteLine(forPowerShell ? $"  $env:{name} = {Quote(value)}" : $"  export {name}={Quote(value)}");
+
         output.WriteLine();
         output.WriteLine("The network runs until Ctrl-C. In another terminal:");
         if (banner.Url is { } url && new Uri(url) != new Uri(NetworkOptions.DefaultUrl))
-            output.WriteLine($"  export {NetworkOptions.UrlVariable}={url}");
+            Export(NetworkOptions.UrlVariable, url);
         if (banner.Wallet is { } wallet)
-            output.WriteLine($"  export {Network.AccountKey.Variable}='{Path.GetFullPath(wallet)}'");
+            Export(Network.AccountKey.Variable, Path.GetFullPath(wallet));
         output.WriteLine("  walrus store FILE");
-        string? source = banner.S3Folder is { } data ? $"--data {S3Environment.Quote(data)}" : banner.Url is { } gateway ? $"--url {gateway}" : null;
-        if (banner.S3Url is not null && source is not null)
-            output.WriteLine($"For S3 tools and SDKs:{output.NewLine}  eval \"$(walrus s3 env {source})\"");
+        string? source = banner.S3Folder is { } data ? $"--data {Quote(data)}" : banner.Url is { } gateway ? $"--url {gateway}" : null;
+        if (banner.S3Url is null || source is null)
+            return;
+        string command = $"walrus s3 env {source}";
+        output.WriteLine("For S3 tools and SDKs:");
+        output.WriteLine(forPowerShell ? $"  {command} --shell powershell | Invoke-Expression" : $"  eval \"$({command})\"");
     }
 }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Walrus.Core.Platforms;
 
 namespace Walrus.Cli.Output;
 
@@ -42,8 +43,12 @@ internal sealed class CommandConsole(TextWriter output, TextWriter error, bool e
     public static CommandConsole OfProcess()
     {
         Stream output = Console.OpenStandardOutput();
-        return new CommandConsole(
-            new StreamWriter(output, Utf8), new StreamWriter(Console.OpenStandardError(), Utf8) { AutoFlush = true }, !Console.IsErrorRedirected, TimeProvider.System, output)
+        bool isWindows = OperatingSystem.IsWindows();
+        if (isWindows)
+            WindowsProcess.UseUnicodeOutput();
+        TextWriter text = isWindows ? Console.Out : new StreamWriter(output, Utf8);
+        TextWriter error = isWindows ? Console.Error : new StreamWriter(Console.OpenStandardError(), Utf8) { AutoFlush = true };
+        return new CommandConsole(text, error, !Console.IsErrorRedirected, TimeProvider.System, output)
         {
             OutputIsTerminal = !Console.IsOutputRedirected,
             OpenInput = Console.OpenStandardInput,

@@ -47,7 +47,7 @@ internal sealed class OutputFile : IDisposable
     {
         _stream.Flush(flushToDisk: true);
         _stream.Dispose();
-        File.Move(_temporaryPath, _path, overwrite: true);
+        PortableFile.Move(_temporaryPath, _path, overwrite: true);
         DurableFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(_path))!);
     }
 

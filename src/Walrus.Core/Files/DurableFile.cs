@@ -13,7 +13,7 @@ public static partial class DurableFile
     /// <summary>Writes a file that must not exist yet; its folder is created when necessary. A crash leaves all of it or nothing under this name.</summary>
     /// <param name="path">The new file.</param>
     /// <param name="bytes">What it holds.</param>
-    /// <param name="mode">Who may read and write it, on systems that know such modes; null: as the system decides.</param>
+    /// <param name="mode">The permissions; null for the system's default. On Windows, a mode for the owner alone becomes an ACL.</param>
     /// <exception cref="IOException">The file exists already, or cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">The process may not write there.</exception>
     public static void Create(string path, ReadOnlySpan<byte> bytes, UnixFileMode? mode = null)
@@ -22,18 +22,15 @@ public static partial class DurableFile
         string folder = Path.GetDirectoryName(path) ?? throw new IOException($"'{path}' is a folder.");
         CreateFolder(folder);
         string unfinished = $"{path}.{Path.GetRandomFileName()}{Unfinished}";
-        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = mode;
         try
         {
-            using (FileStream stream = new(unfinished, options))
+            using (FileStream stream = CreateNew(unfinished, mode))
             {
                 stream.Write(bytes);
                 stream.Flush(flushToDisk: true);
             }
 
-            File.Move(unfinished, path, overwrite: false);
+            PortableFile.Move(unfinished, path, overwrite: false);
         }
         catch
         {
@@ -76,6 +73,16 @@ public static partial class DurableFile
         {
             _ = CloseDescriptor(folder);
         }
+    }
+
+    private static FileStream CreateNew(string path, UnixFileMode? mode)
+    {
+        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = mode;
+        else if (mode is { } given && (given & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == 0)
+            return PortableFile.CreatePrivate(path);
+        return new FileStream(path, options);
     }
 
     private static IOException LastError(string call, string path)

@@ -46,7 +46,7 @@ internal sealed class UploadFiles(string folder)
             stream.Flush(flushToDisk: true);
         }
 
-        File.Move(fresh, path, overwrite: true);
+        PortableFile.Move(fresh, path, overwrite: true);
         DurableFile.SyncFolder(folder);
     }
 

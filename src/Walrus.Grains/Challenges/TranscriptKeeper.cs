@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Auditing;
+using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -121,7 +122,7 @@ internal sealed class TranscriptFiles(string folder)
         string path = PathOf(new Epoch(transcript.Epoch)), unfinished = path + ".part";
         using (FileStream json = File.Create(unfinished))
             transcript.Write(json);
-        File.Move(unfinished, path, overwrite: true);
+        PortableFile.Move(unfinished, path, overwrite: true);
         foreach (string old in Directory.GetFiles(folder, Prefix + "*").Where(path => EpochOf(path) + Kept <= transcript.Epoch))
             File.Delete(old);
     }

@@ -133,10 +133,7 @@ internal sealed class BackupArchive : IDisposable
                 throw new BackupException($"'{path}' already exists. Choose a new file name.");
 
             DurableFile.CreateFolder(Path.GetDirectoryName(_path)!);
-            FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
-            if (!OperatingSystem.IsWindows())
-                options.UnixCreateMode = OwnerOnly;
-            _file = new FileStream($"{_path}.{Path.GetRandomFileName()}.part", options);
+            _file = PortableFile.CreatePrivate($"{_path}.{Path.GetRandomFileName()}.part");
             _zip = new ZipArchive(_file, ZipArchiveMode.Create, leaveOpen: true);
         }
 
@@ -167,7 +164,7 @@ internal sealed class BackupArchive : IDisposable
             await _zip.DisposeAsync();
             _file.Flush(flushToDisk: true);
             await _file.DisposeAsync();
-            File.Move(_file.Name, _path, overwrite: false);
+            PortableFile.Move(_file.Name, _path, overwrite: false);
             DurableFile.SyncFolder(Path.GetDirectoryName(_path)!);
         }
 

@@ -113,7 +113,7 @@ internal sealed class LocalLedgerStore(ServerOptions options) : LedgerStore(opti
         string folder = Path.Combine(Place, aside);
         DurableFile.CreateFolder(folder);
         foreach (string file in JournalFiles.ToList())
-            File.Move(file, Path.Combine(folder, Path.GetFileName(file)));
+            PortableFile.Move(file, Path.Combine(folder, Path.GetFileName(file)));
         DurableFile.SyncFolder(folder);
         DurableFile.SyncFolder(Place);
         return folder;
@@ -124,7 +124,7 @@ internal sealed class LocalLedgerStore(ServerOptions options) : LedgerStore(opti
     {
         string next = $"{file}.{Path.GetRandomFileName()}";
         DurableFile.Create(next, Encoding.UTF8.GetBytes(text));
-        File.Move(next, file, overwrite: true);
+        PortableFile.Move(next, file, overwrite: true);
         DurableFile.SyncFolder(Path.GetDirectoryName(file)!);
     }
 

@@ -203,7 +203,7 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     private int RestoreKeys(List<string> otherKeys)
     {
         foreach (string file in otherKeys.Select(KeyFile))
-            File.Move(file, Keep($"{file}.{_aside}")!);
+            PortableFile.Move(file, Keep($"{file}.{_aside}")!);
 
         string[] missing = [.. archive.Keys.Where(name => !File.Exists(KeyFile(name)))];
         foreach (string name in missing)

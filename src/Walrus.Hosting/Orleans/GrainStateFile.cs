@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using Walrus.Core.Files;
 
 namespace Walrus.Hosting;
 
@@ -38,7 +39,7 @@ internal sealed class GrainStateFile(string path)
     {
         using (SqliteConnection pooled = new(ConnectionString))
             SqliteConnection.ClearPool(pooled);
-        File.Move(path, path + Aside, overwrite: true);
+        PortableFile.Move(path, path + Aside, overwrite: true);
         // They belong to the file that is gone, and would damage the new one.
         foreach (string companion in Companions)
             File.Delete(path + companion);

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Hosting;
+using Walrus.Core.Platforms;
 
 namespace Walrus.Hosting.Process;
 
@@ -16,8 +17,13 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     private readonly PosixSignalRegistration[] _signals;
     private int _requests;
 
-    public StopRequest() =>
-        _signals = [.. new[] { PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGQUIT }.Select(signal => PosixSignalRegistration.Create(signal, Stop))];
+    public StopRequest()
+    {
+        PosixSignal[] signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGQUIT];
+        _signals = [.. signals.Select(signal => PosixSignalRegistration.Create(signal, OnSignal))];
+        if (Environment.GetEnvironmentVariable(WindowsProcess.StopWithInputVariable) is not null)
+            new Thread(StopWithInput) { IsBackground = true, Name = "input" }.Start();
+    }
 
     /// <summary>Cancelled when the process has to stop.</summary>
     public CancellationToken Token => _source.Token;
@@ -39,9 +45,21 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
         _ended.Set();
     }
 
-    private void Stop(PosixSignalContext context)
+    private void OnSignal(PosixSignalContext context)
     {
         context.Cancel = true;
+        Stop();
+    }
+
+    private void StopWithInput()
+    {
+        using Stream input = Console.OpenStandardInput();
+        input.CopyTo(Stream.Null);
+        Stop();
+    }
+
+    private void Stop()
+    {
         if (Interlocked.Increment(ref _requests) > 1)
             return;
         // A thread of its own: those of the pool may all be busy, and be the reason why the stop takes so long.

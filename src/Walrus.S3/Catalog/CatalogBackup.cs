@@ -137,7 +137,7 @@ internal abstract class CatalogBackup
 
             // The log goes first: one that stayed behind would be applied to the new database.
             foreach (string file in Directory.GetFiles(folder).OrderDescending(StringComparer.Ordinal))
-                File.Move(file, Path.Combine(aside, Path.GetFileName(file)));
+                PortableFile.Move(file, Path.Combine(aside, Path.GetFileName(file)));
             DurableFile.SyncFolder(aside);
             DurableFile.SyncFolder(folder);
             return Task.FromResult(aside);

@@ -69,8 +69,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
         if (!Directory.Exists(folder))
         {
             DurableFile.CreateFolder(folder);
-            if (!OperatingSystem.IsWindows())
-                File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            PortableFile.MakeFolderPrivate(folder);
         }
 
         SqliteConnectionStringBuilder settings = new() { DataSource = _file, Pooling = false, DefaultTimeout = 10 };

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Threading.RateLimiting;
 using Walrus.Client.Reading;
 using Walrus.Core.Bcs;
+using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Time;
@@ -250,10 +251,7 @@ internal sealed class CatalogSnapshots(
 
     private FileStream CreateTemporaryFile()
     {
-        FileStreamOptions settings =
-            new() { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose };
-        if (!OperatingSystem.IsWindows())
-            settings.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        return new FileStream(Path.Combine(Directory.CreateDirectory(space.Folder).FullName, Path.GetRandomFileName()), settings);
+        string path = Path.Combine(Directory.CreateDirectory(space.Folder).FullName, Path.GetRandomFileName());
+        return PortableFile.CreatePrivate(path, FileOptions.DeleteOnClose, bufferSize: 4096);
     }
 }

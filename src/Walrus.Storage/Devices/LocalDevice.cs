@@ -39,10 +39,10 @@ public sealed class LocalDevice : IStorageDevice
         new LocalFile(name, File.OpenHandle(PathOf(name), FileMode.Open, access, FileShare.ReadWrite | FileShare.Delete));
 
     /// <inheritdoc/>
-    public void Delete(string name) => File.Delete(PathOf(name));
+    public void Delete(string name) => PortableFile.Delete(PathOf(name));
 
     /// <inheritdoc/>
-    public void Rename(string name, string newName) => File.Move(PathOf(name), PathOf(newName), overwrite: true);
+    public void Rename(string name, string newName) => PortableFile.Move(PathOf(name), PathOf(newName), overwrite: true);
 
     /// <inheritdoc/>
     public void SyncNames() => DurableFile.SyncFolder(Location);

@@ -23,6 +23,22 @@ public sealed class DevelopmentServerTests : IDisposable
         Assert.Equal(Path.Combine(command, "Walrus.Server.dll"), DevelopmentServer.Find(command));
     }
 
+    [Theory]
+    [InlineData(false, @"export WALRUS_WALLET='{0}it'\''s ’.key'", "eval \"$(walrus s3 env --url http://127.0.0.1:1)\"")]
+    [InlineData(true, "$env:WALRUS_WALLET = '{0}it''s ’’.key'", "--url http://127.0.0.1:1 --shell powershell | Invoke-Expression")]
+    public void The_next_steps_are_written_for_the_shell(bool forPowerShell, string wallet, string s3)
+    {
+        string folder = _folder.Path + Path.DirectorySeparatorChar;
+        ServerBanner banner = new();
+        banner.Read("publisher, aggregator http://127.0.0.1:1");
+        banner.Read("s3 http://127.0.0.1:2");
+        banner.Read($"development account 0x1, key in {folder}it's ’.key");
+        using StringWriter output = new();
+        UpCommand.WriteNext(output, banner, forPowerShell);
+        Assert.Contains(wallet.Replace("{0}", folder, StringComparison.Ordinal), output.ToString(), StringComparison.Ordinal);
+        Assert.Contains(s3, output.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_server_that_is_not_there_is_named() => CliRun.Of("up", "--server", _folder.Of("none")).AssertFails(1, $"There is no file '{_folder.Of("none")}'.");
 }

@@ -53,6 +53,24 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
+    public async Task Without_holes_as_on_Windows_and_macOS_the_same_bound_holds()
+    {
+        FaultyDevice disk = new(new MemoryDevice(), step => step.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);
+        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel);
+        for (int wave = 0; wave < 10; wave++)
+        {
+            await StoreWaveAsync(store, wave, slivers: 20, length: 2900, together: 20);
+            await store.DeleteExpiredAsync(new Epoch((uint)wave + 2), Cancel);
+            await store.FlushAsync(Cancel);
+            await store.RewriteAsync(Cancel);
+        }
+
+        SliverStoreStatistics statistics = store.GetStatistics();
+        Assert.Equal(10, statistics.Blobs);
+        Assert.InRange(statistics.StoredBytes, statistics.LiveBytes, (long)(statistics.LiveBytes * 1.3) + SegmentBytes);
+    }
+
+    [Fact]
     public async Task Neighbours_that_are_deleted_together_leave_no_block_between_them()
     {
         var disk = new MemoryDevice();

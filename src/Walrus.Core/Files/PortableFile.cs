@@ -1,0 +1,96 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.Versioning;
+using System.Security.AccessControl;
+using System.Security.Principal;
+
+namespace Walrus.Core.Files;
+
+/// <summary>File operations that need more on Windows than on Unix to have the same effect.</summary>
+internal static class PortableFile
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const int SharingViolation = unchecked((int)0x80070020), LockViolation = unchecked((int)0x80070021);
+
+    // The pauses add up to two seconds.
+    private const int MaxPauseMilliseconds = 1024;
+
+    public static void Move(string from, string to, bool overwrite = false) => Run(() => File.Move(from, to, overwrite));
+
+    public static void Delete(string path) => Run(() => File.Delete(path));
+
+    /// <summary>Creates a new file that other users cannot open at any moment.</summary>
+    public static FileStream CreatePrivate(string path, FileOptions options = FileOptions.None, int bufferSize = 1)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            FileSecurity security = Private(new FileSecurity(), InheritanceFlags.None);
+            return new FileInfo(path).Create(FileMode.CreateNew, FileSystemRights.Modify, FileShare.Read, bufferSize, options, security);
+        }
+
+        return new FileStream(path, new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            Options = options,
+            BufferSize = bufferSize,
+            UnixCreateMode = OwnerOnly,
+        });
+    }
+
+    /// <summary>Keeps other users out of a folder and the files in it.</summary>
+    public static void MakeFolderPrivate(string path)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(path, OwnerOnly | UnixFileMode.UserExecute);
+            return;
+        }
+
+        const InheritanceFlags Contents = InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit;
+        new DirectoryInfo(path).SetAccessControl(Private(new DirectorySecurity(), Contents));
+    }
+
+    /// <summary>Windows refuses to rename or delete a file while a virus scanner or an indexer has it open.</summary>
+    internal static void RetryWhileInUse(Action change, Action<int> pause)
+    {
+        for (int milliseconds = 1; ; milliseconds *= 2)
+        {
+            try
+            {
+                change();
+                return;
+            }
+            catch (Exception failure) when (milliseconds <= MaxPauseMilliseconds && MayBeInUse(failure))
+            {
+                pause(milliseconds);
+            }
+        }
+    }
+
+    // Replacing an open file fails as "access denied".
+    private static bool MayBeInUse(Exception failure) =>
+        failure is UnauthorizedAccessException or IOException { HResult: SharingViolation or LockViolation };
+
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "It waits for another program, which no clock of ours moves.")]
+    private static void Run(Action change)
+    {
+        if (OperatingSystem.IsWindows())
+            RetryWhileInUse(change, Thread.Sleep);
+        else
+            change();
+    }
+
+    /// <summary>Inherits nothing, and admits this user and the accounts that correspond to root.</summary>
+    [SupportedOSPlatform("windows")]
+    private static T Private<T>(T security, InheritanceFlags inheritance)
+        where T : FileSystemSecurity
+    {
+        using WindowsIdentity current = WindowsIdentity.GetCurrent();
+        SecurityIdentifier[] accounts =
+            [current.User!, new(WellKnownSidType.LocalSystemSid, null), new(WellKnownSidType.BuiltinAdministratorsSid, null)];
+        security.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
+        foreach (SecurityIdentifier account in accounts)
+            security.AddAccessRule(new(account, FileSystemRights.FullControl, inheritance, PropagationFlags.None, AccessControlType.Allow));
+        return security;
+    }
+}

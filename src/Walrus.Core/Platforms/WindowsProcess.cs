@@ -1,0 +1,32 @@
+using System.Runtime.InteropServices;
+
+namespace Walrus.Core.Platforms;
+
+/// <summary>The setup that the server and the <c>walrus</c> command need on Windows.</summary>
+internal static class WindowsProcess
+{
+    /// <summary>
+    /// Windows has no signal that reaches one process alone. A server that is started with this variable stops when its standard input
+    /// closes, which also happens when its parent is killed.
+    /// </summary>
+    public const string StopWithInputVariable = "WALRUS_STOP_WITH_INPUT";
+
+    public const string RuntimeMissing = "The Microsoft Visual C++ runtime (vcruntime140.dll) is not installed. Signatures need it.";
+    public const string RuntimeRemedy = "Install the Microsoft Visual C++ Redistributable, version 2015 or later.";
+
+    /// <summary>Whether libsodium cannot load, because this Windows lacks the library that it is linked against.</summary>
+    public static bool LacksRuntime =>
+        OperatingSystem.IsWindows() && !NativeLibrary.TryLoad("vcruntime140.dll", out _)
+        && !NativeLibrary.TryLoad("libsodium", typeof(WindowsProcess).Assembly, searchPath: null, out _);
+
+    /// <summary>Makes the console write Unicode to a terminal and UTF-8 to files and pipes, whatever its code page is.</summary>
+    public static void UseUnicodeOutput()
+    {
+        // Unlike UTF-8, this encoding leaves the code page alone, which the shell shares.
+        Console.OutputEncoding = System.Text.Encoding.Unicode;
+        if (Console.IsOutputRedirected)
+            Console.SetOut(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });
+        if (Console.IsErrorRedirected)
+            Console.SetError(new StreamWriter(Console.OpenStandardError()) { AutoFlush = true });
+    }
+}
