@@ -70,7 +70,7 @@ public sealed class QuiltFiles(
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
     public Task<QuiltFileRead> OpenAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
-        OpenAsync(metadata, committee, columns, isPart: false, cancellation);
+        OpenAsync(metadata, committee, columns, isPart: false, skipsRoots: false, cancellation);
 
     /// <summary>
     /// Starts to read a part of the file in these columns, which <see cref="QuiltFileRead.SelectAsync"/> names once the length of the file is known.
@@ -80,13 +80,16 @@ public sealed class QuiltFiles(
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
     public Task<QuiltFileRead> OpenPartAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
-        OpenAsync(metadata, committee, columns, isPart: true, cancellation);
+        OpenAsync(metadata, committee, columns, isPart: true, skipsRoots: false, cancellation);
 
-    private async Task<QuiltFileRead> OpenAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
+    /// <summary>With <paramref name="skipsRoots"/>, the file's length and bytes may be wrong: the caller must authenticate them.</summary>
+    internal async Task<QuiltFileRead> OpenAsync(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, bool isPart, bool skipsRoots,
+        CancellationToken cancellationToken)
     {
         QuiltReader reader = new(metadata);
         reader.RequirePlace(columns);
-        ColumnFetcher fetcher = FetcherFor(metadata, committee);
+        ColumnFetcher fetcher = FetcherFor(metadata, committee, skipsRoots);
         int window = Math.Clamp(Math.Max(_options.WindowBytes, 2 * QuiltPatchHead.MaxBytes) / fetcher.ColumnBytes, 1, columns.Count);
         for (int width = isPart ? 1 : window; ; width = window)
         {
@@ -113,7 +116,7 @@ public sealed class QuiltFiles(
         return new QuiltListing(index, fetcher.Served);
     }
 
-    private ColumnFetcher FetcherFor(VerifiedBlobMetadata metadata, CommitteeSnapshot committee) => new(
-        metadata, committee, new SliverFetcher(metadata, committee, clients, work, _reputation),
+    private ColumnFetcher FetcherFor(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, bool skipsRoots = false) => new(
+        metadata, committee, new SliverFetcher(metadata, committee, clients, work, _reputation) { SkipsRoots = skipsRoots },
         recoverer, memory, _options, time);
 }

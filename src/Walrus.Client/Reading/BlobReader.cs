@@ -84,8 +84,14 @@ public sealed class BlobReader
     /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time, or the blob needs more than there is.</exception>
-    public async Task<BlobRead> OpenAsync(
-        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check, CancellationToken cancellation)
+    public Task<BlobRead> OpenAsync(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check, CancellationToken cancellation) =>
+        OpenAsync(metadata, committee, range, check, skipsRoots: false, cancellation);
+
+    /// <summary>With <paramref name="skipsRoots"/>, the bytes may be wrong: the caller must authenticate them.</summary>
+    internal async Task<BlobRead> OpenAsync(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check, bool skipsRoots,
+        CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(metadata);
         ArgumentNullException.ThrowIfNull(committee);
@@ -95,12 +101,12 @@ public sealed class BlobReader
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Offset, nameof(range));
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Length, nameof(range));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(wanted.Length, metadata.UnencodedLength - wanted.Offset, nameof(range));
-        SliverFetcher fetcher = new(metadata, committee, _clients, _work, _reputation, Known);
+        SliverFetcher fetcher = new(metadata, committee, _clients, _work, _reputation, Known) { SkipsRoots = skipsRoots };
         BlobRead read = new(metadata, fetcher, _memory, _work, _options, _time, wanted, range is null ? check : null);
-        Task rollCall = _rollCall.RequireEnoughAsync(metadata, committee, cancellation);
+        Task rollCall = _rollCall.RequireEnoughAsync(metadata, committee, cancellationToken);
         try
         {
-            await read.StartAsync(cancellation).ConfigureAwait(false);
+            await read.StartAsync(cancellationToken).ConfigureAwait(false);
             await rollCall.ConfigureAwait(false);
             return read;
         }

@@ -13,7 +13,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>A verified sliver, in the pooled buffer it arrived in.</summary>
+/// <summary>A sliver, in the pooled buffer it arrived in.</summary>
 internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDisposable
 {
     private IDisposable? _buffer = buffer;
@@ -23,7 +23,7 @@ internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDispos
     public void Dispose() => Interlocked.Exchange(ref _buffer, null)?.Dispose();
 }
 
-/// <summary>Gets slivers of one blob from the nodes that hold them; none leaves here unverified.</summary>
+/// <summary>Gets slivers of one blob from the nodes that hold them, and verifies them.</summary>
 internal sealed class SliverFetcher(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation, KnownSlivers? known = null)
 {
@@ -35,6 +35,11 @@ internal sealed class SliverFetcher(
 
     private readonly SliverVerificationQueue _verification = new(metadata, work);
     private readonly ConcurrentDictionary<(SliverIndex, Axis), bool> _failed = new();
+
+    /// <summary>
+    /// Whether the reader authenticates the content itself. Slivers are then checked only for their shape, unless their node is suspect.
+    /// </summary>
+    public bool SkipsRoots { get; init; }
 
     /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served { get; } = new();
@@ -83,6 +88,9 @@ internal sealed class SliverFetcher(
     public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) => FetchAsync(index, axis, bundle: null, 0, cancellationToken);
 
     private CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
+
+    private bool PassesByShape(CommitteeMember node, params Sliver[] slivers) =>
+        SkipsRoots && !reputation.IsSuspect(node) && slivers.All(sliver => SliverVerifier.CheckShape(sliver, metadata) == SliverFault.None);
 
     private int EntryLength(Axis axis) => SliverBundle.TagLength + Sliver.BcsLength(metadata.SliverLength(axis));
 
@@ -135,7 +143,7 @@ internal sealed class SliverFetcher(
             Sliver sliver = Sliver.FromBytes(body.Memory, axis);
             if (sliver.Index != Parameters.SliverOf(pair, axis))
                 throw new BcsException($"it is sliver {sliver.Index}");
-            if (known?.Contains(metadata, sliver) != true)
+            if (!PassesByShape(node, sliver) && known?.Contains(metadata, sliver) != true)
             {
                 await _verification.VerifyAsync(sliver).ConfigureAwait(false);
                 known?.AddVerified(metadata, sliver);
@@ -168,7 +176,8 @@ internal sealed class SliverFetcher(
             using SharedBuffer buffer = new(body);
             Sliver[] slivers = Unpack(node, body.Memory, group, axis);
             // Not cancelled: a reader that gives up waiting still has a use for slivers that have arrived.
-            if (await work.RunAsync(() => FindWrong(slivers), CancellationToken.None).ConfigureAwait(false) is { } wrong)
+            if (!PassesByShape(node, slivers)
+                && await work.RunAsync(() => FindWrong(slivers), CancellationToken.None).ConfigureAwait(false) is { } wrong)
             {
                 blamed = wrong.Index;
                 throw InvalidBundle(node, new InvalidSliverException(wrong.Fault, axis, blamed, Blob));

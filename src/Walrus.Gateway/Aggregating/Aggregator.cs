@@ -16,10 +16,15 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Gateway.Aggregating;
 
-/// <summary>The way of a read: is it certified, then its metadata, then its slivers.</summary>
+/// <summary>A read checks that the blob is certified, then fetches its metadata, then its slivers.</summary>
 internal sealed class Aggregator(
     LedgerReplica replica, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts, ReadPause pause, GatewayOptions options, Blocklist? blocked = null)
 {
+    public bool SkipsRoots { get; private init; }
+
+    /// <summary>The same for content that authenticates itself: the bytes of blobs and files that it opens may be wrong.</summary>
+    public Aggregator WithoutVerification() => new(replica, committees, reader, quilts, pause, options, blocked) { SkipsRoots = true };
+
     /// <summary>Completes when the blob is known to be certified.</summary>
     /// <exception cref="RefusalException">It is not certified; or it is blocked.</exception>
     /// <exception cref="LedgerBehindException">Whether it is cannot be said yet.</exception>
@@ -61,7 +66,7 @@ internal sealed class Aggregator(
     public async Task<BlobRead> OpenAsync(VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
-        return await AskAsync(metadata.BlobId, nodes => reader.OpenAsync(metadata, nodes, part, check, cancellationToken));
+        return await AskAsync(metadata.BlobId, nodes => reader.OpenAsync(metadata, nodes, part, check, SkipsRoots, cancellationToken));
     }
 
     /// <summary>Lists the files of a quilt.</summary>
@@ -88,9 +93,7 @@ internal sealed class Aggregator(
     public async Task<QuiltFileRead> OpenFileAsync(VerifiedBlobMetadata metadata, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
-        return await AskAsync(metadata.BlobId, nodes => isPart
-            ? quilts.OpenPartAsync(metadata, nodes, columns, cancellationToken)
-            : quilts.OpenAsync(metadata, nodes, columns, cancellationToken));
+        return await AskAsync(metadata.BlobId, nodes => quilts.OpenAsync(metadata, nodes, columns, isPart, SkipsRoots, cancellationToken));
     }
 
     private async Task<T> AskAsync<T>(BlobId blob, Func<CommitteeSnapshot, Task<T>> ask)

@@ -10,14 +10,20 @@ namespace Walrus.Node.Http;
 /// <summary>A storage node that also takes and serves a <see cref="SliverBundle"/>. Other nodes get the official routes only.</summary>
 internal interface IBundleNode : IStorageNode
 {
-    /// <summary>Verifies the entries that the node lacks, and stores them only if all are valid.</summary>
+    /// <summary>
+    /// Verifies the entries that the node lacks, and stores them only if all are valid. Slivers that this process has encoded itself
+    /// (<paramref name="isOwn"/>) are checked only for their shape.
+    /// </summary>
     /// <exception cref="StorageNodeRefusalException">As for metadata and single slivers; InvalidSliver when the body does not decode.</exception>
-    ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, CancellationToken cancellationToken);
+    ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken);
 
     /// <summary>A bundle with those of the slivers that the node holds, in the order of the pairs.</summary>
     /// <exception cref="StorageNodeRefusalException">SliverNotFound when it holds none; ForbiddenBlob, IndexOutOfRange, SliverCountExceedsLimit.</exception>
     ValueTask<IMemoryOwner<byte>> GetBundleAsync(BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken);
 }
+
+/// <summary>A feature of connections that start in this process. Only a transport can set it, so nothing that a client sends does.</summary>
+internal interface IInProcessConnection;
 
 /// <summary>Several slivers of a blob in one request.</summary>
 internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
@@ -33,7 +39,9 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
     {
         BlobId blob = context.Blob();
         BlobPersistence? confirm = Persistence(context);
-        StoreOutcome outcome = await bodies.UseAsync(context, SliverBundle.MaxBytes, body => node.PutBundleAsync(blob, body, context.RequestAborted));
+        bool isOwn = context.Features.Get<IInProcessConnection>() is not null;
+        StoreOutcome outcome = await bodies.UseAsync(
+            context, SliverBundle.MaxBytes, body => node.PutBundleAsync(blob, body, isOwn, context.RequestAborted));
         SignedMessage? signed = confirm is { } persistence ? await node.ConfirmAsync(blob, persistence, TimeSpan.Zero, context.RequestAborted) : null;
         await ConfirmationHandlers.WriteAsync(context, outcome == StoreOutcome.Stored ? StatusCodes.Status201Created : StatusCodes.Status200OK, signed);
     }

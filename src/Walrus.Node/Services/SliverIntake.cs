@@ -16,8 +16,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Services;
 
 /// <summary>
-/// The way of uploads into a node's store, singly, in bundles, or after waiting for their registration (HTTP API 7.1, 7.2). The node signs
-/// for what its store holds, so nothing passes unverified: metadata must hash to the blob id, and slivers to the metadata.
+/// Takes uploads into a node's store: singly, in bundles, or after waiting for their registration (HTTP API 7.1, 7.2). The node signs for
+/// what its store holds, so metadata must hash to the blob id, and slivers from another process to the metadata.
 /// </summary>
 internal sealed partial class SliverIntake
 {
@@ -71,7 +71,7 @@ internal sealed partial class SliverIntake
         return await CompleteAsync(key.Blob, await put, cancellationToken);
     }
 
-    public async ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
+    public async ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken)
     {
         SliverBundle bundle = ParseBundle(body);
         await Registrations.RequireRegisteredAsync(blob, cancellationToken);
@@ -81,14 +81,16 @@ internal sealed partial class SliverIntake
             throw MetadataMissing(blob);
         if (known is not null && slivers.Count == 0)
             return StoreOutcome.AlreadyStored;
-        ValueTask<int> put = await _work.RunAsync(
-            () =>
-            {
-                Verify(slivers, known ?? VerifyMetadata(blob, bundle.Metadata));
-                return _node.Store.PutSliversAsync(blob, known is null ? bundle.Metadata : default, payloads, cancellationToken);
-            },
-            cancellationToken);
+
+        // Own slivers take no slot: they would wait behind the next blob's encoding, and hold their memory for that long.
+        ValueTask<int> put = isOwn ? VerifyAndPut() : await _work.RunAsync(VerifyAndPut, cancellationToken);
         return await CompleteAsync(blob, await put > 0, cancellationToken);
+
+        ValueTask<int> VerifyAndPut()
+        {
+            Verify(slivers, known ?? VerifyMetadata(blob, bundle.Metadata), isOwn);
+            return _node.Store.PutSliversAsync(blob, known is null ? bundle.Metadata : default, payloads, cancellationToken);
+        }
     }
 
     public async ValueTask<StoreOutcome> PutPendingMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
@@ -197,9 +199,11 @@ internal sealed partial class SliverIntake
         }
     }
 
-    private void Verify(List<Sliver> slivers, VerifiedBlobMetadata metadata)
+    private void Verify(List<Sliver> slivers, VerifiedBlobMetadata metadata, bool isOwn = false)
     {
-        SliverFault[] faults = SliverVerifier.Check(slivers, metadata, new EncodingOptions { MaxDegreeOfParallelism = _work.AvailableThreads });
+        SliverFault[] faults = isOwn
+            ? [.. slivers.Select(sliver => SliverVerifier.CheckShape(sliver, metadata))]
+            : SliverVerifier.Check(slivers, metadata, new EncodingOptions { MaxDegreeOfParallelism = _work.AvailableThreads });
         if (Array.FindIndex(faults, static fault => fault != SliverFault.None) is var wrong and >= 0)
             throw Refuse(StorageNodeReason.InvalidSliver, new InvalidSliverException(faults[wrong], slivers[wrong].Axis, slivers[wrong].Index, metadata.BlobId).Message);
     }

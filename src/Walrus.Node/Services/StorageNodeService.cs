@@ -115,8 +115,9 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
         BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation) =>
         await _intake.PutPendingSliverAsync(KeyOf(blob, pair, axis), sliver, cancellation);
 
-    ValueTask<StoreOutcome> IBundleNode.PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, CancellationToken cancellationToken) =>
-        _intake.PutBundleAsync(blob, body, cancellationToken);
+    ValueTask<StoreOutcome> IBundleNode.PutBundleAsync(
+        BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken) =>
+        _intake.PutBundleAsync(blob, body, isOwn, cancellationToken);
 
     async ValueTask<IMemoryOwner<byte>> IBundleNode.GetBundleAsync(
         BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken)

@@ -165,24 +165,14 @@ internal sealed class BlobNetwork
         new BlobLocation(blob.BlobId, blob.Id, Columns: null, blob.End.Value),
         RedStuffParameters.StorageUnits((long)blob.Storage.Size), bytes);
 
-    /// <summary>Copies a range of a blob, or of a file in a quilt. Every byte is verified first.</summary>
-    public async Task ReadAsync(BlobLocation location, ByteRange range, bool isWhole, ByteSink sink, CancellationToken cancellationToken)
-    {
-        VerifiedBlobMetadata metadata = await _aggregator.Value.FindAsync(location.Blob, cancellationToken);
-        await using SinkStream destination = new(sink);
-        if (location.Columns is { } columns)
-        {
-            using QuiltFileRead file = await _aggregator.Value.OpenFileAsync(metadata, columns, isPart: !isWhole, cancellationToken);
-            if (!isWhole)
-                await file.SelectAsync(range, cancellationToken);
-            await file.CopyToAsync(destination, cancellationToken);
-        }
-        else
-        {
-            await using BlobRead blob = await _aggregator.Value.OpenAsync(metadata, range, ConsistencyCheck.Default, cancellationToken);
-            await blob.CopyToAsync(destination, cancellationToken);
-        }
-    }
+    /// <summary>Copies a range of an extent that is in a blob or a quilt. Every byte is verified first.</summary>
+    public Task ReadAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
+        ReadAsync(_aggregator.Value, extent, range, sink, cancellationToken);
+
+    /// <summary>The same without Merkle roots. The bytes may be wrong, so the sink must authenticate them.</summary>
+    /// <exception cref="Core.ProtocolException">A node may have lied.</exception>
+    public Task ReadUnverifiedAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
+        ReadAsync(_aggregator.Value.WithoutVerification(), extent, range, sink, cancellationToken);
 
     public Task<VerifiedBlobMetadata> FindMetadataAsync(BlobId blob, CancellationToken cancellationToken) =>
         _aggregator.Value.FindAsync(blob, cancellationToken);
@@ -204,6 +194,27 @@ internal sealed class BlobNetwork
     public bool IsBlocked(BlobId blob) => _blocked?.Contains(blob) == true || _account.IsDenied(blob);
 
     public long UnitsOfBlob(long length) => RedStuffParameters.StorageUnits(_parameters.EncodedLength(length));
+
+    private static async Task ReadAsync(
+        Aggregator aggregator, Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
+    {
+        VerifiedBlobMetadata metadata = await aggregator.FindAsync(extent.Location!.Blob, cancellationToken);
+        await using SinkStream destination = new(sink);
+        if (extent.Location.Columns is not { } columns)
+        {
+            await using BlobRead blob = await aggregator.OpenAsync(metadata, range, ConsistencyCheck.Default, cancellationToken);
+            await blob.CopyToAsync(destination, cancellationToken);
+            return;
+        }
+
+        bool isPart = range.Length < extent.Length;
+        using QuiltFileRead file = await aggregator.OpenFileAsync(metadata, columns, isPart, cancellationToken);
+        if (aggregator.SkipsRoots && file.Length != extent.Length)
+            throw new InvalidQuiltException($"A file in quilt {metadata.BlobId} has {file.Length} bytes instead of {extent.Length}.");
+        if (isPart)
+            await file.SelectAsync(range, cancellationToken);
+        await file.CopyToAsync(destination, cancellationToken);
+    }
 
     /// <summary>Spare space lasts for the longest lifetime, which a permanent blob would waste.</summary>
     private StoreRequest RequestFor(long? lockedEpoch) =>

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Walrus.Client.Reading;
+using Walrus.Core;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Time;
 using Walrus.Http;
@@ -11,6 +13,8 @@ namespace Walrus.S3.Content;
 /// <summary>Reads segments from wherever their extents are, and decrypts them.</summary>
 internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, BlobNetwork network, NetworkClock clock)
 {
+    private delegate Task ReadStored(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken);
+
     public async Task CopyToAsync(
         IEnumerable<(Segment Segment, Extent Extent)> content, ByteSink sink, CancellationToken cancellationToken)
     {
@@ -25,7 +29,10 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
         }
     }
 
-    /// <summary>Copies a range of an extent's plain bytes.</summary>
+    /// <summary>
+    /// Copies a range of an extent's plain bytes. The tags of an encrypted extent authenticate it, so its slivers are verified only
+    /// after a tag has failed. That read finds the node that lied, and does without it.
+    /// </summary>
     public async Task CopyToAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
     {
         if (extent.SealedKey is null)
@@ -34,17 +41,9 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
             return;
         }
 
-        long first = range.Offset / FrameCipher.FrameBytes, last = (range.End - 1) / FrameCipher.FrameBytes;
-        long start = first * FrameCipher.SealedFrameBytes, end = Math.Min((last + 1) * FrameCipher.SealedFrameBytes, extent.Length);
-        long position = first * FrameCipher.FrameBytes;
-        using var cipher = FrameCipher.CreateDecryptor(options.Key, extent.SealedKey, first, frame =>
-        {
-            int from = (int)Math.Max(range.Offset - position, 0), to = (int)Math.Min(range.End - position, frame.Length);
-            position += frame.Length;
-            return sink(frame[from..to]);
-        });
-        await CopyStoredAsync(extent, new ByteRange(start, end - start), cipher.WriteAsync, cancellationToken);
-        await cipher.FlushAsync();
+        long copied = extent.Location is null ? 0 : await CopyWhileAuthenticAsync(extent, range, sink, cancellationToken);
+        if (copied < range.Length)
+            await DecryptAsync(extent, new ByteRange(range.Offset + copied, range.Length - copied), CopyStoredAsync, sink, cancellationToken);
     }
 
     /// <summary>Reads whole extents as they are stored. The result has null for those whose blob the network cannot deliver.</summary>
@@ -75,7 +74,45 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
 
     /// <summary>Copies bytes as they are stored.</summary>
     public Task CopyStoredAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
-        extent.Location is { } location
-            ? network.ReadAsync(location, range, isWhole: range.Length == extent.Length, sink, cancellationToken)
-            : sink(extent.Data.AsMemory((int)range.Offset, (int)range.Length)).AsTask();
+        extent.Location is null
+            ? sink(extent.Data.AsMemory((int)range.Offset, (int)range.Length)).AsTask()
+            : network.ReadAsync(extent, range, sink, cancellationToken);
+
+    /// <summary>Returns how many bytes were copied before the first sign of a lie.</summary>
+    private async Task<long> CopyWhileAuthenticAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
+    {
+        long offered = 0, copied = 0;
+        try
+        {
+            await DecryptAsync(extent, range, network.ReadUnverifiedAsync, CountAsync, cancellationToken);
+            return copied;
+        }
+        catch (Exception lie) when (offered == copied && lie is AuthenticationTagMismatchException or ProtocolException)
+        {
+            return copied;
+        }
+
+        // The counts differ if the sink itself has failed.
+        async ValueTask CountAsync(ReadOnlyMemory<byte> bytes)
+        {
+            offered += bytes.Length;
+            await sink(bytes);
+            copied = offered;
+        }
+    }
+
+    private async Task DecryptAsync(Extent extent, ByteRange range, ReadStored read, ByteSink sink, CancellationToken cancellationToken)
+    {
+        long first = range.Offset / FrameCipher.FrameBytes, last = (range.End - 1) / FrameCipher.FrameBytes;
+        long start = first * FrameCipher.SealedFrameBytes, end = Math.Min((last + 1) * FrameCipher.SealedFrameBytes, extent.Length);
+        long position = first * FrameCipher.FrameBytes;
+        using var cipher = FrameCipher.CreateDecryptor(options.Key, extent.SealedKey!, first, frame =>
+        {
+            int from = (int)Math.Max(range.Offset - position, 0), to = (int)Math.Min(range.End - position, frame.Length);
+            position += frame.Length;
+            return sink(frame[from..to]);
+        });
+        await read(extent, new ByteRange(start, end - start), cipher.WriteAsync, cancellationToken);
+        await cipher.FlushAsync();
+    }
 }

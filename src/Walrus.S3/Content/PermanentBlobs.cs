@@ -84,9 +84,8 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
         {
             // The second attempt uses the registration of the first.
             await using BlobSpool bytes = new(space);
-            await network.ReadAsync(
-                new BlobLocation(blob, Object: default, Columns: null, EndEpoch: 0), new ByteRange(0, absent.Length), isWhole: true,
-                part => bytes.WriteAsync(part, cancellationToken), cancellationToken);
+            Extent whole = new(Id: 0, absent.Length, SealedKey: null, Data: null, new(blob, Object: default, Columns: null, EndEpoch: 0));
+            await network.ReadAsync(whole, new ByteRange(0, whole.Length), part => bytes.WriteAsync(part, cancellationToken), cancellationToken);
             return await network.StoreAgainAsync(metadata, bytes, lockedEpoch, cancellationToken);
         }
     }

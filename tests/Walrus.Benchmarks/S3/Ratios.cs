@@ -29,13 +29,7 @@ internal static class Ratios
     public static async Task MeasureBaselineAsync(S3UnderTest s3)
     {
         const int Requests = 3000;
-        S3BenchmarkOptions options = s3.Options;
-        int port = options.Port + 15;
-        await using ServerUnderTest server = await ServerUnderTest.StartAsync(
-            options.Baseline!, Path.Combine(s3.Server.Folder, "baseline"), nodes: 10, options.Shards, port + 1, "--s3-port", $"{port}");
-        using S3UnderTest baseline = new(server, options);
-        await baseline.PutAsync("/bench");
-        (await baseline.SendAsync(HttpMethod.Post, "/_walrus/snapshot")).Dispose();
+        await using S3UnderTest baseline = await s3.StartBaselineAsync();
 
         // Every file is replaced within a minute, so none is packed during the row.
         byte[] bytes = new byte[1000];
@@ -56,7 +50,7 @@ internal static class Ratios
         }
     }
 
-    private static Task RepeatAsync(int count, int inFlight, Func<int, Task> send) =>
+    public static Task RepeatAsync(int count, int inFlight, Func<int, Task> send) =>
         Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = inFlight }, async (index, _) => await send(index));
 
     private static async Task CompareAsync(

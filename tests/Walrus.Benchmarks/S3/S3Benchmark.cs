@@ -4,7 +4,7 @@ using Walrus.Benchmarks.Network;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>The goals of S3, each beside its yardstick. Every row has a new server, so that no keeper works on the data of another.</summary>
+/// <summary>The goals of S3, each beside its yardstick. Every row has a new server, so that maintenance never works on old data.</summary>
 internal static class S3Benchmark
 {
     public static readonly OrderedDictionary<string, Func<S3UnderTest, Task>> Rows = new()
@@ -14,6 +14,7 @@ internal static class S3Benchmark
         ["list"] = MillionNames.MeasureAsync,
         ["versions"] = Ratios.MeasureVersionsAsync,
         ["baseline"] = Ratios.MeasureBaselineAsync,
+        ["other"] = OtherServer.MeasureAsync,
         ["large"] = MeasureLargeAsync,
         ["memory"] = MeasureMemoryAsync,
     };
@@ -31,20 +32,14 @@ internal static class S3Benchmark
             return 2;
         }
 
-        // The servers inherit it.
-        Environment.SetEnvironmentVariable("Walrus__S3Port", $"{options.Port}");
-        Console.WriteLine($"10 nodes, {options.Shards} shards, {Environment.ProcessorCount} processors\n\n| | measured | beside | goal | |\n|---|---|---|---|---|");
-        foreach (string row in options.Rows.Where(row => row != "baseline" || options.Baseline is not null))
+        Console.WriteLine($"10 nodes, {options.Shards} shards, {Environment.ProcessorCount} processors\n");
+        Console.WriteLine("| | measured | beside | goal | |\n|---|---|---|---|---|");
+        foreach (string row in options.Rows)
         {
             DirectoryInfo folder = Directory.CreateDirectory(Path.Combine(options.Folder, $"walrus-s3-benchmark-{Path.GetRandomFileName()}"));
             try
             {
-                await using ServerUnderTest server = await ServerUnderTest.StartAsync(options.Server, folder.FullName, nodes: 10, options.Shards, options.Port + 1);
-                using S3UnderTest s3 = new(server, options);
-                await s3.PutAsync("/bench");
-
-                // Otherwise the first snapshot of the names would fall into the row.
-                (await s3.SendAsync(HttpMethod.Post, "/_walrus/snapshot")).Dispose();
+                await using S3UnderTest s3 = await S3UnderTest.StartAsync(options.Server, folder.FullName, options.Port, options);
                 await Rows[row](s3);
             }
             finally

@@ -5,7 +5,16 @@ namespace Walrus.Benchmarks.S3;
 /// <summary>The command line of the S3 benchmark. README.md in this folder describes it.</summary>
 internal sealed record S3BenchmarkOptions
 {
-    public string[] Rows { get; private init; } = [.. S3Benchmark.Rows.Keys];
+    /// <summary>By default, the other server's row if there is one, and otherwise all rows that can run.</summary>
+    public string[] Rows
+    {
+        get => field ?? (Other is null ? [.. S3Benchmark.Rows.Keys.Where(row => MissingOption(row) is null)] : ["other"]);
+        private init;
+    }
+
+    public Uri? Other { get; private init; }
+
+    public string[] Loads { get; private init; } = OtherServer.LoadNames;
 
     public string Server { get; private init; } = Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll");
 
@@ -21,9 +30,26 @@ internal sealed record S3BenchmarkOptions
 
     public int Port { get; private init; } = 20_000 + Environment.ProcessId % 500 * 20;
 
-    public static S3BenchmarkOptions Parse(string[] args) => args.Chunk(2).Aggregate(new S3BenchmarkOptions(), static (options, pair) => pair switch
+    public static S3BenchmarkOptions Parse(string[] args)
     {
-        ["--rows", string rows] => options with { Rows = Array.ConvertAll(rows.Split(','), Row) },
+        S3BenchmarkOptions options = args.Chunk(2).Aggregate(new S3BenchmarkOptions(), Apply);
+        if (Array.Find(options.Rows, row => options.MissingOption(row) is not null) is { } row)
+            throw new ArgumentException($"The row '{row}' needs {options.MissingOption(row)}.");
+        return options;
+    }
+
+    private string? MissingOption(string row) => row switch
+    {
+        "baseline" when Baseline is null => "--baseline",
+        "other" when Other is null || OtherServer.Credentials is null => "--other, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+        _ => null,
+    };
+
+    private static S3BenchmarkOptions Apply(S3BenchmarkOptions options, string[] pair) => pair switch
+    {
+        ["--rows", string rows] => options with { Rows = Choose(rows, S3Benchmark.Rows.Keys) },
+        ["--loads", string loads] => options with { Loads = Choose(loads, OtherServer.LoadNames) },
+        ["--other", string url] => options with { Other = Url(url) },
         ["--server", string file] => options with { Server = file },
         ["--baseline", string file] => options with { Baseline = file },
         ["--aws", string program] => options with { Aws = program },
@@ -32,15 +58,19 @@ internal sealed record S3BenchmarkOptions
         ["--upload-gb", string number] => options with { UploadGigabytes = Number(number) },
         ["--port", string number] => options with { Port = Number(number) },
         _ => throw new ArgumentException(
-            $"s3 does not know '{string.Join(' ', pair)}'. "
-            + "It takes --rows, --server, --baseline, --aws, --folder, --shards, --upload-gb and --port, each with a value."),
-    });
+            $"Unknown option '{string.Join(' ', pair)}'. These take a value each: "
+            + "--rows, --other, --loads, --server, --baseline, --aws, --folder, --shards, --upload-gb, --port."),
+    };
 
     private static int Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0
         ? number
         : throw new ArgumentException($"{text} is not a number above 0.");
 
-    private static string Row(string name) => S3Benchmark.Rows.ContainsKey(name)
-        ? name
-        : throw new ArgumentException($"There is no row {name}. The rows: {string.Join(", ", S3Benchmark.Rows.Keys)}.");
+    private static Uri Url(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https"
+        ? url
+        : throw new ArgumentException($"Invalid value '{text}' for --other: expected an http or https URL.");
+
+    private static string[] Choose(string list, IEnumerable<string> known) => list.Split(',').Except(known).FirstOrDefault() is { } unknown
+        ? throw new ArgumentException($"Unknown name '{unknown}'. Choose from {string.Join(", ", known)}.")
+        : list.Split(',');
 }

@@ -1,22 +1,17 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
 using Walrus.Benchmarks.Network;
+using Walrus.Client.Buffers;
 using Walrus.Client.S3;
 
 namespace Walrus.Benchmarks.S3;
 
-/// <summary>A thin S3 client of a server. It does not hash bodies, since the client of <c>/v1/blobs</c> does not either.</summary>
-internal sealed class S3UnderTest : IDisposable
+/// <summary>A Walrus server with ten nodes and the bucket <c>bench</c>, and a client of it.</summary>
+internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
 {
-    private readonly HttpClient _http = new() { Timeout = Timeout.InfiniteTimeSpan };
-    private readonly S3Signer _signer;
-
-    public S3UnderTest(ServerUnderTest server, S3BenchmarkOptions options)
-    {
-        (Server, Options) = (server, options);
-        Variables = File.ReadLines(Path.Combine(server.Folder, "s3.env")).Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);
-        _signer = new S3Signer(new Uri(Variables["AWS_ENDPOINT_URL"]), Variables["AWS_ACCESS_KEY_ID"], Variables["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
-    }
+    private S3UnderTest(ServerUnderTest server, S3BenchmarkOptions options, Dictionary<string, string> variables)
+        : base(new Uri(variables["AWS_ENDPOINT_URL"]), variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"]) =>
+        (Server, Options, Variables) = (server, options, variables);
 
     public ServerUnderTest Server { get; }
 
@@ -24,16 +19,29 @@ internal sealed class S3UnderTest : IDisposable
 
     public Dictionary<string, string> Variables { get; }
 
-    /// <summary>Returns when the headers of a successful answer are here.</summary>
-    public async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null)
+    public static async Task<S3UnderTest> StartAsync(string program, string folder, int port, S3BenchmarkOptions options)
     {
-        using HttpRequestMessage request = _signer.CreateRequest(method, path, query, new() { ["x-amz-content-sha256"] = SignatureV4.UnsignedPayload });
-        request.Content = body;
-        HttpResponseMessage answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        return answer.IsSuccessStatusCode ? answer : throw new InvalidOperationException($"{method} {path}: {await answer.Content.ReadAsStringAsync()}");
+        ServerUnderTest server = await ServerUnderTest.StartAsync(program, folder, nodes: 10, options.Shards, port);
+        try
+        {
+            IEnumerable<string[]> pairs = File.ReadLines(Path.Combine(folder, "s3.env")).Select(static line => line.Split('=', 2));
+            S3UnderTest s3 = new(server, options, pairs.ToDictionary(static pair => pair[0], static pair => pair[1]));
+            await s3.PutAsync("/bench");
+
+            // Otherwise the first snapshot of the catalog would fall into the measurement.
+            (await s3.SendAsync(HttpMethod.Post, "/_walrus/snapshot")).Dispose();
+            return s3;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
     }
 
-    public async Task PutAsync(string path, HttpContent? body = null) => (await SendAsync(HttpMethod.Put, path, body)).Dispose();
+    /// <summary>Starts the release that <c>--baseline</c> names beside this server.</summary>
+    public Task<S3UnderTest> StartBaselineAsync() =>
+        StartAsync(Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15, Options);
 
     /// <summary>Stores 1 KB under new keys, or under the one that is given. Returns how long each store took.</summary>
     public async Task<TimeSpan[]> StoreSmallAsync(int count, int inFlight, string? key = null)
@@ -42,17 +50,6 @@ internal sealed class S3UnderTest : IDisposable
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = inFlight }, async (index, _) =>
             times[index] = await TimeAsync(() => PutAsync($"/bench/{key ?? Guid.NewGuid().ToString()}", new ByteArrayContent(new byte[1000]))));
         return times;
-    }
-
-    public async Task ReadAsync(string path, byte[] expected)
-    {
-        using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, path);
-        await using Stream body = await answer.Content.ReadAsStreamAsync();
-        (byte[] buffer, int position) = (new byte[256 << 10], 0);
-        while (await body.ReadAsync(buffer) is > 0 and var read && expected.AsSpan(position).StartsWith(buffer.AsSpan(0, read)))
-            position += read;
-        if (position != expected.Length)
-            throw new InvalidOperationException("A read returned other bytes than were stored.");
     }
 
     public async Task<S3StatusBody> GetStatusAsync()
@@ -66,6 +63,42 @@ internal sealed class S3UnderTest : IDisposable
         long start = Stopwatch.GetTimestamp();
         await work();
         return Stopwatch.GetElapsedTime(start);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Dispose();
+        return Server.DisposeAsync();
+    }
+}
+
+/// <summary>Signs requests for any S3 server. It does not hash bodies, since the client of <c>/v1/blobs</c> does not either.</summary>
+internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDisposable
+{
+    private readonly HttpClient _http = new() { Timeout = Timeout.InfiniteTimeSpan };
+    private readonly S3Signer _signer = new(endpoint, keyId, secret, TimeProvider.System);
+
+    /// <summary>Returns when the headers of a successful answer are here.</summary>
+    public async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(method, path, query, new() { ["x-amz-content-sha256"] = SignatureV4.UnsignedPayload });
+        request.Content = body;
+        HttpResponseMessage answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        return answer.IsSuccessStatusCode ? answer : throw new InvalidOperationException($"{method} {path}: {await answer.Content.ReadAsStringAsync()}");
+    }
+
+    public async Task PutAsync(string path, HttpContent? body = null) => (await SendAsync(HttpMethod.Put, path, body)).Dispose();
+
+    public async Task ReadAsync(string path, byte[] expected)
+    {
+        using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, path);
+        await using Stream body = await answer.Content.ReadAsStreamAsync();
+        using PooledBytes buffer = PooledBytes.Rent(256 << 10);
+        int position = 0;
+        while (await body.ReadAsync(buffer.Memory) is > 0 and var read && expected.AsSpan(position).StartsWith(buffer.Memory.Span[..read]))
+            position += read;
+        if (position != expected.Length)
+            throw new InvalidOperationException("A read returned other bytes than were stored.");
     }
 
     public void Dispose() => _http.Dispose();

@@ -58,7 +58,9 @@ public sealed class GiveUpTests(PostgresServer postgres)
         await using NpgsqlCommand find = source.CreateCommand("SELECT format('%I.record', schemaname) FROM pg_tables WHERE tablename = 'record'");
         string table = (string)(await find.ExecuteScalarAsync())!;
 #pragma warning disable CA2100 // The database names its own table.
-        await using NpgsqlCommand append = source.CreateCommand($"INSERT INTO {table} SELECT max(position) + 1, 0, '\\x00' FROM {table}");
+        // The server appends too. The lock keeps it from taking the same position.
+        await using NpgsqlCommand append = source.CreateCommand(
+            $"BEGIN; LOCK {table}; INSERT INTO {table} SELECT max(position) + 1, 0, '\\x00' FROM {table}; COMMIT");
 #pragma warning restore CA2100
         await append.ExecuteNonQueryAsync();
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
+using Walrus.Node.Http;
 
 namespace Walrus.Hosting.Transport.Memory;
 
@@ -9,7 +10,7 @@ namespace Walrus.Hosting.Transport.Memory;
 /// A connection inside a process: a pipe each way, to the server one that lends and does not copy. This is the end of the web server;
 /// <see cref="Client"/> is the other one. What one end has sent arrives before its close does; an abort arrives at once.
 /// </summary>
-internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFeature
+internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFeature, IInProcessConnection
 {
     private const int MaxUnreadBytes = 1 << 20;
     private const int BlockBytes = 64 << 10;
@@ -36,6 +37,7 @@ internal sealed class MemoryConnection : DefaultConnectionContext, IMemoryPoolFe
         LocalEndPoint = RemoteEndPoint = place;
         ConnectionClosed = _closed.Token;
         Features.Set<IMemoryPoolFeature>(this);
+        Features.Set<IInProcessConnection>(this);
     }
 
     /// <summary>The end of the client.</summary>

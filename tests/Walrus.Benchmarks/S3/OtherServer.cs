@@ -1,0 +1,141 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Walrus.Benchmarks.Network;
+
+namespace Walrus.Benchmarks.S3;
+
+/// <summary>
+/// Puts and gets of every size, in turns with any other S3 server. The content is random, and every byte that is read is compared.
+/// The goals are ratios to MinIO with ten drives.
+/// </summary>
+internal static class OtherServer
+{
+    private const int Rounds = 3, Kilobyte = 1000, Megabyte = 1_000_000, Mebibyte = 1 << 20;
+
+    // Small objects come last, because they are packed in the background a minute later.
+    private static readonly Load[] Loads =
+    [
+        new("put-200k", 200 * Kilobyte, Count: 100, InFlight: 1, Goal: 3),
+        new("put-1m", Megabyte, Count: 60, InFlight: 1, Goal: 2.5),
+        new("get-1m", Megabyte, Count: 60, InFlight: 1, Goal: 1) { Passes = 5 },
+        new("put-200k-x16", 200 * Kilobyte, Count: 256, InFlight: 16, Goal: 1.3),
+        new("put-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.45),
+        new("get-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.9) { Passes = 4 },
+        new("put-100m", 100 * Megabyte, Count: 3, InFlight: 1, Goal: 2),
+        new("put-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1),
+        new("get-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1) { Passes = 4 },
+    ];
+
+    public static string[] LoadNames { get; } = Array.ConvertAll(Loads, static load => load.Name);
+
+    public static (string KeyId, string Secret)? Credentials =>
+        Environment.GetEnvironmentVariable("AWS_ACCESS_KEY_ID") is { } keyId
+        && Environment.GetEnvironmentVariable("AWS_SECRET_ACCESS_KEY") is { } secret ? (keyId, secret) : null;
+
+    public static async Task MeasureAsync(S3UnderTest s3)
+    {
+        S3BenchmarkOptions options = s3.Options;
+        using ThinS3Client client = new(options.Other!, Credentials!.Value.KeyId, Credentials.Value.Secret);
+        await using S3UnderTest? baseline = options.Baseline is null ? null : await s3.StartBaselineAsync();
+        Side other = new(client, $"walrus-benchmark-{Guid.NewGuid():N}", server: null);
+        List<Side> sides = [new(s3, "bench", s3.Server), other];
+        if (baseline is not null)
+            sides.Add(new Side(baseline, "bench", baseline.Server));
+
+        await client.PutAsync($"/{other.Bucket}");
+        try
+        {
+            foreach (Load load in Loads.Where(load => options.Loads.Contains(load.Name)))
+                await CompareAsync(load, sides);
+        }
+        finally
+        {
+            await other.DeleteBucketAsync();
+        }
+
+        Console.WriteLine($"\nPeak memory: {s3.Server.PeakMemory() / Megabyte} MB");
+        if (baseline is not null)
+            Console.WriteLine($"Peak memory of the baseline: {baseline.Server.PeakMemory() / Megabyte} MB");
+    }
+
+    private static async Task CompareAsync(Load load, List<Side> sides)
+    {
+        byte[][] contents = [.. Enumerable.Range(0, load.Count).Select(_ => RandomNumberGenerator.GetBytes(load.Bytes))];
+        List<Figure>[] figures = [.. sides.Select(static _ => new List<Figure>())];
+        for (int round = 0; round <= Rounds; round++)
+        {
+            foreach ((Side side, List<Figure> results) in sides.Zip(figures))
+                results.Add(await side.RunAsync(load, contents));
+        }
+
+        // The first round warms up.
+        Figure[] medians = Array.ConvertAll(figures, static results => results.Skip(1).OrderBy(static next => next.Value).ElementAt(Rounds / 2));
+        double ratio = medians[0].Value / medians[1].Value;
+        string beside = $"other: {medians[1].Value:F1}" + (medians is [_, _, var old] ? $"; baseline: {old}" : "");
+        S3Benchmark.Print(
+            $"{load.Name}, {(load.IsRate ? "a second" : "median ms")}", $"{medians[0]}, {ratio:F2} times", beside,
+            $"{(load.IsRate ? '≥' : '≤')} {load.Goal} times", load.IsRate ? ratio >= load.Goal : ratio <= load.Goal);
+    }
+
+    private sealed record Load(string Name, int Bytes, int Count, int InFlight, double Goal)
+    {
+        /// <summary>How often a round reads each object.</summary>
+        public int Passes { get; init; } = 1;
+
+        public bool IsRead => Name.StartsWith("get", StringComparison.Ordinal);
+
+        public bool IsRate => InFlight > 1;
+    }
+
+    /// <summary>Requests a second or median milliseconds, and the server's processor time for one request.</summary>
+    private readonly record struct Figure(double Value, TimeSpan Cpu)
+    {
+        public override string ToString() => $"{Value:F1} ({Cpu.TotalMilliseconds:F2} ms of processor time)";
+    }
+
+    private sealed class Side(ThinS3Client client, string bucket, ServerUnderTest? server)
+    {
+        private readonly ConcurrentQueue<string> _paths = [];
+        private readonly Dictionary<int, string[]> _readable = [];
+
+        public string Bucket => bucket;
+
+        public async Task<Figure> RunAsync(Load load, byte[][] contents)
+        {
+            string[] paths = load.IsRead ? await StoreOnceAsync(load, contents) : NewPaths(load);
+            var times = new TimeSpan[load.Count * load.Passes];
+            ServerCost cost = await MeasureAsync(() => Ratios.RepeatAsync(
+                times.Length, load.InFlight, async index => times[index] = await S3UnderTest.TimeAsync(() => SendAsync(index % load.Count))));
+            return new Figure(load.IsRate ? times.Length / cost.Wall.TotalSeconds : S3Benchmark.MedianMs(times), cost.Cpu / times.Length);
+
+            Task SendAsync(int index) => load.IsRead ? client.ReadAsync(paths[index], contents[index]) : PutAsync(paths[index], contents[index]);
+        }
+
+        public async Task DeleteBucketAsync()
+        {
+            string[] paths = [.. _paths];
+            await Ratios.RepeatAsync(paths.Length, inFlight: 16, async index => (await client.SendAsync(HttpMethod.Delete, paths[index])).Dispose());
+            (await client.SendAsync(HttpMethod.Delete, $"/{bucket}")).Dispose();
+        }
+
+        private async Task<ServerCost> MeasureAsync(Func<Task> work) =>
+            server is null ? new ServerCost(await S3UnderTest.TimeAsync(work), TimeSpan.Zero) : await server.MeasureAsync(work);
+
+        private async Task<string[]> StoreOnceAsync(Load load, byte[][] contents)
+        {
+            if (_readable.TryGetValue(load.Bytes, out string[]? stored))
+                return stored;
+            string[] paths = NewPaths(load);
+            await MeasureAsync(() => Ratios.RepeatAsync(load.Count, load.InFlight, index => PutAsync(paths[index], contents[index])));
+            return _readable[load.Bytes] = paths;
+        }
+
+        private string[] NewPaths(Load load) => [.. Enumerable.Range(0, load.Count).Select(_ => $"/{bucket}/{Guid.NewGuid():N}")];
+
+        private Task PutAsync(string path, byte[] content)
+        {
+            _paths.Enqueue(path);
+            return client.PutAsync(path, new ByteArrayContent(content));
+        }
+    }
+}
