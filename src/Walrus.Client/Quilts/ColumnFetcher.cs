@@ -20,6 +20,9 @@ internal sealed class ColumnFetcher(
     /// <summary>Bytes of a column.</summary>
     public int ColumnBytes => metadata.SliverLength(Axis.Secondary);
 
+    /// <summary>How many bytes to fetch at a time.</summary>
+    public int WindowBytes => fetcher.WindowBytes(options.WindowBytes);
+
     /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served => fetcher.Served;
 

@@ -90,7 +90,7 @@ public sealed class QuiltFiles(
         QuiltReader reader = new(metadata);
         reader.RequirePlace(columns);
         ColumnFetcher fetcher = FetcherFor(metadata, committee, skipsRoots);
-        int window = Math.Clamp(Math.Max(_options.WindowBytes, 2 * QuiltPatchHead.MaxBytes) / fetcher.ColumnBytes, 1, columns.Count);
+        int window = Math.Clamp(Math.Max(fetcher.WindowBytes, 2 * QuiltPatchHead.MaxBytes) / fetcher.ColumnBytes, 1, columns.Count);
         for (int width = isPart ? 1 : window; ; width = window)
         {
             ColumnBatch first = await fetcher.FetchAsync(columns.Start, width, cancellationToken).ConfigureAwait(false);

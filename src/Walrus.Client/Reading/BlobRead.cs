@@ -112,7 +112,8 @@ public sealed class BlobRead : IAsyncDisposable
     private async Task OpenWindowAsync(bool checkPadding, CancellationToken cancellationToken)
     {
         SliverIndex first = new((int)(Range.Offset / _rowBytes)), last = new((int)((Range.End - 1) / _rowBytes));
-        int width = Math.Clamp(_options.WindowBytes / _rowBytes, 1, Math.Min(_options.WindowSlivers, last.Value - first.Value + 1));
+        int maxWidth = Math.Min(_options.WindowSlivers, last.Value - first.Value + 1);
+        int width = Math.Clamp(_fetcher.WindowBytes(_options.WindowBytes) / _rowBytes, 1, maxWidth);
         _lease = await _memory.TakeAsync((long)_rowBytes * (width + 1), _options.MemoryWait, cancellationToken).ConfigureAwait(false);
         _window = new SliverWindow(_fetcher, _time, first, last, width, holdLast: checkPadding);
         if (!await _window.SettleAsync(cancellationToken).ConfigureAwait(false))

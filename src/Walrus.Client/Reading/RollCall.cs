@@ -60,7 +60,8 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
     {
         try
         {
-            await clients.For(member).GetMetadataStatusAsync(metadata.BlobId, cancellationToken).ConfigureAwait(false);
+            if (clients.For(member) is var client && client.FindInProcess() is null)
+                await client.GetMetadataStatusAsync(metadata.BlobId, cancellationToken).ConfigureAwait(false);
             return member.Weight;
         }
         catch (StorageNodeException failure)

@@ -33,6 +33,11 @@ internal sealed class SliverFetcher(
     // A fraction of a reader's window, so that one bundle is verified while the next is on its way.
     private const int BundleBytes = 1 << 20;
 
+    // With nothing to wait for and nothing to hash, slivers are best used while they are in the processor's cache.
+    private const int CachedWindowBytes = 1 << 20;
+
+    private const string Unasked = "It has entries that were not asked for.";
+
     private readonly SliverVerificationQueue _verification = new(metadata, work);
     private readonly ConcurrentDictionary<(SliverIndex, Axis), bool> _failed = new();
 
@@ -58,6 +63,9 @@ internal sealed class SliverFetcher(
     /// <summary>Time after which an answer with a sliver of this axis is slow.</summary>
     public TimeSpan SlowAfter(Axis axis) => reputation.SlowAfter(metadata.SliverLength(axis));
 
+    /// <summary>How many bytes to fetch ahead, up to a limit.</summary>
+    public int WindowBytes(int limit) => SkipsRoots && committee.Members.All(IsInProcess) ? Math.Min(limit, CachedWindowBytes) : limit;
+
     /// <summary>The number of slivers of this axis that one request carries at most.</summary>
     public int SliversPerRequest(Axis axis) => Math.Clamp(BundleBytes / EntryLength(axis), 1, SliverBundle.MaxSliversPerRead);
 
@@ -79,7 +87,8 @@ internal sealed class SliverFetcher(
             return [.. Enumerable.Repeat(Task.FromException<FetchedSliver>(skipped), group.Length)];
         }
 
-        Task<FetchedSliver?[]>? bundle = group.Length > 1 ? FetchBundleAsync(holder, group, axis, cancellationToken) : null;
+        Task<FetchedSliver?[]>? bundle =
+            group.Length > 1 || IsInProcess(holder) ? FetchBundleAsync(holder, group, axis, cancellationToken) : null;
         return [.. group.Select((index, position) => FetchAsync(index, axis, bundle, position, cancellationToken))];
     }
 
@@ -88,6 +97,8 @@ internal sealed class SliverFetcher(
     public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) => FetchAsync(index, axis, bundle: null, 0, cancellationToken);
 
     private CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
+
+    private bool IsInProcess(CommitteeMember node) => clients.For(node).FindInProcess() is not null;
 
     private bool PassesByShape(CommitteeMember node, params Sliver[] slivers) =>
         SkipsRoots && !reputation.IsSuspect(node) && slivers.All(sliver => SliverVerifier.CheckShape(sliver, metadata) == SliverFault.None);
@@ -164,17 +175,14 @@ internal sealed class SliverFetcher(
     private async Task<FetchedSliver?[]> FetchBundleAsync(CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
     {
         FetchedSliver?[] fetched = new FetchedSliver?[group.Length];
-        int limit = group.Length * EntryLength(axis);
         SliverIndex blamed = group[0];
         using NodeReputation.Watch watch = reputation.Begin(node, metadata.SliverLength(axis));
         try
         {
-            IEnumerable<SliverPairIndex> pairs = group.Select(index => Parameters.PairOf(index, axis));
-            if (await clients.For(node).Bundles.TryGetAsync(Blob, axis, pairs, limit, cancellationToken).ConfigureAwait(false)
-                is not { } body)
+            if (await ReceiveAsync(node, group, axis, cancellationToken).ConfigureAwait(false) is not { } received)
                 return fetched;
-            using SharedBuffer buffer = new(body);
-            Sliver[] slivers = Unpack(node, body.Memory, group, axis);
+            using SharedBuffer buffer = new(received.Buffers);
+            Sliver[] slivers = Unpack(node, received, group, axis);
             // Not cancelled: a reader that gives up waiting still has a use for slivers that have arrived.
             if (!PassesByShape(node, slivers)
                 && await work.RunAsync(() => FindWrong(slivers), CancellationToken.None).ConfigureAwait(false) is { } wrong)
@@ -187,7 +195,7 @@ internal sealed class SliverFetcher(
                 fetched[Array.IndexOf(group, sliver.Index)] = new FetchedSliver(buffer.Share(), sliver);
             watch.Succeeded();
             if (slivers.Length > 0)
-                Served.Add(node.NodeId, body.Memory.Length - slivers.Length * SliverBundle.TagLength);
+                Served.Add(node.NodeId, slivers.Length * (EntryLength(axis) - SliverBundle.TagLength));
             return fetched;
         }
         catch (StorageNodeException e)
@@ -212,15 +220,27 @@ internal sealed class SliverFetcher(
         return null;
     }
 
-    private Sliver[] Unpack(CommitteeMember node, ReadOnlyMemory<byte> body, SliverIndex[] group, Axis axis)
+    /// <summary>Borrows the slivers from a node of this process, or asks for a bundle. Null if they have to be fetched one by one.</summary>
+    private async Task<Received?> ReceiveAsync(CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
+    {
+        StorageNodeClient client = clients.For(node);
+        IEnumerable<SliverPairIndex> pairs = group.Select(index => Parameters.PairOf(index, axis));
+        if (client.FindInProcess() is { } own && await own.TryLendAsync(Blob, axis, pairs, cancellationToken).ConfigureAwait(false) is { } lent)
+            return new Received(lent.Buffers, () => lent.Slivers.Select(bcs => Sliver.FromBytes(bcs, axis)));
+
+        PooledBytes? body = group.Length == 1 ? null
+            : await client.Bundles.TryGetAsync(Blob, axis, pairs, group.Length * EntryLength(axis), cancellationToken).ConfigureAwait(false);
+        return body is null ? null : new Received(body, () => SliverBundle.Parse(body.Memory, Parameters) is { Metadata.IsEmpty: true } bundle
+            ? bundle.Slivers.Select(static entry => entry.Sliver)
+            : throw new BcsException(Unasked));
+    }
+
+    private Sliver[] Unpack(CommitteeMember node, Received received, SliverIndex[] group, Axis axis)
     {
         try
         {
-            SliverBundle bundle = SliverBundle.Parse(body, Parameters);
-            Sliver[] slivers = [.. bundle.Slivers.Select(static entry => entry.Sliver)];
-            return bundle.Metadata.IsEmpty && slivers.All(sliver => sliver.Axis == axis && group.Contains(sliver.Index))
-                ? slivers
-                : throw new BcsException("It has entries that were not asked for.");
+            Sliver[] slivers = [.. received.Parse()];
+            return slivers.All(sliver => sliver.Axis == axis && group.Contains(sliver.Index)) ? slivers : throw new BcsException(Unasked);
         }
         catch (BcsException malformed)
         {
@@ -231,8 +251,10 @@ internal sealed class SliverFetcher(
     private InvalidNodeAnswerException InvalidBundle(CommitteeMember node, ProtocolException cause) =>
         new(node.Url, $"A bundle of slivers of blob {Blob} is wrong: {cause.Message}", cause);
 
+    private sealed record Received(IDisposable Buffers, Func<IEnumerable<Sliver>> Parse);
+
     /// <summary>A buffer that returns to its pool when its creator and all that share it have disposed it, once each.</summary>
-    private sealed class SharedBuffer(PooledBytes bytes) : IDisposable
+    private sealed class SharedBuffer(IDisposable bytes) : IDisposable
     {
         private int _references = 1;
 

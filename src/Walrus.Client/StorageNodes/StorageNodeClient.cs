@@ -46,6 +46,9 @@ public sealed class StorageNodeClient
     /// <summary>For routes that only servers use.</summary>
     internal NodeChannel Channel => _channel;
 
+    /// <summary>Finds the node in this process. It is asked for each read, since nodes start and stop.</summary>
+    internal Func<IInProcessNode?> FindInProcess { get; init; } = static () => null;
+
     /// <summary>The routes that carry several slivers at once.</summary>
     internal BundleClient Bundles { get; }
 

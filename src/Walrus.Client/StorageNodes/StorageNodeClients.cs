@@ -59,6 +59,9 @@ public sealed class StorageNodeClients
             BaseAddress = address.EndsWith('/') ? nodeUrl : new Uri(address + "/"),
             Timeout = Timeout.InfiniteTimeSpan,
         };
-        return new StorageNodeClient(http, _parameters, _time, _options);
+        return new StorageNodeClient(http, _parameters, _time, _options)
+        {
+            FindInProcess = () => (_connector as IInProcessNodes)?.Find(nodeUrl, networkKey),
+        };
     }
 }

@@ -19,6 +19,9 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
 
     private volatile Dice? _answers;
 
+    /// <summary>Whether a fault acts in the endpoints, so that reads must not bypass them.</summary>
+    public bool AffectsAnswers => _answers is not null;
+
     /// <summary>Injects a fault, replacing the previous one.</summary>
     /// <exception cref="NotSupportedException">The node's store cannot be made to rot.</exception>
     public async Task InjectAsync(NodeFault fault, CancellationToken cancellationToken)

@@ -126,13 +126,15 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
         builder.AddListenerDefaults(services);
         ProcessHealth.AddTo(builder, services, ListenerRoles.Node);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
+        StorageNodeService service = CreateService();
+        builder.Services.AddSingleton<Func<IInProcessNode?>>(() => Faults.AffectsAnswers ? null : service);
         _transport.Configure(builder.WebHost, hosted);
         WebApplication application = builder.Build();
         application.UseWalrusHttpConventions(HttpSurface.StorageNode);
         application.Use(next => http => _waitsToJoin && NeedsCluster(http.Request) ? RefuseUntilJoinedAsync(http) : next(http));
         application.Use(Faults.InvokeAsync);
         application.MapDefaultEndpoints();
-        application.MapStorageNodeApi(CreateService());
+        application.MapStorageNodeApi(service);
         application.MapCheckpointApi(services.GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>(hosted.Node.Name));
         application.MapChallengeApi(CreateDesk());
         application.MapNodeLedgerApi(services, hosted.Node.ProtocolKey);

@@ -14,9 +14,9 @@ namespace Walrus.Hosting.Transport;
 
 /// <summary>
 /// Nodes listen on sockets: with TLS if they have a network key, otherwise with cleartext HTTP/1.1. Clients of the same process speak
-/// plain HTTP to them either way, over memory.
+/// plain HTTP to them either way, over memory, and borrow slivers without a request.
 /// </summary>
-public sealed class SocketTransport : INodeTransport, IDisposable
+public sealed class SocketTransport : INodeTransport, IInProcessNodes, IDisposable
 {
     private readonly MemoryListeners _memory = new();
     private readonly SocketNodeConnector _connector;
@@ -24,6 +24,9 @@ public sealed class SocketTransport : INodeTransport, IDisposable
 
     // The network keys of this process's nodes, by host and port.
     private readonly ConcurrentDictionary<string, NetworkKey> _ownKeys = new(StringComparer.OrdinalIgnoreCase);
+
+    // The nodes that are listening, by host and port.
+    private readonly ConcurrentDictionary<string, Func<IInProcessNode?>> _open = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>A transport without nodes.</summary>
     public SocketTransport()
@@ -57,10 +60,20 @@ public sealed class SocketTransport : INodeTransport, IDisposable
     }
 
     /// <inheritdoc/>
-    public void Opened(HostedNode node, IServiceProvider application) { }
+    public void Opened(HostedNode node, IServiceProvider application)
+    {
+        if (application.GetService<Func<IInProcessNode?>>() is { } find)
+            _open[AuthorityOf(node.Node.Url)] = find;
+    }
 
     /// <inheritdoc/>
-    public void Closing(HostedNode node) { }
+    public void Closing(HostedNode node) => _open.TryRemove(AuthorityOf(node.Node.Url), out _);
+
+    IInProcessNode? IInProcessNodes.Find(Uri nodeUrl, ReadOnlyMemory<byte> networkKey)
+    {
+        string authority = AuthorityOf(nodeUrl);
+        return (networkKey.IsEmpty || HasKey(authority, networkKey)) && _open.TryGetValue(authority, out var find) ? find() : null;
+    }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -70,6 +83,9 @@ public sealed class SocketTransport : INodeTransport, IDisposable
     }
 
     private static string AuthorityOf(Uri url) => $"{url.IdnHost}:{url.Port}";
+
+    private bool HasKey(string authority, ReadOnlyMemory<byte> networkKey) =>
+        _ownKeys.TryGetValue(authority, out NetworkKey? own) && own.PublicKey.Span.SequenceEqual(networkKey.Span);
 
     private static void UseTls(ListenOptions listener, NetworkKey key, string host)
     {
@@ -92,7 +108,7 @@ public sealed class SocketTransport : INodeTransport, IDisposable
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            if (!transport._ownKeys.TryGetValue(_authority, out NetworkKey? own) || !own.PublicKey.Span.SequenceEqual(networkKey.Span))
+            if (!transport.HasKey(_authority, networkKey))
                 return _tls.SendAsync(request, cancellationToken);
             request.RequestUri = new UriBuilder(request.RequestUri!) { Scheme = Uri.UriSchemeHttp }.Uri;
             return _memory.SendAsync(request, cancellationToken);

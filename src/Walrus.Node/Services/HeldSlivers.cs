@@ -62,7 +62,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
-    /// <summary>A <see cref="SliverBundle"/> of those slivers that are held, or null when none is. Its memory counts until it is disposed.</summary>
+    /// <summary>A <see cref="SliverBundle"/> of the held slivers of one axis, or null if none is held. It counts until it is disposed.</summary>
     /// <exception cref="StorageNodeRefusalException">SliverCountExceedsLimit; Unavailable: too many answers are on their way.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadBundleAsync(IEnumerable<SliverKey> keys, CancellationToken cancellationToken)
     {
@@ -93,19 +93,38 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
+    /// <summary>Those of the slivers that are held, in the store's own buffers. The borrower accounts for the memory.</summary>
+    public async ValueTask<LentSlivers> LendAsync(IReadOnlyList<SliverKey> keys, CancellationToken cancellationToken)
+    {
+        StoredSlivers stored = await node.Store.ReadSliversAsync(keys, cancellationToken);
+        try
+        {
+            LentSlivers lent = new(stored, new(keys.Count));
+            for (int i = 0; i < keys.Count; i++)
+            {
+                if (stored.TryGet(i, out ReadOnlyMemory<byte> sliver))
+                    lent.Slivers.Add(sliver);
+                else if (stored.Damaged.Count > 0)
+                    await QueueAsync(keys[i].Blob, keys[i].Shard);
+            }
+
+            return lent;
+        }
+        catch
+        {
+            stored.Dispose();
+            throw;
+        }
+    }
+
     private async ValueTask<PooledBytes?> JoinAsync(List<SliverKey> keys, int capacity, CancellationToken cancellationToken)
     {
-        using StoredSlivers slivers = await node.Store.ReadSliversAsync(keys, cancellationToken);
+        LentSlivers lent = await LendAsync(keys, cancellationToken);
+        using IDisposable buffers = lent.Buffers;
         using PooledBytes bundle = PooledBytes.Rent(capacity);
         int length = 0;
-        for (int i = 0; i < keys.Count; i++)
-        {
-            if (slivers.TryGet(i, out ReadOnlyMemory<byte> sliver))
-                length += SliverBundle.WriteEntry(keys[i].Axis, sliver.Span, bundle.Memory.Span[length..]);
-            else if (slivers.Damaged.Count > 0)
-                await QueueAsync(keys[i].Blob, keys[i].Shard);
-        }
-
+        foreach (ReadOnlyMemory<byte> sliver in lent.Slivers)
+            length += SliverBundle.WriteEntry(keys[0].Axis, sliver.Span, bundle.Memory.Span[length..]);
         return length == 0 ? null : bundle.Shorten(length);
     }
 

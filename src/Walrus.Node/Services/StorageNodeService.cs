@@ -28,7 +28,7 @@ namespace Walrus.Node.Services;
 /// One storage node: checks what comes in against the ledger's replica and the blob's metadata, appends it to the node's store, and
 /// asks the node's grain to sign. Verification runs on a bounded pool, never in an actor's turn.
 /// </summary>
-public sealed class StorageNodeService : IStorageNode, IBundleNode
+public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNode
 {
     private const long ExpansionBytes = 64L << 20;
     private static readonly TimeSpan MaxRegistrationWait = TimeSpan.FromSeconds(5);
@@ -127,6 +127,22 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode
         if (await _registrations.IsServedAsync(blob, cancellationToken) && await _held.ReadBundleAsync(keys, cancellationToken) is { } bytes)
             return bytes;
         throw Refuse(StorageNodeReason.SliverNotFound, $"this node has none of these {axis.WireName()} slivers of blob {blob}");
+    }
+
+    async ValueTask<LentSlivers?> IInProcessNode.TryLendAsync(
+        BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken)
+    {
+        try
+        {
+            SliverKey[] keys = [.. pairs.Select(pair => KeyOf(blob, pair, axis))];
+            await HoldAsync(blob, cancellationToken);
+            return await _registrations.IsServedAsync(blob, cancellationToken) ? await _held.LendAsync(keys, cancellationToken) : null;
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The reader repeats the read over HTTP, which logs the failure and answers with its cause.
+            return null;
+        }
     }
 
     /// <inheritdoc/>

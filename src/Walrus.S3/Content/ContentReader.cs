@@ -15,6 +15,11 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
 {
     private delegate Task ReadStored(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken);
 
+    private Func<int, Memory<byte>>? Borrow { get; init; }
+
+    /// <summary>A reader that decrypts whole frames into the sink's own memory, which saves the sink a copy.</summary>
+    public ContentReader Into(Func<int, Memory<byte>> borrow) => new(options, catalog, network, clock) { Borrow = borrow };
+
     public async Task CopyToAsync(
         IEnumerable<(Segment Segment, Extent Extent)> content, ByteSink sink, CancellationToken cancellationToken)
     {
@@ -112,6 +117,7 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
             position += frame.Length;
             return sink(frame[from..to]);
         });
+        cipher.Borrow = length => position >= range.Offset && Borrow is not null ? Borrow(length) : default;
         await read(extent, new ByteRange(start, end - start), cipher.WriteAsync, cancellationToken);
         await cipher.FlushAsync();
     }

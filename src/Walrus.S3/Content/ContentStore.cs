@@ -18,6 +18,9 @@ internal sealed class ContentStore(
 {
     private const long MaxQuiltFileBytes = 16 << 20, MaxBodyBytes = 1L << 40;
 
+    // One blob of a body is encoded while the one before it is written.
+    private const int ConcurrentStores = 2;
+
     // Later buffers wait for the store before them, which they can do on disk.
     private const int FirstBufferMemory = 32 << 20;
 
@@ -109,7 +112,7 @@ internal sealed class ContentStore(
             {
                 if (_buffer.Length == blobBytes)
                 {
-                    await (_stores.LastOrDefault() ?? Task.CompletedTask);
+                    await WaitForTurnAsync();
                     _stores.Add(store.StoreFullAsync(target, _buffer, cancellationToken));
                     _buffer = store.CreateBuffer(target.Encrypts, BlobSpool.DefaultMemoryThreshold);
                 }
@@ -128,11 +131,12 @@ internal sealed class ContentStore(
         /// <summary>Stores the rest. The result is durable once a transaction has added it to the catalog.</summary>
         public async Task<NewContent> FinishAsync()
         {
-            NewExtent[] earlier = await Task.WhenAll(_stores);
             if (_buffer.Length == 0)
                 return new NewContent(Stored: [], Shared: []);
 
+            await WaitForTurnAsync();
             NewExtent last = await store.StoreLastAsync(target, _buffer, admission.IsInline, cancellationToken);
+            NewExtent[] earlier = await Task.WhenAll(_stores);
             store.RequireHeld(earlier);
             admission.CountAsStored();
             return new NewContent([.. earlier, last], Shared: []);
@@ -142,11 +146,13 @@ internal sealed class ContentStore(
         {
             await _buffer.DisposeAsync();
 
-            // After a failure, the store in progress keeps its place among the uploads until it ends.
+            // After a failure, the upload keeps its slot until its stores have ended.
             await Task.WhenAll((IEnumerable<Task>)_stores).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             admission.Dispose();
             slot.Dispose();
         }
+
+        private Task WaitForTurnAsync() => _stores.Count < ConcurrentStores ? Task.CompletedTask : _stores[^ConcurrentStores];
     }
 }
 

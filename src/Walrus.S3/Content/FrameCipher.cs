@@ -25,6 +25,9 @@ internal sealed class FrameCipher : IDisposable
     private FrameCipher(byte[] key, bool encrypts, long firstFrame, ByteSink sink) =>
         (_cipher, _encrypts, _number, _sink) = (new AesGcm(key, TagBytes), encrypts, firstFrame, sink);
 
+    /// <summary>Gives room for the next result, where the sink needs it. If it is too short, the cipher uses its own buffer.</summary>
+    public Func<int, Memory<byte>>? Borrow { get; set; }
+
     private int InputBytes => _encrypts ? FrameBytes : SealedFrameBytes;
 
     public static (FrameCipher Cipher, byte[] SealedKey) CreateEncryptor(MasterKey master, ByteSink sink)
@@ -69,7 +72,8 @@ internal sealed class FrameCipher : IDisposable
     {
         Span<byte> nonce = stackalloc byte[12];
         BinaryPrimitives.WriteInt64BigEndian(nonce[4..], _number++);
-        Memory<byte> output = _frame.Memory[..(input.Length + (_encrypts ? TagBytes : -TagBytes))];
+        int length = input.Length + (_encrypts ? TagBytes : -TagBytes);
+        Memory<byte> output = (Borrow?.Invoke(length) is { } room && room.Length >= length ? room : _frame.Memory)[..length];
         if (_encrypts)
             _cipher.Encrypt(nonce, input, output.Span[..^TagBytes], output.Span[^TagBytes..]);
         else

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Devices;
 internal sealed class LocalFile(string name, SafeFileHandle handle) : IStorageFile
 {
     // Below this a read from the page cache is cheaper than a hop to another thread.
-    private const int ReadInPlaceBytes = 64 << 10;
+    private const int ReadInPlaceBytes = 256 << 10;
 
     // Of nearly all file systems; on one with larger blocks fewer come free.
     private const int BlockLength = 4 << 10;

@@ -153,7 +153,11 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
     {
         for (; _disk < offset + bytes.Length; _disk += DiskStep)
             _space.TakeDisk(DiskStep);
-        await RandomAccess.WriteAsync(file, bytes, offset, cancellationToken);
+        // A short write into the page cache costs less than a hop to another thread.
+        if (bytes.Length <= ChunkSize)
+            RandomAccess.Write(file, bytes.Span, offset);
+        else
+            await RandomAccess.WriteAsync(file, bytes, offset, cancellationToken);
     }
 
     private void ReturnChunks()

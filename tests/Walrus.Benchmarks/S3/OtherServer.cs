@@ -45,6 +45,8 @@ internal static class OtherServer
         await client.PutAsync($"/{other.Bucket}");
         try
         {
+            foreach (Side side in sides)
+                await side.WarmUpAsync();
             foreach (Load load in Loads.Where(load => options.Loads.Contains(load.Name)))
                 await CompareAsync(load, sides);
         }
@@ -99,6 +101,18 @@ internal static class OtherServer
         private readonly Dictionary<int, string[]> _readable = [];
 
         public string Bucket => bucket;
+
+        /// <summary>The runtime optimises a method after 400 calls, and a server runs for much longer than that.</summary>
+        public Task WarmUpAsync()
+        {
+            Load load = new("warm-up", 200 * Kilobyte, Count: 500, InFlight: 2, Goal: 0);
+            (string[] paths, byte[] content) = (NewPaths(load), RandomNumberGenerator.GetBytes(load.Bytes));
+            return MeasureAsync(() => Ratios.RepeatAsync(load.Count, load.InFlight, async index =>
+            {
+                await PutAsync(paths[index], content);
+                await client.ReadAsync(paths[index], content);
+            }));
+        }
 
         public async Task<Figure> RunAsync(Load load, byte[][] contents)
         {

@@ -44,7 +44,7 @@ internal sealed class ReadEndpoints(S3Options options, CatalogDatabase catalog, 
             return;
 
         // Kestrel does not flush the end of an answer whose length is known.
-        await reader.CopyToAsync(
+        await reader.Into(length => request.Response.HasStarted ? request.Response.BodyWriter.GetMemory(length) : default).CopyToAsync(
             PartReceiver.Unwrap(content, EncryptionHeaders.ReadCustomerKey(request)), bytes => SendAsync(request, bytes), request.Aborted);
         await request.Response.BodyWriter.FlushAsync(request.Aborted);
     }
@@ -114,10 +114,19 @@ internal sealed class ReadEndpoints(S3Options options, CatalogDatabase catalog, 
     private static async ValueTask SendAsync(S3Request request, ReadOnlyMemory<byte> bytes)
     {
         PipeWriter writer = request.Response.BodyWriter;
-        if (request.Response.HasStarted && writer.CanGetUnflushedBytes && writer.UnflushedBytes + bytes.Length < FlushBytes)
-            writer.Write(bytes.Span);
-        else
+        if (!request.Response.HasStarted)
+        {
             await writer.WriteAsync(bytes, request.Aborted);
+            return;
+        }
+
+        // A frame may have been decrypted right into the writer's memory.
+        if (writer.GetSpan().Overlaps(bytes.Span, out int offset) && offset == 0)
+            writer.Advance(bytes.Length);
+        else
+            writer.Write(bytes.Span);
+        if (!writer.CanGetUnflushedBytes || writer.UnflushedBytes >= FlushBytes)
+            await writer.FlushAsync(request.Aborted);
     }
 
     /// <summary>Sets status and headers. Returns the bytes to send; null for "not modified".</summary>
