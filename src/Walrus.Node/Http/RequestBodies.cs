@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Walrus.Client.Buffers;
+using Walrus.Core.Buffers;
 
 namespace Walrus.Node.Http;
 
@@ -25,6 +26,8 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         // A client of the same process may have sent all of it from where it lies.
         if (first.Buffer.IsSingleSegment && first.Buffer.Length == declared && declared <= limit)
             return await UseInPlaceAsync(reader, first.Buffer, use);
+        if (declared is > FirstBuffer and int length)
+            return await CopyLargeAndUseAsync(context, first, length, use);
         return await CopyAndUseAsync(context, first, PooledBytes.Rent(declared ?? Math.Min(FirstBuffer, limit)), limit, use);
     }
 
@@ -37,6 +40,25 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         finally
         {
             reader.AdvanceTo(body.End);
+        }
+    }
+
+    /// <summary>The native pool has one limit for the process. The array pool would keep dozens of buffers of every size.</summary>
+    private static async Task<T> CopyLargeAndUseAsync<T>(
+        HttpContext context, ReadResult first, int declared, Func<ReadOnlyMemory<byte>, ValueTask<T>> use)
+    {
+        PipeReader reader = context.Request.BodyReader;
+        using NativeMemoryBlock buffer = NativePool.Rent(declared);
+        int length = 0;
+        for (ReadResult read = first; ; read = await reader.ReadAsync(context.RequestAborted))
+        {
+            if (length + read.Buffer.Length > declared)
+                throw TooLarge(declared);
+            read.Buffer.CopyTo(buffer.Span(length, declared - length));
+            length += (int)read.Buffer.Length;
+            reader.AdvanceTo(read.Buffer.End);
+            if (read.IsCompleted)
+                return await use(buffer.Slice(0, length));
         }
     }
 

@@ -17,8 +17,14 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
 
     private Func<int, Memory<byte>>? Borrow { get; init; }
 
-    /// <summary>A reader that decrypts whole frames into the sink's own memory, which saves the sink a copy.</summary>
-    public ContentReader Into(Func<int, Memory<byte>> borrow) => new(options, catalog, network, clock) { Borrow = borrow };
+    private bool TrustsTags { get; init; }
+
+    /// <summary>
+    /// A reader for downloads. It decrypts whole frames into the answer's own memory. The tags authenticate an encrypted object, unless
+    /// it is locked: a lock must hold even against an intruder who has its key and runs a node.
+    /// </summary>
+    public ContentReader ForDownload(bool isLocked, Func<int, Memory<byte>> borrow) =>
+        new(options, catalog, network, clock) { TrustsTags = !isLocked, Borrow = borrow };
 
     public async Task CopyToAsync(
         IEnumerable<(Segment Segment, Extent Extent)> content, ByteSink sink, CancellationToken cancellationToken)
@@ -35,8 +41,8 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
     }
 
     /// <summary>
-    /// Copies a range of an extent's plain bytes. The tags of an encrypted extent authenticate it, so its slivers are verified only
-    /// after a tag has failed. That read finds the node that lied, and does without it.
+    /// Copies a range of an extent's plain bytes. A reader that trusts tags verifies slivers only after a tag has
+    /// failed. That read finds the node that lied, and does without it.
     /// </summary>
     public async Task CopyToAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
     {
@@ -46,7 +52,7 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
             return;
         }
 
-        long copied = extent.Location is null ? 0 : await CopyWhileAuthenticAsync(extent, range, sink, cancellationToken);
+        long copied = TrustsTags && extent.Location is not null ? await CopyWhileAuthenticAsync(extent, range, sink, cancellationToken) : 0;
         if (copied < range.Length)
             await DecryptAsync(extent, new ByteRange(range.Offset + copied, range.Length - copied), CopyStoredAsync, sink, cancellationToken);
     }

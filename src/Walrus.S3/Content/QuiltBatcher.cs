@@ -15,15 +15,22 @@ internal sealed class QuiltBatcher(BlobNetwork network, IHostApplicationLifetime
     protected override int CountFitting(IEnumerable<File> files) =>
         network.GroupIntoQuilts(files, static file => file.Bytes.Length).First().Count;
 
+    // Every blob costs about as much as three megabytes of content.
+    protected override bool IsSmall(IEnumerable<File> files) => files.Sum(static file => file.Bytes.Length) < 4 << 20;
+
     protected override Task<Placement[]> StoreBatchAsync(File[] batch) => network.StoreAsync(
         Array.ConvertAll(batch, static file => file.Bytes), batch.Max(static file => file.LockedEpoch), lifetime.ApplicationStopped);
 }
 
-/// <summary>No item waits for company: while the processors are busy with earlier stores, the next batch gathers by itself.</summary>
+/// <summary>
+/// No item waits for a timer: the next batch gathers while earlier ones are stored. A small batch waits for a small one of its kind,
+/// because a second store would slow both down.
+/// </summary>
 internal abstract class Batcher<TItem, TResult>
 {
     private readonly Lock _lock = new();
     private readonly List<Waiting> _waiting = [];
+    private readonly List<List<Waiting>> _smallBatches = [];
     private int _workers;
 
     private sealed class Waiting(TItem item)
@@ -55,11 +62,13 @@ internal abstract class Batcher<TItem, TResult>
     /// <summary>How many of these items, from the first on, make one batch. At least one does.</summary>
     protected abstract int CountFitting(IEnumerable<TItem> items);
 
+    protected virtual bool IsSmall(IEnumerable<TItem> items) => false;
+
     protected abstract Task<TResult[]> StoreBatchAsync(TItem[] batch);
 
     private async Task WorkAsync()
     {
-        while (TakeBatch() is { } batch)
+        for (List<Waiting>? batch = TakeBatch(done: null); batch is not null; batch = TakeBatch(batch))
         {
             try
             {
@@ -73,20 +82,30 @@ internal abstract class Batcher<TItem, TResult>
         }
     }
 
-    private List<Waiting>? TakeBatch()
+    private List<Waiting>? TakeBatch(List<Waiting>? done)
     {
         lock (_lock)
         {
-            if (_waiting is not [var first, ..])
+            _smallBatches.RemoveAll(batch => batch == done);
+            for (List<Waiting> rest = [.. _waiting]; rest is [var first, ..];)
             {
-                _workers--;
-                return null;
+                List<Waiting> alike = rest.FindAll(other => BelongTogether(first.Item, other.Item));
+                IEnumerable<TItem> items = alike.Select(static waiting => waiting.Item);
+                if (!IsSmall(items) || !_smallBatches.Exists(running => BelongTogether(first.Item, running[0].Item)))
+                    return Start(alike[..CountFitting(items)]);
+                rest.RemoveAll(other => BelongTogether(first.Item, other.Item));
             }
 
-            IEnumerable<Waiting> alike = _waiting.Where(other => BelongTogether(first.Item, other.Item));
-            List<Waiting> batch = [.. alike.Take(CountFitting(alike.Select(static waiting => waiting.Item)))];
-            _waiting.RemoveAll(batch.Contains);
-            return batch;
+            _workers--;
+            return null;
         }
+    }
+
+    private List<Waiting> Start(List<Waiting> batch)
+    {
+        _waiting.RemoveAll(batch.Contains);
+        if (IsSmall(batch.Select(static waiting => waiting.Item)))
+            _smallBatches.Add(batch);
+        return batch;
     }
 }

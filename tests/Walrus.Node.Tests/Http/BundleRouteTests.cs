@@ -48,6 +48,21 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     }
 
     [Fact]
+    public async Task Only_the_transport_decides_whether_slivers_are_hashed()
+    {
+        TestBlob blob = fixture.NewBlob();
+        await fixture.RegisterAsync(blob);
+        byte[] wrong = Whole(blob), misshapen = [.. Metadata(blob), .. Entries(fixture.NewBlob(100), Axis.Primary, Pairs(blob))];
+        wrong[^5] ^= 1;
+        using NodeApi own = fixture.InProcessApi(fixture.Member);
+
+        (string, string)[] asOwn = [("Host", fixture.Member.Url.Authority), ("X-Forwarded-For", "127.0.0.1")];
+        (await _api.SendAsync(HttpMethod.Put, Path(blob), new ByteArrayContent(wrong), headers: asOwn)).AssertRefused(400, "INVALID_SLIVER");
+        (await own.PutAsync(Path(blob), misshapen)).AssertRefused(400, "INVALID_SLIVER");
+        Assert.Equal(201, (await own.PutAsync(Path(blob), wrong)).Code);
+    }
+
+    [Fact]
     public async Task A_wrong_bundle_is_refused_and_nothing_of_it_is_kept()
     {
         TestBlob blob = fixture.NewBlob();

@@ -63,6 +63,10 @@ public sealed class NodeFixture : IAsyncLifetime
     /// <summary>The node's own HTTP interface, on its socket.</summary>
     internal NodeApi Api(CommitteeMember member) => new(new HttpClient { BaseAddress = _listening.AddressOf(member.Url) });
 
+    /// <summary>The same interface as the node's own process reaches it, through memory.</summary>
+    internal NodeApi InProcessApi(CommitteeMember member) =>
+        new(new HttpClient(_listening.HandlerFor(member.Url), disposeHandler: false) { BaseAddress = member.Url });
+
     /// <summary>What the node's web server has mapped.</summary>
     internal EndpointDataSource RoutesOf(CommitteeMember member) => _listening.RoutesOf(member.Url);
 

@@ -31,7 +31,7 @@ internal sealed class ReadEndpoints(S3Options options, CatalogDatabase catalog, 
 
         bool hasBody = HttpMethods.IsGet(request.Http.Request.Method);
 
-        List<(Segment Segment, Extent Extent)> content = await SelectContentAsync(request, hasBody ? int.MaxValue : 1);
+        (List<(Segment Segment, Extent Extent)> content, bool isLocked) = await SelectContentAsync(request, hasBody ? int.MaxValue : 1);
         if (content is [(_, { Location: { } first }), ..])
         {
             request.Response.Headers["x-walrus-blob-id"] = first.Blob.ToString();
@@ -43,10 +43,12 @@ internal sealed class ReadEndpoints(S3Options options, CatalogDatabase catalog, 
         if (!hasBody)
             return;
 
-        // Kestrel does not flush the end of an answer whose length is known.
-        await reader.Into(length => request.Response.HasStarted ? request.Response.BodyWriter.GetMemory(length) : default).CopyToAsync(
+        HttpResponse response = request.Response;
+        await reader.ForDownload(isLocked, length => response.HasStarted ? response.BodyWriter.GetMemory(length) : default).CopyToAsync(
             PartReceiver.Unwrap(content, EncryptionHeaders.ReadCustomerKey(request)), bytes => SendAsync(request, bytes), request.Aborted);
-        await request.Response.BodyWriter.FlushAsync(request.Aborted);
+
+        // Kestrel does not flush the end of an answer whose length is known.
+        await response.BodyWriter.FlushAsync(request.Aborted);
     }
 
     public static async Task GetAttributesAsync(S3Request request)
@@ -96,15 +98,21 @@ internal sealed class ReadEndpoints(S3Options options, CatalogDatabase catalog, 
     }
 
     /// <summary>Sets status and headers, and finds the first segments of the bytes to send. Most objects need no further query.</summary>
-    private async Task<List<(Segment, Extent)>> SelectContentAsync(S3Request request, int maxSegments)
+    private async Task<(List<(Segment, Extent)>, bool IsLocked)> SelectContentAsync(S3Request request, int maxSegments)
     {
         Extent? first = request.Found.FirstExtent;
         StoredObject found = Find(request);
         if (found.Segments.All(segment => segment.Extent == first?.Id))
-            return [.. Select(found).Select(segment => (segment, first!))];
+            return ([.. Select(found).Select(segment => (segment, first!))], IsLocked(found));
 
         // One transaction finds the object and its bytes, so an overwrite cannot come between them.
-        return await catalog.ReadAsync(async db => await db.LocateAsync(Select(await FindAgainAsync(db, request))));
+        return await catalog.ReadAsync(async db =>
+        {
+            StoredObject current = await FindAgainAsync(db, request);
+            return (await db.LocateAsync(Select(current)), IsLocked(current));
+        });
+
+        static bool IsLocked(StoredObject stored) => stored.Summary.Attributes.CompliantUntil is not null;
 
         List<Segment> Select(StoredObject stored) =>
             Announce(request, stored) is { } range ? [.. stored.Slice(range).Take(maxSegments)] : [];

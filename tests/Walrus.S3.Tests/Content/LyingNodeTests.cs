@@ -1,0 +1,110 @@
+using System.Security.Cryptography;
+using Walrus.Client.Reading;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Gateway.Development;
+using Walrus.Grains.Nodes;
+using Walrus.Hosting.Transport;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+using Walrus.Storage.Slivers;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Content;
+
+/// <summary>A download of an encrypted object relies on its tags. It never yields a wrong byte.</summary>
+public sealed class LyingNodeTests(Networks networks)
+{
+    [Theory]
+    [InlineData(NodeFaultKind.Lie, false)]
+    [InlineData(NodeFaultKind.Lie, true)]
+    [InlineData(NodeFaultKind.BitRot, false)]
+    public async Task Objects_and_ranges_read_back_whichever_node_is_faulty(NodeFaultKind fault, bool isPublic)
+    {
+        // The server's own transport lends slivers without a request.
+        using SocketTransport transport = new();
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(
+            new() { Nodes = 4, Epoch = TimeSpan.FromDays(30), Transport = transport });
+        TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: isPublic);
+        Dictionary<string, byte[]> objects = [];
+        foreach (int size in new[] { 1000, 2000, 3000, 4 * FrameCipher.FrameBytes, 2_000_000 })
+            await bucket.PutAsync($"{size}", objects[$"{size}"] = TestBucket.Bytes(size));
+        await bucket.WaitAsync(minutes: 10);
+        Assert.Contains("x-walrus-quilt-patch-id", (await bucket.GetAsync("2000")).Headers);
+
+        // Damage lasts until it is repaired, so only one node gets it.
+        foreach (WalrusTestNode liar in network.Nodes.Take(fault == NodeFaultKind.Lie ? 4 : 1))
+        {
+            await liar.InjectAsync(new NodeFault(fault, Rate: 1, Seed: liar.Index));
+            foreach ((string key, byte[] bytes) in objects)
+            {
+                await bucket.AssertHoldsAsync(key, bytes);
+                Reply part = await bucket.SendAsync($"GET {key}", headers: $"Range: bytes={bytes.Length / 3}-{bytes.Length - 8}");
+                Assert.Equal(bytes[(bytes.Length / 3)..^7], part.Is("206").Body);
+            }
+
+            await liar.HealAsync();
+        }
+
+        PeerObservations seen = bucket.Service<PeerObservations>();
+        Assert.Equal(fault == NodeFaultKind.Lie, network.Nodes.Any(node => seen.Count(node.Name, NodeObservationKind.Wrong) > 0));
+    }
+
+    [Fact]
+    public async Task A_lie_in_a_later_frame_does_not_repeat_or_drop_bytes()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        byte[] bytes = TestBucket.Bytes(1_000_000);
+        await bucket.PutAsync("file", bytes);
+
+        string liar = await ChangeSliverAsync(bucket, "file", row: 2, static (_, data) => data[^1] ^= 1);
+
+        await bucket.AssertHoldsAsync("file", bytes);
+        Assert.True(bucket.Service<PeerObservations>().Count(liar, NodeObservationKind.Wrong) > 0);
+    }
+
+    [Fact]
+    public async Task A_locked_version_holds_against_a_node_that_has_its_key()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        byte[] bytes = TestBucket.Bytes(1_000_000), forged = new byte[FrameCipher.FrameBytes];
+        await bucket.PutAsync("open", bytes);
+        await bucket.PutAsync("locked", bytes, Locks.Header(days: 3));
+        await ChangeSliverAsync(bucket, "open", row: 0, ForgeFirstFrame);
+        await ChangeSliverAsync(bucket, "locked", row: 0, ForgeFirstFrame);
+
+        // The first read shows that the forgery is good.
+        Assert.Equal(forged, (await bucket.GetAsync("open")).Body[..forged.Length]);
+        await bucket.AssertHoldsAsync("locked", bytes);
+
+        void ForgeFirstFrame(Extent extent, Span<byte> data)
+        {
+            using AesGcm cipher = new(bucket.Service<S3Options>().Key.OpenExtentKey(extent.SealedKey!), tagSizeInBytes: 16);
+            cipher.Encrypt(nonce: new byte[12], forged, data[..forged.Length], data[forged.Length..FrameCipher.SealedFrameBytes]);
+        }
+    }
+
+    /// <summary>Changes a systematic sliver of an object's blob in the store, with a valid checksum. Returns the node's name.</summary>
+    private static async Task<string> ChangeSliverAsync(TestBucket bucket, string key, int row, Action<Extent, Span<byte>> change)
+    {
+        BlobId blob = BlobId.Parse((await bucket.LocateAsync(key)).BlobIds.Single());
+        Extent extent = await bucket.Service<CatalogDatabase>().QueryAsync(async db =>
+        {
+            long[] ids = [.. Enumerable.Range(1, (int)await db.NumberAsync("SELECT max(id) FROM extent")).Select(static id => (long)id)];
+            return (await db.FindExtentsAsync(ids)).Single(found => found.Location?.Blob == blob);
+        });
+        RedStuffParameters parameters = new(10);
+        SliverKey sliver = new(blob, parameters.ShardOf(new SliverPairIndex(row), blob), Axis.Primary);
+        WalrusTestNode node = bucket.Network.Nodes.Single(node => node.Store.ContainsSliver(sliver));
+        using var stored = await node.Store.ReadSliverAsync(sliver);
+        byte[] bcs = stored!.Memory.ToArray();
+        int length = parameters.SliverLength(Axis.Primary, extent.Length);
+        change(extent, bcs.AsSpan(bcs.Length - 2 * sizeof(ushort) - length, length));
+        await node.Store.DeleteSliverAsync(sliver);
+        await node.Store.PutSliverAsync(sliver, bcs);
+        return node.Name;
+    }
+}
