@@ -6,7 +6,7 @@ using Walrus.Sdk;
 
 namespace Walrus;
 
-/// <summary>A secret that encrypts content with AES-256-GCM in chunks, so that a reader can seek. The format is in docs/encryption.md.</summary>
+/// <summary>A secret that encrypts content with AES-256-GCM before it leaves the client. Readers can still seek.</summary>
 public sealed class EncryptionKey
 {
     private const int KeyBytes = 32, MagicBytes = 4, HeaderBytes = MagicBytes + SHA256.HashSizeInBytes, ChunkBytes = 64 << 10, TagBytes = 16;

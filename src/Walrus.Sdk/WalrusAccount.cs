@@ -21,13 +21,9 @@ public sealed class WalrusAccount : IDisposable
 
     /// <summary>The account in a key file, as <c>walrus generate-wallet</c> and a development server write it.</summary>
     /// <exception cref="InvalidDataException">The file holds something else.</exception>
-    public static WalrusAccount FromFile(string path)
-    {
-        Span<byte> bytes = stackalloc byte[1 + Ed25519Account.SeedLength];
-        return Convert.TryFromBase64String(File.ReadAllText(path), bytes, out int length) && length == bytes.Length && bytes[0] == 0
-            ? FromSeed(bytes[1..])
-            : throw new InvalidDataException($"'{path}' is not a key file: expected the base64 form of a zero byte and {Ed25519Account.SeedLength} bytes.");
-    }
+    public static WalrusAccount FromFile(string path) => FromSeed(
+        AccountKeyFile.Parse(File.ReadAllText(path))
+        ?? throw new InvalidDataException($"'{path}' is not a key file: {AccountKeyFile.Expected}."));
 
     /// <inheritdoc/>
     public void Dispose()

@@ -1,16 +1,19 @@
 using System.Runtime.CompilerServices;
+using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
+using Walrus.Client.Storing;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Proofs;
 using Walrus.Ledger.Transactions;
 using Walrus.Sdk;
 
 namespace Walrus;
 
-/// <summary>The balance and blobs of an account. The ledger has no proofs of balances, lists and attributes: these are the gateway's word.</summary>
+/// <summary>The balance and blobs of an account. Balances, lists and attributes come from the gateway and are not verified.</summary>
 public sealed class WalrusAccountClient
 {
     private readonly GatewayConnection _gateway;
@@ -27,27 +30,35 @@ public sealed class WalrusAccountClient
     public async Task<ulong> GetBalanceAsync(CancellationToken cancellationToken = default) =>
         (await FindAccountAsync(cancellationToken).ConfigureAwait(false))?.Balance ?? 0;
 
-    /// <summary>The certified blobs that the account owns, expired ones included.</summary>
+    /// <summary>Lists the blobs that the account owns, expired ones included.</summary>
     public async IAsyncEnumerable<WalrusBlob> ListBlobsAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        EpochCalendar calendar = EpochCalendar.Of(await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false));
         IAsyncEnumerable<LedgerBlob> owned = new OwnedObjects(_gateway.Ledger, Address).GetBlobsAsync(null, cancellationToken);
         await foreach (LedgerBlob blob in GatewayConnection.TranslateAsync(owned).ConfigureAwait(false))
         {
             if (blob.CertifiedEpoch is not null)
-                yield return new WalrusBlob(blob.BlobId, blob.Id, (long)blob.Size, blob.Storage.End);
+                yield return WalrusBlob.Of(blob, calendar);
         }
     }
 
-    /// <summary>Pays for more epochs, and returns the blob with its new end.</summary>
+    /// <summary>Pays to keep a blob for more epochs, and returns it with its new expiry.</summary>
     public async Task<WalrusBlob> ExtendAsync(WalrusBlob blob, uint epochs, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfZero(epochs);
-        LedgerBlob before = await GetObjectAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false);
-        await SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(ObjectOf(blob), epochs)), cancellationToken).ConfigureAwait(false);
-        WalrusBlob extended = blob with { EndEpoch = new Epoch(Math.Max(blob.EndEpoch.Value, before.Storage.End.Value)).Plus(epochs) };
-        if (_verified is not null)
-            await _verified.ConfirmAsync(blob.BlobId, proof => VerifiedNetwork.Shows(proof, extended, !before.Deletable), "extended", cancellationToken).ConfigureAwait(false);
-        return extended;
+        LedgerBlob before = await _gateway.GetBlobAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false);
+        (EpochCalendar calendar, _) = await GetCalendarAsync(blob.BlobId, cancellationToken).ConfigureAwait(false);
+        return await ExtendAsync(blob, before, epochs, calendar, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Pays to keep a blob at least until a date, and returns it with its new expiry. Pays nothing if it lasts that long.</summary>
+    public async Task<WalrusBlob> ExtendAsync(WalrusBlob blob, DateTimeOffset expiresOn, CancellationToken cancellationToken = default)
+    {
+        LedgerBlob before = await _gateway.GetBlobAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false);
+        (EpochCalendar calendar, uint maxEpochs) = await GetCalendarAsync(blob.BlobId, cancellationToken).ConfigureAwait(false);
+        Epoch end = calendar.Current.Plus(calendar.EpochsUntil(expiresOn, maxEpochs));
+        uint missing = (uint)Math.Max((long)end.Value - EndOf(blob, before).Value, 0);
+        return await ExtendAsync(blob, before, missing, calendar, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Deletes the account's copy of a blob. Copies that other stores paid for stay readable.</summary>
@@ -58,7 +69,7 @@ public sealed class WalrusAccountClient
             await _verified.ConfirmAsync(blob.BlobId, proof => !VerifiedNetwork.Shows(proof, blob, permanent: false), "deleted", cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Describes a blob with a public attribute, such as <c>content-type</c>. A null value removes the attribute.</summary>
+    /// <summary>Sets a public attribute of a blob, such as <c>content-type</c>. A null value removes it.</summary>
     public Task SetAttributeAsync(WalrusBlob blob, string name, string? value, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -66,13 +77,9 @@ public sealed class WalrusAccountClient
         return SubmitAsync(new TransactionBuilder().Add(command), cancellationToken);
     }
 
-    /// <summary>The attributes of a blob.</summary>
+    /// <summary>Gets the attributes of a blob.</summary>
     public async Task<IReadOnlyDictionary<string, string>> GetAttributesAsync(WalrusBlob blob, CancellationToken cancellationToken = default) =>
-        (await GetObjectAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false)).Attributes.ToDictionary();
-
-    internal async Task<LedgerBlob> GetObjectAsync(ObjectId id, CancellationToken cancellationToken) =>
-        await _gateway.RequestAsync(limit => _gateway.Ledger.GetBlobAsync(id, limit), cancellationToken).ConfigureAwait(false)
-        ?? throw new WalrusException(WalrusError.NotFound, $"Object {id} is not a blob.");
+        (await _gateway.GetBlobAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false)).Attributes.ToDictionary();
 
     internal async Task<TransactionDigest> SubmitAsync(TransactionBuilder commands, CancellationToken cancellationToken)
     {
@@ -105,7 +112,7 @@ public sealed class WalrusAccountClient
         await _account.NonceLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            file = UploadBuffers.CreateTemporaryFile();
+            file = TemporaryFile.Create();
             ReadPayer payer = new(_gateway.Http, _account.Key, new ReadPaymentOptions { Limit = _gateway.Options.MaxReadCost });
             await payer.ReadAsync(blob, file, cancellationToken).ConfigureAwait(false);
             file.Position = 0;
@@ -124,6 +131,35 @@ public sealed class WalrusAccountClient
         {
             _account.NonceLock.Release();
         }
+    }
+
+    private async Task<WalrusBlob> ExtendAsync(
+        WalrusBlob blob, LedgerBlob before, uint epochs, EpochCalendar calendar, CancellationToken cancellationToken)
+    {
+        if (epochs > 0)
+            await SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(ObjectOf(blob), epochs)), cancellationToken).ConfigureAwait(false);
+        WalrusBlob extended = (blob with { EndEpoch = EndOf(blob, before).Plus(epochs) }).With(FileHeaders.Of(before.Attributes), calendar);
+        if (_verified is not null)
+            await _verified.ConfirmAsync(blob.BlobId, IsExtended, "extended", cancellationToken).ConfigureAwait(false);
+        return extended;
+
+        bool IsExtended(AvailabilityProof proof) => VerifiedNetwork.Shows(proof, extended, permanent: !before.Deletable);
+    }
+
+    /// <summary>The caller's copy may be out of date, and the gateway may understate the end.</summary>
+    private static Epoch EndOf(WalrusBlob blob, LedgerBlob reported) => new(Math.Max(blob.EndEpoch.Value, reported.Storage.End.Value));
+
+    private async Task<(EpochCalendar Calendar, uint MaxEpochs)> GetCalendarAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        if (_verified is null)
+        {
+            NetworkDetails network = await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false);
+            return (EpochCalendar.Of(network), network.Info.MaxEpochsAhead);
+        }
+
+        AvailabilityProof proof =
+            await _gateway.RequestAsync(limit => _verified.ProveAsync(blob, limit), cancellationToken).ConfigureAwait(false);
+        return (EpochCalendar.Of(proof.Statement, _verified.Limits.EpochDuration), _verified.Limits.MaxEpochs);
     }
 
     /// <summary>Signs once and repeats the same bytes, which the ledger applies once.</summary>

@@ -3,22 +3,22 @@ namespace Walrus;
 /// <summary>Options of a <see cref="WalrusClient"/>, which copies them when it is created.</summary>
 public sealed record WalrusClientOptions
 {
-    /// <summary>The owner of stored blobs. With a <see cref="TrustedGenesis"/> it also pays for them. Null: the gateway owns them.</summary>
+    /// <summary>The owner of stored blobs; by default, the gateway. With a <see cref="TrustedGenesis"/> it also pays.</summary>
     public WalrusAccount? Account { get; set; }
 
-    /// <summary>The genesis file that stores, reads and lifetimes are verified from. Null: the gateway is trusted.</summary>
+    /// <summary>The network's genesis file. If set, the client verifies stores and reads instead of trusting the gateway.</summary>
     public ReadOnlyMemory<byte>? TrustedGenesis { get; set; }
 
-    /// <summary>The lowest ledger height to accept proofs of: <see cref="WalrusClient.VerifiedHeight"/> of an earlier run.</summary>
+    /// <summary>Refuses proofs from before this block. Pass the <see cref="WalrusClient.VerifiedHeight"/> of an earlier run.</summary>
     public ulong MinHeight { get; set; }
 
-    /// <summary>The greatest age of the block in a proof. Null: one epoch and five minutes, since an idle ledger adds few blocks.</summary>
+    /// <summary>Refuses older proofs. The default is one epoch and five minutes, because an idle ledger adds few blocks.</summary>
     public TimeSpan? MaxProofAge { get; set; }
 
-    /// <summary>The clock that the age of proofs is measured by.</summary>
+    /// <summary>The clock that measures the age of proofs.</summary>
     public TimeProvider Clock { get; set; } = TimeProvider.System;
 
-    /// <summary>The handler through which a verifying client reaches storage nodes; not disposed. Null: sockets.</summary>
+    /// <summary>A custom handler for a verifying client's requests to storage nodes. The caller disposes it.</summary>
     public HttpMessageHandler? NodeHandler { get; set; }
 
     /// <summary>Encrypts before sending and decrypts after reading. Names and tags in quilts stay readable.</summary>
@@ -27,10 +27,10 @@ public sealed record WalrusClientOptions
     /// <summary>Receives the progress of uploads and reads.</summary>
     public IProgress<TransferProgress>? Progress { get; set; }
 
-    /// <summary>Supplies tokens for a gateway that demands them. It is called for each attempt, because a token is good for one.</summary>
+    /// <summary>Supplies tokens for a gateway that requires them. Each attempt calls it, because a token works only once.</summary>
     public Func<string?>? UploadTokens { get; set; }
 
-    /// <summary>FROST that the <see cref="Account"/> may pay for reading one blob, where the gateway charges for reads.</summary>
+    /// <summary>The most that the <see cref="Account"/> pays to read one blob, in FROST (billionths of a WAL).</summary>
     public ulong MaxReadCost { get; set; }
 
     /// <summary>The number of attempts at a request that fails for a transient reason.</summary>
@@ -46,10 +46,30 @@ public sealed record WalrusClientOptions
 /// <summary>Options of one store.</summary>
 public sealed record StoreOptions
 {
-    /// <summary>Lifetime in epochs, the current one included. Null: at least seven days, or as long as the network allows.</summary>
+    /// <summary>
+    /// A file name of up to 255 characters. It is public, even if the content is encrypted.
+    /// For a file, the default is the file's own name; an empty string stores none.
+    /// </summary>
+    public string? Name { get; init; }
+
+    /// <summary>
+    /// A media type such as <c>image/png</c>. It is public. The default follows from the name's extension; an empty string stores none.
+    /// </summary>
+    public string? ContentType { get; init; }
+
+    /// <summary>
+    /// Keeps the blob at least until this time, rounded up to the end of an epoch.
+    /// The default is at least seven days, or as long as the network allows.
+    /// </summary>
+    public DateTimeOffset? ExpiresOn { get; init; }
+
+    /// <summary>
+    /// The lifetime in epochs, the periods in which the network sells storage, counting the current one.
+    /// Set either this or <see cref="ExpiresOn"/>.
+    /// </summary>
     public uint? Epochs { get; init; }
 
-    /// <summary>True: not even its owner can delete the blob before it expires.</summary>
+    /// <summary>If true, not even its owner can delete the blob before it expires.</summary>
     public bool Permanent { get; init; }
 
     /// <summary>

@@ -117,7 +117,7 @@ public sealed partial class WalrusNetwork
                 ? new([LedgerSource.OfNode(owner!.Transport, UrlOf(0), networkKey: default)]) { FollowsAnyClock = true }
                 : null,
             Checkpoints = _checkpoints.GetOrAdd(number, static _ => new MemoryCheckpointStore()),
-            Clock = owner is null ? new NetworkClock(TimeProvider.System, Begin) : new NetworkClock(owner.Time),
+            Clock = owner is null ? new NetworkClock(TimeProvider.System, _options.StartTime) : new NetworkClock(owner.Time),
             Transport = owner?.Transport ?? _transport,
             Nodes = nodes,
             TakesDevelopmentControls = true,

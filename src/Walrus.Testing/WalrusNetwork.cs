@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
@@ -27,20 +28,18 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Testing;
 
 /// <summary>
-/// A whole network in one process: silos, storage nodes, ledger and gateway, without ports and without waiting. Disks and journal
-/// belong to the network, so that what a killed silo hosted is there when it comes back.
+/// A whole network inside a test: storage nodes, ledger and gateway, without ports or containers. Its data is kept in memory, and
+/// survives the restart of a node.
 /// </summary>
 /// <example><code>
 /// await using WalrusNetwork network = await WalrusNetwork.StartAsync();
-/// WalrusBlob blob = await network.Walrus.StoreAsync(new MemoryStream("hello"u8.ToArray()), new() { Epochs = 5 });
+/// WalrusBlob blob = await network.Walrus.StoreAsync("hello"u8.ToArray(), new() { Epochs = 5 });
 /// await network.Nodes[0].StopAsync();
 /// await network.Clock.AdvanceEpochsAsync(3);
 /// await network.AssertAvailableAsync(blob.BlobId);
 /// </code></example>
 public sealed partial class WalrusNetwork : IAsyncDisposable
 {
-    private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
     // All silos check the same certificates, and so do networks with the same seed.
     private static readonly RememberingAggregateVerifier Signatures = new(new BlsAggregateVerifier());
 
@@ -103,7 +102,8 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     /// <summary>The silos.</summary>
     public InProcessTestCluster Cluster { get; private set; } = null!;
 
-    /// <summary>Stores and reads through the gateway.</summary>
+    /// <summary>An older client, kept for existing tests. Use <see cref="Walrus"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public WalrusTestClient Client { get; private set; } = null!;
 
     /// <summary>The gateway's HTTP interfaces.</summary>

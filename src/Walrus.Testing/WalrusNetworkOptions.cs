@@ -6,10 +6,10 @@ using Walrus.S3;
 
 namespace Walrus.Testing;
 
-/// <summary>Shape of a network for tests.</summary>
+/// <summary>Options of a <see cref="WalrusNetwork"/>.</summary>
 public sealed record WalrusNetworkOptions
 {
-    /// <summary>Storage nodes.</summary>
+    /// <summary>The number of storage nodes.</summary>
     public int Nodes { get; init; } = 10;
 
     /// <summary>
@@ -18,16 +18,15 @@ public sealed record WalrusNetworkOptions
     /// </summary>
     public int Newcomers { get; init; }
 
-    /// <summary>Shards. Choose a count that the nodes share with margin: 10, 100 or 301 for ten nodes (interfaces 5).</summary>
+    /// <summary>The number of pieces that a blob is split into. 10 shards hold blobs of 1.8 MB, and 100 hold 149 MB.</summary>
     public int Shards { get; init; } = 10;
 
-    /// <summary>Silos the nodes are spread over, node i on silo i modulo this. The gateway is on the first.</summary>
+    /// <summary>The number of Orleans silos. Node i runs on silo i modulo this. The gateway is on the first.</summary>
     public int Silos { get; init; } = 1;
 
     /// <summary>
     /// Independent operators, each with its own silo, journal and gateway; node i belongs to operator i modulo this. With more than one,
-    /// the
-    /// committee orders the ledger, and time also passes by itself.
+    /// the committee orders the ledger, and time also passes by itself.
     /// </summary>
     public int Operators { get; init; } = 1;
 
@@ -37,10 +36,16 @@ public sealed record WalrusNetworkOptions
     /// <summary>Seeds every key and every <see cref="TestFault"/>, so that a run can be repeated.</summary>
     public ulong Seed { get; init; } = 1;
 
+    /// <summary>
+    /// The network's time at its start; by default 1 January 2026. Set it to the present if the code under test computes expiry dates
+    /// from the machine's clock. Several <see cref="Operators"/> always use that clock.
+    /// </summary>
+    public DateTimeOffset StartTime { get; init; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     /// <summary>Epoch duration. Time moves only when the test says so.</summary>
     public TimeSpan Epoch { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>How the nodes look for damage; null: only when something is read.</summary>
+    /// <summary>How the nodes scan their disks for damage. By default they find it only when reading.</summary>
     public ScrubPlan? Scrub { get; init; }
 
     /// <summary>When the gateway settles what readers owe it.</summary>
@@ -49,7 +54,7 @@ public sealed record WalrusNetworkOptions
     /// <summary>Bytes of expanded slivers that uploads may hold at once.</summary>
     public long EncodeMemory { get; init; } = 256 << 20;
 
-    /// <summary>Opens the gateway's admin API; null: there is none.</summary>
+    /// <summary>The token of the gateway's admin API, which is off by default.</summary>
     public AdminToken? AdminToken { get; init; }
 
     /// <summary>Settings of the S3 interface.</summary>
@@ -58,7 +63,7 @@ public sealed record WalrusNetworkOptions
     /// <summary>The encoded bytes that each node offers.</summary>
     internal long NodeCapacity { get; init; } = 1L << 40;
 
-    /// <summary>A PostgreSQL database for its names, instead of SQLite.</summary>
+    /// <summary>A PostgreSQL database for the S3 catalog, instead of SQLite.</summary>
     internal string? S3Connection { get; init; }
 
     /// <summary>How the nodes listen and are reached; null: in memory, without ports.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
@@ -9,9 +10,11 @@ namespace Walrus.Testing;
 /// <param name="BlobId">Its id.</param>
 /// <param name="Object">The new blob object; null when a sufficient copy was there already.</param>
 /// <param name="EndEpoch">First epoch in which it is gone.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StoredBlob(BlobId BlobId, ObjectId? Object, Epoch EndEpoch);
 
 /// <summary>The gateway answered with an error.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalrusRequestException(HttpStatusCode code, string body) : Exception($"The gateway answered {(int)code}: {body}")
 {
     /// <summary>HTTP status.</summary>
@@ -21,7 +24,8 @@ public sealed class WalrusRequestException(HttpStatusCode code, string body) : E
     public string Body { get; } = body;
 }
 
-/// <summary>Stores and reads blobs through the HTTP interfaces of a gateway.</summary>
+/// <summary>An older client, kept for existing tests. Use <see cref="WalrusClient"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalrusTestClient(HttpClient gateway)
 {
     /// <summary>Stores bytes for a number of epochs; the blob object goes to <paramref name="owner"/>, or stays with the gateway.</summary>

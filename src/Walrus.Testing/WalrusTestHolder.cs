@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Testing;
 
-/// <summary>An account with WAL. Every call returns when the ledger has done it, and throws when the ledger refuses.</summary>
+/// <summary>An account with WAL. Each call waits for its transaction, and throws if the ledger refuses it.</summary>
 public sealed class WalrusTestHolder
 {
     private readonly WalrusNetwork _network;
@@ -16,10 +16,10 @@ public sealed class WalrusTestHolder
     /// <summary>The account.</summary>
     public Address Address => _account.Address;
 
-    /// <summary>FROST in the account.</summary>
+    /// <summary>The balance in FROST; a billion FROST are one WAL.</summary>
     public ulong Balance => _network.Ledger.Read(machine => machine.FindAccount(Address)?.Balance ?? 0);
 
-    /// <summary>Does the commands, in one transaction.</summary>
+    /// <summary>Runs the commands in one transaction.</summary>
     public Task<TransactionEffects> SubmitAsync(params IEnumerable<Command> commands)
     {
         TransactionBuilder builder = new();
@@ -28,7 +28,7 @@ public sealed class WalrusTestHolder
         return _network.SubmitterOf(_account).SubmitAsync(builder);
     }
 
-    /// <summary>Gives FROST away.</summary>
+    /// <summary>Sends FROST to another account.</summary>
     public Task PayAsync(Address recipient, ulong amount) => SubmitAsync(new TransferWal(recipient, amount));
 
     /// <summary>Stakes FROST with a node; returns the position.</summary>
@@ -39,9 +39,9 @@ public sealed class WalrusTestHolder
         return effects.Created.Single();
     }
 
-    /// <summary>Announces that a position leaves.</summary>
+    /// <summary>Asks to withdraw a stake.</summary>
     public Task RequestWithdrawalAsync(ObjectId stake) => SubmitAsync(new RequestWithdrawal(stake));
 
-    /// <summary>Takes a position that has left back, with its rewards.</summary>
+    /// <summary>Withdraws a stake that has been released, with its rewards.</summary>
     public Task WithdrawAsync(ObjectId stake) => SubmitAsync(new WithdrawStake(stake));
 }

@@ -29,10 +29,10 @@ public sealed class WalrusTestNode
     /// <summary>Its disk.</summary>
     public ISliverStore Store => _network.StoreOf(Index);
 
-    /// <summary>From now on it refuses connections and signs nothing.</summary>
+    /// <summary>Stops the node: it refuses connections and signs nothing.</summary>
     public Task StopAsync() => Control("stop").StopAsync(Index, CancellationToken.None);
 
-    /// <summary>It answers again, and catches up on what it missed.</summary>
+    /// <summary>Starts the node again. It catches up on what it missed.</summary>
     public Task StartAsync() => Control("start").StartAsync(Index, CancellationToken.None);
 
     /// <summary>Damages what it stores, or how it answers from now on.</summary>
@@ -98,7 +98,7 @@ public sealed class WalrusTestNode
         }
     }
 
-    /// <summary>Enters a newcomer on the ledger, for stakers to find.</summary>
+    /// <summary>Registers a new node on the ledger, so that accounts can stake with it.</summary>
     public async Task RegisterAsync(NodeVotes votes, ushort commissionBp = 0)
     {
         using Ed25519Account account = _network.Keys.Account(Name);
@@ -117,10 +117,10 @@ public sealed class WalrusTestNode
     /// <summary>Changes its votes on prices and capacity.</summary>
     public Task VoteAsync(NodeVotes votes) => SubmitAsync(new SetNodeVotes(Id, votes));
 
-    /// <summary>Takes no more stake.</summary>
+    /// <summary>Stops accepting stake.</summary>
     public Task RetireAsync() => SubmitAsync(new RetireNode(Id));
 
-    /// <summary>Does a command as the node's operator.</summary>
+    /// <summary>Runs a command as the node's operator.</summary>
     public Task<TransactionEffects> SubmitAsync(Command command) =>
         _network.SubmitterOf(_network.Keys.Account(Name)).SubmitAsync(new TransactionBuilder().Add(command));
 

@@ -45,7 +45,8 @@ internal static class GenerateWalletCommand
     {
         byte[] seed = RandomNumberGenerator.GetBytes(Ed25519Account.SeedLength);
         using Ed25519Account account = Ed25519Account.FromSeed(seed);
-        DurableFile.Create(file, Encoding.ASCII.GetBytes(AccountKey.ToText(seed) + "\n"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        byte[] text = Encoding.ASCII.GetBytes(AccountKeyFile.Format(seed) + "\n");
+        DurableFile.Create(file, text, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         return account.Address;
     }
 

@@ -1,4 +1,5 @@
 using Walrus.Cli.Output;
+using Walrus.Client.Buffers;
 using Walrus.Core.Encoding;
 
 namespace Walrus.Cli.Blobs;

@@ -4,7 +4,7 @@ using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
 
-/// <summary>The account that a command pays and signs with, from its key file: base64 of a flag byte 0 and the 32 bytes of the seed.</summary>
+/// <summary>The account that a command pays and signs with, from its key file.</summary>
 internal static class AccountKey
 {
     public const string Variable = "WALRUS_WALLET";
@@ -14,9 +14,6 @@ internal static class AccountKey
 
     /// <summary>The option's description, for commands in which the account does not just sign and pay.</summary>
     public static string Describe(string role) => $"Key file of the account {role}; {Variable} or {DevelopmentKey} if not given.";
-
-    /// <summary>The text of a key file.</summary>
-    public static string ToText(ReadOnlySpan<byte> seed) => Convert.ToBase64String([0, .. seed]);
 
     /// <summary>The account of the file given, or of the environment or the configuration, or of the development network started in this folder.</summary>
     /// <exception cref="CommandFailedException">The file does not exist, or is not a key file.</exception>
@@ -33,13 +30,9 @@ internal static class AccountKey
         if (!File.Exists(path))
             throw new CommandFailedException($"There is no key file '{path}'.", $"Check the path after {option}.");
 
-        byte[] bytes = new byte[1 + Ed25519Account.SeedLength];
-        return Convert.TryFromBase64String(File.ReadAllText(path).Trim(), bytes, out int written) && written == bytes.Length
-            && bytes[0] == 0
-            ? bytes[1..]
-            : throw new CommandFailedException(
-                $"'{path}' is not a key file: expected the base64 form of a zero byte and {Ed25519Account.SeedLength} bytes.",
-                $"Restore the file from a backup, or choose another one with {option}.");
+        return AccountKeyFile.Parse(File.ReadAllText(path)) ?? throw new CommandFailedException(
+            $"'{path}' is not a key file: {AccountKeyFile.Expected}.",
+            $"Restore the file from a backup, or choose another one with {option}.");
     }
 
     private static string? PathOf(ParseResult parsed, Option<string> option)

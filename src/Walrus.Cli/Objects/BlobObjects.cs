@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
+using Walrus.Client.Storing;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Objects;
@@ -12,9 +13,13 @@ internal static class BlobObjects
     /// <summary>A table for people.</summary>
     public static void WriteText(TextWriter output, IEnumerable<LedgerBlob> blobs, NetworkDetails network)
     {
-        TextTable table = new("BLOB ID", "SIZE", "STORED UNTIL", "KIND", "OBJECT ID");
+        TextTable table = new("BLOB ID", "SIZE", "STORED UNTIL", "KIND", "OBJECT ID", "NAME");
         foreach (LedgerBlob blob in blobs)
-            table.Add(blob.BlobId.ToString(), HumanText.Size(blob.Size), EndOf(blob, network), KindOf(blob), blob.Id.ToString());
+        {
+            string name = FileHeaders.Of(blob.Attributes).Name ?? "";
+            table.Add(blob.BlobId.ToString(), HumanText.Size(blob.Size), EndOf(blob, network), KindOf(blob), blob.Id.ToString(), name);
+        }
+
         table.WriteTo(output);
     }
 

@@ -1,5 +1,5 @@
-using Walrus.Cli.Blobs;
 using Walrus.Cli.Network;
+using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;

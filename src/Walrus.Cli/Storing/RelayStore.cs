@@ -62,7 +62,7 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
         try
         {
             ConfirmationCertificate certificate = await UploadAsync(source, registered.Blob, label, cancellationToken);
-            (LedgerBlob blob, ObjectId? shared) = await CertifyAsync(registered.Blob, certificate, order.Share, cancellationToken);
+            (LedgerBlob blob, ObjectId? shared) = await CertifyAsync(registered.Blob, certificate, order, cancellationToken);
             return RelayReceipt.OfBlob(blob, shared, registered.Cost, known is null ? order.Epochs : null);
         }
         catch (Exception failure) when (NetworkFailure.ExplainAny(failure) is { } explained)
@@ -119,13 +119,17 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
         return await new RelayClient(_relay.Uploads).UploadAsync(source, blob.BlobId, blob.Deletable ? blob.Id : null, progress, cancellationToken);
     }
 
-    private async Task<(LedgerBlob Blob, ObjectId? Shared)> CertifyAsync(LedgerBlob blob, ConfirmationCertificate certificate, bool share, CancellationToken cancellationToken)
+    private async Task<(LedgerBlob Blob, ObjectId? Shared)> CertifyAsync(
+        LedgerBlob blob, ConfirmationCertificate certificate, StoreOrder order, CancellationToken cancellationToken)
     {
         LedgerInfo now = await gateway.Ledger.GetInfoAsync(cancellationToken);
         TransactionBuilder commands = new TransactionBuilder().Add(new CertifyBlob(blob.Id, certificate.ForLedger(now.Members.Length)));
-        if (share)
+        foreach ((string name, string value) in order.File.Pairs)
+            commands.Add(new SetAttribute(blob.Id, name, value));
+        if (order.Share)
             commands.Add(new ShareBlob(blob.Id));
         TransactionEffects effects = await _session.SubmitAsync(commands, cancellationToken);
-        return (blob with { CertifiedEpoch = effects.Event<BlobCertified>().Epoch }, share ? effects.Event<BlobShared>().SharedObjectId : null);
+        ObjectId? shared = order.Share ? effects.Event<BlobShared>().SharedObjectId : null;
+        return (blob with { CertifiedEpoch = effects.Event<BlobCertified>().Epoch }, shared);
     }
 }

@@ -17,9 +17,11 @@ internal static class StoreCommand
     {
         Argument<string[]> files = new Argument<string[]>("FILES") { Description = "The files to store, each as a blob; - for standard input.", Arity = ArgumentArity.OneOrMore }.AcceptFile();
         StoreArguments options = new();
+        FileHeaderOptions headers = new();
         Command command = new("store", "Stores files, each as a blob.") { files };
         command.Aliases.Add("write");
         options.AddTo(command);
+        headers.AddTo(command, files);
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             using InputFiles open = new(parsed.GetValue(files)!, console);
@@ -35,7 +37,8 @@ internal static class StoreCommand
             foreach ((string path, IBlobSource source) in open.All)
             {
                 string label = stored == 0 ? "Storing" : $"{HumanText.Size((ulong)stored)} of {HumanText.Size((ulong)open.Size)} stored. Storing";
-                outcomes.Add(await StoreAsync(store, path, source, label, order, cancellationToken));
+                StoreOrder named = order with { File = headers.Of(parsed, path) };
+                outcomes.Add(await StoreAsync(store, path, source, label, named, cancellationToken));
                 stored += outcomes[^1].Failure is null ? source.Length : 0;
             }
 
@@ -55,5 +58,44 @@ internal static class StoreCommand
         {
             return new FileOutcome(path, null, explained);
         }
+    }
+}
+
+/// <summary>The name and content type that each file is stored with.</summary>
+internal sealed class FileHeaderOptions
+{
+    private readonly Option<string> _name = new Option<string>("--name")
+    {
+        Description = "Store the file under this name instead of its own.",
+        HelpName = "NAME",
+    }.Accept(static text => text.Length is > 0 and <= FileHeaders.MaxLength, $"1 to {FileHeaders.MaxLength} characters");
+
+    private readonly Option<string> _contentType = new Option<string>("--content-type")
+    {
+        Description = "The content type; by default, that of the name's extension.",
+        HelpName = "TYPE",
+    }.Accept(FileHeaders.IsContentType, "a media type such as image/png");
+
+    private readonly Option<string> _noName = Flag.Create("--no-name", "Keep the file's name off the ledger, which anyone can read.");
+
+    public void AddTo(Command command, Argument<string[]> files)
+    {
+        foreach (Option<string> option in new[] { _name, _contentType, _noName })
+            command.Options.Add(option);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(_name) is null)
+                return;
+            if (result.GetResult(_noName) is not null)
+                result.AddError($"Use only one of {_name.Name} and {_noName.Name}.");
+            else if (result.GetResult(files)?.Tokens.Count > 1)
+                result.AddError($"Use {_name.Name} with one file only.");
+        });
+    }
+
+    public FileHeaders Of(ParseResult parsed, string path)
+    {
+        string? ownName = path == "-" || parsed.Has(_noName) ? null : Path.GetFileName(path);
+        return FileHeaders.Guess(parsed.GetValue(_name) ?? ownName, parsed.GetValue(_contentType));
     }
 }

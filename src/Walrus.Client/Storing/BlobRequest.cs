@@ -13,35 +13,32 @@ namespace Walrus.Client.Storing;
 /// <summary>Requests whose body is a blob.</summary>
 internal static class BlobRequest
 {
-    /// <summary>Sends a blob and reads the answer.</summary>
+    /// <summary>Sends a request of a store, and reads the answer.</summary>
     /// <exception cref="StoreRefusedException">The answer is too long. Others are judged by <paramref name="read"/>.</exception>
     /// <exception cref="StoreInterruptedException">The connection broke on the way: the blob may be stored or not.</exception>
     /// <exception cref="GatewayUnreachableException">The other side cannot be reached.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
     public static async Task<T> SendAsync<T>(
-        HttpClient http, HttpMethod method, Uri path, IBlobSource blob, IProgress<long>? progress, Func<HttpStatusCode, ReadOnlyMemory<byte>, T> read, CancellationToken cancellationToken,
-        string? token = null)
+        HttpClient http, HttpRequestMessage request, Func<HttpResponseMessage, ReadOnlyMemory<byte>, T> read,
+        CancellationToken cancellationToken)
     {
-        using BlobContent content = new(blob, progress);
-        using HttpRequestMessage request = new(method, path) { Content = content };
-        if (token is not null)
-            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        // What is refused need not be sent.
-        request.Headers.ExpectContinue = true;
+        BlobContent? content = request.Content as BlobContent;
         try
         {
             using HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
             using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false)
                 ?? throw new StoreRefusedException(answer.StatusCode, null, null, "The gateway's answer is too long.");
-            return read(answer.StatusCode, body.Memory);
+            return read(answer, body.Memory);
         }
-        catch (Exception) when (content.Unreadable is { } unreadable)
+        catch (Exception) when (content?.Unreadable is { } unreadable)
         {
             throw new IOException(unreadable.Message, unreadable);
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
-            throw content.HasStarted ? new StoreInterruptedException(http.BaseAddress, broken) : new GatewayUnreachableException(http.BaseAddress, broken);
+            throw content is { HasStarted: true }
+                ? new StoreInterruptedException(http.BaseAddress, broken)
+                : new GatewayUnreachableException(http.BaseAddress, broken);
         }
     }
 
@@ -57,8 +54,9 @@ internal static class BlobRequest
 
 /// <summary>The bytes of a blob as the body of a request.</summary>
 /// <param name="blob">The blob.</param>
-/// <param name="progress">Is told how many bytes were sent.</param>
-internal sealed class BlobContent(IBlobSource blob, IProgress<long>? progress) : HttpContent
+/// <param name="progress">Receives the offset that has been reached.</param>
+/// <param name="start">The offset of the first byte to send.</param>
+internal sealed class BlobContent(IBlobSource blob, IProgress<long>? progress, long start = 0) : HttpContent
 {
     private const int PieceBytes = 1 << 18;
 
@@ -74,8 +72,8 @@ internal sealed class BlobContent(IBlobSource blob, IProgress<long>? progress) :
     protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
     {
         HasStarted = true;
-        byte[] piece = new byte[(int)Math.Min(PieceBytes, blob.Length)];
-        for (long offset = 0; offset < blob.Length; offset += piece.Length)
+        byte[] piece = new byte[(int)Math.Min(PieceBytes, blob.Length - start)];
+        for (long offset = start; offset < blob.Length; offset += piece.Length)
         {
             Memory<byte> part = piece.AsMemory(0, (int)Math.Min(piece.Length, blob.Length - offset));
             Read(offset, part.Span);
@@ -86,7 +84,7 @@ internal sealed class BlobContent(IBlobSource blob, IProgress<long>? progress) :
 
     protected override bool TryComputeLength(out long length)
     {
-        length = blob.Length;
+        length = blob.Length - start;
         return true;
     }
 

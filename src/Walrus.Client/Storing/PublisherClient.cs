@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using Walrus.Client.Http;
@@ -11,7 +12,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Storing;
 
-/// <summary>Stores blobs through a gateway (HTTP API 5.1), which pays for them.</summary>
+/// <summary>Stores blobs through a gateway, which pays for them.</summary>
 /// <param name="http">Reaches the gateway; its base address is the gateway's. It must not limit the time of an upload. Not disposed.</param>
 public sealed class PublisherClient(HttpClient http)
 {
@@ -36,7 +37,92 @@ public sealed class PublisherClient(HttpClient http)
     {
         ArgumentNullException.ThrowIfNull(blob);
         ArgumentNullException.ThrowIfNull(order);
-        return await BlobRequest.SendAsync(http, HttpMethod.Put, PathOf(order), blob, progress, Read, cancellation, Token).ConfigureAwait(false);
+        return await AttemptAsync(new PublisherUpload(blob, order) { Progress = progress }, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes one attempt at an upload. If it is resumable, only the bytes that the gateway lacks are sent.</summary>
+    internal async Task<StoreReceipt> AttemptAsync(PublisherUpload upload, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = upload.IsResumable
+            ? await ResumeAsync(upload, cancellationToken).ConfigureAwait(false)
+            : CreateStoreRequest(upload, new BlobContent(upload.Blob, upload.Progress));
+        upload.UncertainAttempts++;
+        try
+        {
+            return await BlobRequest.SendAsync(http, request, static (answer, body) => Read(answer.StatusCode, body), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (StoreRefusedException refused) when ((int)refused.Code is >= 400 and < 500)
+        {
+            upload.UncertainAttempts--;
+            throw;
+        }
+    }
+
+    private HttpRequestMessage CreateStoreRequest(PublisherUpload upload, HttpContent content)
+    {
+        HttpRequestMessage request = new(HttpMethod.Put, PathOf(upload.Order)) { Content = content };
+        // A body that will be refused need not be sent.
+        if (content is BlobContent)
+            request.Headers.ExpectContinue = true;
+        if (Token is not null)
+            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", Token);
+        if (upload.IdempotencyKey is not null)
+            request.Headers.Add("Idempotency-Key", upload.IdempotencyKey);
+        foreach ((string name, string value) in upload.Order.File.Pairs)
+            content.Headers.TryAddWithoutValidation(name, value);
+        return request;
+    }
+
+    /// <summary>The request with the missing bytes. Starts the upload if the gateway does not know it.</summary>
+    private async Task<HttpRequestMessage> ResumeAsync(PublisherUpload upload, CancellationToken cancellationToken)
+    {
+        long? received = upload.Location is null ? null : await FindOffsetAsync(upload, cancellationToken).ConfigureAwait(false);
+        if (received is null)
+            upload.Location = await BeginAsync(upload, cancellationToken).ConfigureAwait(false);
+        long offset = received ?? 0;
+        return new HttpRequestMessage(HttpMethod.Patch, upload.Location)
+        {
+            Content = new BlobContent(upload.Blob, upload.Progress, offset) { Headers = { ContentType = new("application/partial-upload") } },
+            Headers = { { "Upload-Offset", offset.ToString(CultureInfo.InvariantCulture) }, { "Upload-Complete", "?1" } },
+        };
+    }
+
+    private async Task<Uri> BeginAsync(PublisherUpload upload, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = CreateStoreRequest(upload, new ByteArrayContent([]));
+        request.Headers.Add("Upload-Complete", "?0");
+        request.Headers.Add("Upload-Length", upload.Blob.Length.ToString(CultureInfo.InvariantCulture));
+        Uri store = new(http.BaseAddress!, request.RequestUri!);
+        return await BlobRequest.SendAsync(http, request, ReadLocation, cancellationToken).ConfigureAwait(false);
+
+        Uri ReadLocation(HttpResponseMessage answer, ReadOnlyMemory<byte> body)
+        {
+            if (!answer.IsSuccessStatusCode)
+                throw BlobRequest.Refusal(answer.StatusCode, body);
+            return Uri.TryCreate(store, answer.Headers.Location, out Uri? location) && location.Authority == store.Authority
+                ? location
+                : throw new StoreRefusedException(
+                    answer.StatusCode, null, null, "The gateway did not name a location of its own for a resumable upload.");
+        }
+    }
+
+    /// <summary>The number of bytes that the gateway has; null if it has lost the upload.</summary>
+    private async Task<long?> FindOffsetAsync(PublisherUpload upload, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Head, upload.Location);
+        try
+        {
+            using HttpResponseMessage answer = await http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            if (!answer.IsSuccessStatusCode || !answer.Headers.TryGetValues("Upload-Offset", out IEnumerable<string>? values))
+                return null;
+            bool isNumber = long.TryParse(values.First(), NumberStyles.None, CultureInfo.InvariantCulture, out long offset);
+            return isNumber && offset <= upload.Blob.Length ? offset : null;
+        }
+        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        {
+            throw new GatewayUnreachableException(http.BaseAddress, broken);
+        }
     }
 
     private static Uri PathOf(StoreOrder order)
@@ -76,4 +162,24 @@ public sealed class PublisherClient(HttpClient http)
             throw BlobRequest.Refusal(code, body);
         }
     }
+}
+
+/// <summary>One store at a gateway, across all its attempts.</summary>
+internal sealed class PublisherUpload(IBlobSource blob, StoreOrder order)
+{
+    public IBlobSource Blob => blob;
+
+    public StoreOrder Order => order;
+
+    public string? IdempotencyKey { get; init; }
+
+    public bool IsResumable { get; init; }
+
+    public IProgress<long>? Progress { get; init; }
+
+    /// <summary>The gateway's address for a resumable upload that has started.</summary>
+    public Uri? Location { get; set; }
+
+    /// <summary>The attempts that the gateway did not clearly refuse, and so may have paid for.</summary>
+    public int UncertainAttempts { get; set; }
 }

@@ -45,8 +45,14 @@ public sealed class RelayClient(HttpClient http)
     {
         ArgumentNullException.ThrowIfNull(blob);
         Uri path = new($"/v1/blob-upload-relay?blob_id={id}{(deletable is { } item ? $"&deletable_blob_object={item}" : "")}", UriKind.Relative);
-        return await BlobRequest.SendAsync(
-            http, HttpMethod.Post, path, blob, progress, static (code, body) => code == HttpStatusCode.OK ? Read(code, body, ReadCertificate) : throw BlobRequest.Refusal(code, body), cancellation).ConfigureAwait(false);
+        using HttpRequestMessage request =
+            new(HttpMethod.Post, path) { Content = new BlobContent(blob, progress), Headers = { ExpectContinue = true } };
+        return await BlobRequest.SendAsync(http, request, ReadAnswer, cancellation).ConfigureAwait(false);
+
+        static ConfirmationCertificate ReadAnswer(HttpResponseMessage answer, ReadOnlyMemory<byte> body) =>
+            answer.StatusCode == HttpStatusCode.OK
+                ? Read(answer.StatusCode, body, ReadCertificate)
+                : throw BlobRequest.Refusal(answer.StatusCode, body);
     }
 
     private static T Read<T>(HttpStatusCode code, ReadOnlyMemory<byte> body, Func<JsonElement, T> read)

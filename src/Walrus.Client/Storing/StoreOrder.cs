@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Storing;
 
-/// <summary>How a gateway is to store a blob (HTTP API 5.1).</summary>
+/// <summary>The options of one store at a gateway.</summary>
 /// <param name="Epochs">Lifetime in epochs, the current one included.</param>
 public sealed record StoreOrder(uint Epochs)
 {
@@ -30,4 +30,7 @@ public sealed record StoreOrder(uint Epochs)
 
     /// <summary>The account that receives the blob object; null for the gateway.</summary>
     public Address? Owner { get; init; }
+
+    /// <summary>The name and content type that the blob object gets.</summary>
+    internal FileHeaders File { get; init; } = FileHeaders.None;
 }

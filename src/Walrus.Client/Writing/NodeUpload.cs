@@ -1,4 +1,5 @@
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 

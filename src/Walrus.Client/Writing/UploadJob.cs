@@ -1,4 +1,5 @@
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -33,18 +34,4 @@ internal sealed class UploadJob(
     public Backoff NewBackoff() => new(options.FirstPause, options.LongestPause, time);
 
     public void Dispose() => Transfers.Dispose();
-}
-
-/// <summary>Pauses that double up to a limit.</summary>
-internal sealed class Backoff(TimeSpan first, TimeSpan longest, TimeProvider time)
-{
-    private TimeSpan _next = first;
-
-    /// <summary>The next pause.</summary>
-    public Task PauseAsync(CancellationToken cancellationToken)
-    {
-        TimeSpan pause = _next;
-        _next = TimeSpan.FromTicks(Math.Min(longest.Ticks, pause.Ticks * 2));
-        return Task.Delay(pause, time, cancellationToken);
-    }
 }

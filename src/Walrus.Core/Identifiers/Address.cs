@@ -5,14 +5,14 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>Account on the ledger: hash of a signature scheme flag and a public key (ledger format 1).</summary>
+/// <summary>The address of an account, which holds WAL and owns blobs. It is a hash of the public key, and safe to share.</summary>
 [JsonConverter(typeof(IdJsonConverter<Address>)), TypeConverter(typeof(IdTypeConverter<Address>))]
 public readonly record struct Address(Bytes32 Bytes) : IComparable<Address>, IBcs<Address>, IParsable<Address>
 {
     /// <summary>Identifier from exactly 32 bytes.</summary>
     public Address(ReadOnlySpan<byte> bytes) : this(new Bytes32(bytes)) { }
 
-    /// <summary>Parses <c>0x</c> and up to 64 hexadecimal digits, padded on the left (HTTP API 1).</summary>
+    /// <summary>Parses <c>0x</c> and up to 64 hexadecimal digits, padded on the left.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out Address id)
     {
         bool ok = HexText.TryParse(text, out Bytes32 bytes);

@@ -10,8 +10,8 @@ using Walrus.Core.Bcs;
 namespace Walrus.Core.Identifiers;
 
 /// <summary>
-/// Identifier of a blob: the hash of its encoding type, unencoded length and Merkle root (data plane 6.2).
-/// Text form: 43 characters of URL-safe base64 without padding (data plane 6.3).
+/// The id by which a blob is read. It is a hash of the content, so the same bytes always have the same id in one network.
+/// As text it has 43 characters of URL-safe base64.
 /// </summary>
 [JsonConverter(typeof(IdJsonConverter<BlobId>)), TypeConverter(typeof(IdTypeConverter<BlobId>))]
 public readonly record struct BlobId(Bytes32 Bytes) : IComparable<BlobId>, IBcs<BlobId>, IParsable<BlobId>
@@ -45,10 +45,10 @@ public readonly record struct BlobId(Bytes32 Bytes) : IComparable<BlobId>, IBcs<
     public static BlobId Parse(string text) =>
         TryParse(text, out BlobId id) ? id : throw new FormatException($"'{text}' is not a blob id: 43 characters of URL-safe base64.");
 
-    /// <summary>Sliver pair 0 of this blob lies on this shard: the big-endian residue modulo the shard count (data plane 3.4).</summary>
+    /// <summary>The shard that holds the blob's first sliver pair: the id as a big-endian number, modulo the shard count.</summary>
     public int RotationOffset(int shards) => Bytes.ModuloBigEndian(shards);
 
-    /// <summary>The number the ledger knows the blob by: the bytes read little-endian (data plane 6.3).</summary>
+    /// <summary>The id as the decimal number that the ledger shows: its bytes, read little-endian.</summary>
     public BigInteger ToLedgerNumber() => new(Bytes.ToArray(), isUnsigned: true, isBigEndian: false);
 
     /// <summary>The blob id whose little-endian bytes are this decimal number.</summary>

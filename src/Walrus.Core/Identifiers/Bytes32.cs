@@ -7,8 +7,8 @@ using System.Text.Json.Serialization;
 namespace Walrus.Core.Identifiers;
 
 /// <summary>
-/// Thirty-two bytes by value: the shape of every digest and identifier of the protocol.
-/// Ordered bytewise, which is the order of node databases and of shard synchronisation (data plane 6.3).
+/// Thirty-two bytes as a value, the form of every hash and id.
+/// Values sort bytewise, as they do in node databases and shard transfers.
 /// </summary>
 [JsonConverter(typeof(IdJsonConverter<Bytes32>)), TypeConverter(typeof(IdTypeConverter<Bytes32>))]
 public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IParsable<Bytes32>

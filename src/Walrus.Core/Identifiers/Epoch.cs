@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>An epoch of the network; ends are exclusive everywhere (control plane 0.1).</summary>
+/// <summary>The number of an epoch, the period in which a network sells storage. A blob expires when its end epoch begins.</summary>
 [JsonConverter(typeof(NumberJsonConverter<Epoch>)), TypeConverter(typeof(NumberTypeConverter<Epoch>))]
 public readonly record struct Epoch(uint Value) : IComparable<Epoch>, IParsable<Epoch>
 {

@@ -5,14 +5,14 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>Identifier of an object on the ledger: a blob object, a storage resource, a storage node (ledger format 1).</summary>
+/// <summary>The id of a record on the ledger, such as one stored copy of a blob, a stake or a storage node.</summary>
 [JsonConverter(typeof(IdJsonConverter<ObjectId>)), TypeConverter(typeof(IdTypeConverter<ObjectId>))]
 public readonly record struct ObjectId(Bytes32 Bytes) : IComparable<ObjectId>, IBcs<ObjectId>, IParsable<ObjectId>
 {
     /// <summary>Identifier from exactly 32 bytes.</summary>
     public ObjectId(ReadOnlySpan<byte> bytes) : this(new Bytes32(bytes)) { }
 
-    /// <summary>Parses <c>0x</c> and up to 64 hexadecimal digits, padded on the left (HTTP API 1).</summary>
+    /// <summary>Parses <c>0x</c> and up to 64 hexadecimal digits, padded on the left.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out ObjectId id)
     {
         bool ok = HexText.TryParse(text, out Bytes32 bytes);

@@ -2,12 +2,12 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>Neighbouring columns of a quilt; column c is secondary sliver c of the blob (data plane 12.1).</summary>
+/// <summary>The range of columns that one file occupies in a quilt. Each column is one secondary sliver of the blob.</summary>
 /// <param name="Start">The first column.</param>
-/// <param name="End">The column behind the last.</param>
+/// <param name="End">The column after the last.</param>
 public readonly record struct QuiltColumns(SliverIndex Start, SliverIndex End)
 {
-    /// <summary>How many columns; 0 or less of columns that make no sense.</summary>
+    /// <summary>The number of columns; 0 or less if the range is invalid.</summary>
     public int Count => End.Value - Start.Value;
 
     /// <summary>The secondary slivers that hold the columns, in order.</summary>

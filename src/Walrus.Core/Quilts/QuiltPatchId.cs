@@ -9,11 +9,11 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Quilts;
 
 /// <summary>
-/// Identifier of one patch: the quilt, and the columns that the patch occupies there (data plane 12.5). Text form: 50 characters of
-/// URL-safe base64 without padding. Nothing says that there is such a patch.
+/// The id of one file in a quilt, a blob that holds many small files. It names the quilt and the file's place in it.
+/// As text it has 50 characters of URL-safe base64.
 /// </summary>
 /// <param name="Quilt">The blob id of the quilt.</param>
-/// <param name="Columns">The columns of the patch.</param>
+/// <param name="Columns">The part of the quilt that holds the file.</param>
 [JsonConverter(typeof(IdJsonConverter<QuiltPatchId>)), TypeConverter(typeof(IdTypeConverter<QuiltPatchId>))]
 public readonly record struct QuiltPatchId(BlobId Quilt, QuiltColumns Columns) : IParsable<QuiltPatchId>
 {

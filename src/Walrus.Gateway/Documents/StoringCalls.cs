@@ -48,6 +48,8 @@ internal static class StoringCalls
                 .. Options,
                 Parameter.Query("batch", "Share a quilt with other small files that come at the same time; the answer is that of /v1/quilts, with the patch id of this file.", Schema.Flag),
                 .. Headers,
+                Parameter.Header(
+                    "Content-Disposition", "A file name. The blob object keeps it, along with the Content-Type.", "inline; filename=a.png"),
                 Parameter.Header("Upload-Complete", "?0: this is the first part, which may be empty, of an upload that can be resumed.", "?0"),
                 Parameter.Header("Upload-Length", "Bytes of the whole body, if the first part is not all of it.", "1048576"),
             ],

@@ -91,7 +91,7 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
     }
 
     /// <summary>With a <c>Content-Disposition</c>, the blob object gets the name and type of the file.</summary>
-    private static BlobAttributes FileAttributes(HttpRequest request)
+    internal static BlobAttributes FileAttributes(HttpRequest request)
     {
         string name = request.Headers.ContentDisposition.ToString();
         if (name.Length == 0)

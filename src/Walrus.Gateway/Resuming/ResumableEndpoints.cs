@@ -51,6 +51,7 @@ internal sealed class ResumableEndpoints(
         ResumableUpload upload = uploads.Begin(new UploadRecord
         {
             Query = http.Request.QueryString.ToString(),
+            Attributes = [.. PublisherEndpoints.FileAttributes(http.Request).Pairs],
             Key = (IdempotencyKey.Of(http.Request) ?? IdempotencyKey.Random()).Hash,
             Length = length,
         });
@@ -144,6 +145,7 @@ internal sealed class ResumableEndpoints(
             throw WrongLength($"{length} bytes were announced, but only {turn.Length} came");
         IdempotencyKey key = new(upload.Record.Key);
         StoreRequest request = StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(upload.Record.Query)));
+        request = request with { Key = key, Attributes = key.AddTo(BlobAttributes.From(upload.Record.Attributes)) };
         // A refusal is the answer of the store. What may pass leaves the upload open: an empty last part tries again.
         http.Response.OnStarting(() =>
         {
@@ -154,7 +156,7 @@ internal sealed class ResumableEndpoints(
         try
         {
             // It continues without its client, which finds the answer when it returns.
-            PublishOutcome outcome = await publisher.StoreAsync(turn, request with { Key = key, Attributes = key.AddTo(BlobAttributes.Empty) }, publisher.Now(), CancellationToken.None);
+            PublishOutcome outcome = await publisher.StoreAsync(turn, request, publisher.Now(), CancellationToken.None);
             turn.End(PublishOutcomeJson.CodeOf(outcome), Encoding.UTF8.GetString(WalrusJson.ToUtf8(json => PublishOutcomeJson.Write(json, outcome))));
         }
         finally

@@ -106,6 +106,9 @@ internal sealed record UploadRecord
     /// <summary>Query of the request that began it: how the blob is to be stored.</summary>
     public required string Query { get; init; }
 
+    /// <summary>The file name and content type from that request, as attributes of the blob object.</summary>
+    public KeyValuePair<string, string>[] Attributes { get; init; } = [];
+
     /// <summary>Makes the store of this upload one store, however often it is tried.</summary>
     public required string Key { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Grains.Ledger;
@@ -21,9 +22,7 @@ internal static class FollowerRewind
     {
         if (LedgerStore.OfJournal(options) is not { } store || !await store.HasJournalAsync(cancellationToken))
             return false;
-        using FileStream spool = new(
-            Path.Combine(options.DataFolder ?? Path.GetTempPath(), $"rewind-{Path.GetRandomFileName()}"),
-            FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, bufferSize: 1 << 16, FileOptions.DeleteOnClose);
+        using FileStream spool = TemporaryFile.Create(options.DataFolder, bufferSize: 1 << 16);
         await using (ILedgerJournal journal = store.OpenJournal())
         {
             if (await JournalBlocks.FindLastAsync(journal, cancellationToken) is not { } last)

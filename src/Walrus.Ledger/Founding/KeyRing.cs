@@ -17,7 +17,6 @@ namespace Walrus.Client.Founding;
 public sealed class KeyRing
 {
     private const int SeedLength = Ed25519Account.SeedLength;
-    private const byte AccountFlag = 0x00;
     private const string AccountPurpose = "account";
     private const string ProtocolPurpose = "protocol";
     private const string NetworkPurpose = "network";
@@ -50,7 +49,7 @@ public sealed class KeyRing
         if (ReadAccount(name) is { } known)
             return known;
         byte[] seed = Draw(name, AccountPurpose);
-        Keep(AccountFile(name), Convert.ToBase64String([AccountFlag, .. seed]));
+        Keep(AccountFile(name), AccountKeyFile.Format(seed));
         return Ed25519Account.FromSeed(seed);
     }
 
@@ -132,7 +131,7 @@ public sealed class KeyRing
         byte[] seed = Draw(BucketsName, BucketsName);
         try
         {
-            Keep(BucketsFile, Convert.ToBase64String([AccountFlag, .. seed]));
+            Keep(BucketsFile, AccountKeyFile.Format(seed));
             return seed;
         }
         catch (IOException) when (File.Exists(BucketsFile))
@@ -188,13 +187,8 @@ public sealed class KeyRing
         return File.Exists(file) ? (file, File.ReadAllText(file).Trim()) : null;
     }
 
-    private static byte[] DecodeSeed(string file, string text)
-    {
-        byte[] bytes = new byte[1 + SeedLength];
-        if (!Convert.TryFromBase64String(text, bytes, out int written) || written != bytes.Length || bytes[0] != AccountFlag)
-            throw new InvalidDataException($"'{file}' is not an account's key file: expected the base64 form of 0x{AccountFlag:x2} and {SeedLength} bytes. Restore it from a backup of the keys.");
-        return bytes[1..];
-    }
+    private static byte[] DecodeSeed(string file, string text) => AccountKeyFile.Parse(text) ?? throw new InvalidDataException(
+        $"'{file}' is not an account's key file: {AccountKeyFile.Expected}. Restore it from a backup of the keys.");
 
     private static void Keep(string? file, string text)
     {

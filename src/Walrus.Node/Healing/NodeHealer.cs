@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
@@ -91,7 +92,7 @@ public sealed partial class NodeHealer(
 
     private async Task RunAsync()
     {
-        TimeSpan pause = FirstPause;
+        Backoff backoff = new(FirstPause, MaxPause, clock.Underlying);
         while (NextTurn() is { } turn)
         {
             int healed = 0;
@@ -101,13 +102,12 @@ public sealed partial class NodeHealer(
             {
                 // The node may now hold enough to attest its epoch.
                 await NodeDriver.TryWakeAsync(grains, node, logger);
-                pause = FirstPause;
+                backoff.Reset();
                 continue;
             }
 
-            await Task.WhenAny(turn.Added, Task.Delay(turn.Due.Count == 0 ? turn.Wait : pause, clock.Underlying));
-            if (turn.Due.Count > 0)
-                pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, MaxPause.Ticks));
+            Task pause = turn.Due.Count == 0 ? Task.Delay(turn.Wait, clock.Underlying) : backoff.PauseAsync(CancellationToken.None);
+            await Task.WhenAny(turn.Added, pause);
         }
     }
 

@@ -5,6 +5,7 @@ using Orleans.Placement;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Transfer;
+using Walrus.Client.Work;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
@@ -240,11 +241,15 @@ internal sealed class TransferRetry(TimeProvider time)
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
+    private readonly Backoff _backoff = new(FirstPause, MaxPause, time);
     private long _since = time.GetTimestamp();
-    private TimeSpan _pause = FirstPause;
 
     /// <summary>Starts over, after progress.</summary>
-    public void Reset() => (_since, _pause) = (time.GetTimestamp(), FirstPause);
+    public void Reset()
+    {
+        _since = time.GetTimestamp();
+        _backoff.Reset();
+    }
 
     /// <summary>Whether the failure is transient and there is time left to retry.</summary>
     public bool Allows(StorageNodeException failure) => time.GetElapsedTime(_since) < LimitOf(failure);
@@ -258,9 +263,5 @@ internal sealed class TransferRetry(TimeProvider time)
     };
 
     /// <summary>Waits, each time longer.</summary>
-    public async Task PauseAsync(CancellationToken cancellationToken)
-    {
-        await Task.Delay(_pause, time, cancellationToken);
-        _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, MaxPause.Ticks));
-    }
+    public Task PauseAsync(CancellationToken cancellationToken) => _backoff.PauseAsync(cancellationToken);
 }

@@ -1,3 +1,4 @@
+using Walrus.Client.Buffers;
 using Walrus.Client.Text;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
@@ -29,10 +30,6 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
         return new StreamSource(encrypted);
     }
 
-    /// <summary>A file that only this user can read, and that is deleted when it is closed.</summary>
-    public static FileStream CreateTemporaryFile() =>
-        new(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
-
     /// <summary>Says how to get a network with a higher limit.</summary>
     public static string Advise(RedStuffParameters larger, string limit) =>
         $"With {larger.Shards} shards it holds {limit}: set Shards = {larger.Shards} in the WalrusNetworkOptions of a test, "
@@ -59,7 +56,7 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
 
     private FileStream AddFile()
     {
-        _files.Add(CreateTemporaryFile());
+        _files.Add(TemporaryFile.Create());
         return _files[^1];
     }
 

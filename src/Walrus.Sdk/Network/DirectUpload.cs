@@ -17,7 +17,7 @@ namespace Walrus.Sdk;
 /// <summary>A store without a publisher: the account registers the blob, the client sends the slivers and certifies with the nodes' confirmations.</summary>
 internal sealed class DirectUpload(GatewayConnection gateway, VerifiedNetwork network, WalrusAccountClient account, PreparedBlob blob, StoreOrder order, string key)
 {
-    // The same mark as a publisher's (HTTP API 5.1).
+    // A gateway marks its stores in the same way.
     private readonly KeyValuePair<string, string> _mark = new("_walrusIdempotencyKey", Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(key))));
 
     /// <summary>The object that an earlier call with the same key paid for.</summary>
@@ -47,12 +47,14 @@ internal sealed class DirectUpload(GatewayConnection gateway, VerifiedNetwork ne
             .Add(new ReserveSpace((ulong)metadata.Parameters.EncodedLength(metadata.UnencodedLength), order.Epochs), out ObjectArgument space)
             .Add(new RegisterBlob(space, metadata.BlobId, metadata.Metadata.ComputeRoot(), (ulong)metadata.UnencodedLength, (byte)EncodingType.RS2, !order.Permanent), out ObjectArgument created)
             .Add(new SetAttribute(created, _mark.Key, _mark.Value));
+        foreach ((string name, string value) in order.File.Pairs)
+            commands.Add(new SetAttribute(created, name, value));
         return created.Resolve(await account.SubmitAsync(commands, cancellationToken).ConfigureAwait(false));
     }
 
     private async Task<WalrusBlob> CertifyAsync(ObjectId id, CancellationToken cancellationToken)
     {
-        LedgerBlob registered = await account.GetObjectAsync(id, cancellationToken).ConfigureAwait(false);
+        LedgerBlob registered = await gateway.GetBlobAsync(id, cancellationToken).ConfigureAwait(false);
         WalrusBlob stored = new(blob.Metadata.BlobId, id, blob.Metadata.UnencodedLength, registered.Storage.End);
         if (registered.CertifiedEpoch is not null)
             return stored;

@@ -7,8 +7,10 @@ using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Client.Reading;
 using Walrus.Client.Storing;
+using Walrus.Client.Work;
 using Walrus.Client.Writing;
 using Walrus.Core;
+using Walrus.Core.Identifiers;
 using Walrus.Ledger.Proofs;
 
 namespace Walrus.Sdk;
@@ -17,13 +19,22 @@ namespace Walrus.Sdk;
 internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions options)
 {
     private const int MaxErrorBytes = 64 << 10;
-    private const double MaxDelaySeconds = 30;
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(30);
 
     public HttpClient Http => http;
 
     public WalrusClientOptions Options => options;
 
     public LedgerClient Ledger { get; } = new(http);
+
+    public async Task<NetworkDetails> GetNetworkAsync(CancellationToken cancellationToken) =>
+        await RequestAsync(Ledger.GetDetailsAsync, cancellationToken).ConfigureAwait(false) is { EpochDuration.Ticks: > 0 } network
+            ? network
+            : throw new WalrusException(WalrusError.VerificationFailed, "The gateway reports epochs of zero length.");
+
+    public async Task<LedgerBlob> GetBlobAsync(ObjectId id, CancellationToken cancellationToken) =>
+        await RequestAsync(limit => Ledger.GetBlobAsync(id, limit), cancellationToken).ConfigureAwait(false)
+        ?? throw new WalrusException(WalrusError.NotFound, $"Object {id} is not a blob.");
 
     /// <summary>Runs a request that is safe to repeat, each attempt within the time limit.</summary>
     public Task<T> RequestAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken) => RetryAsync(
@@ -38,6 +49,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
     /// <summary>Runs work that is safe to repeat and may take any time.</summary>
     public async Task<T> RetryAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
+        Backoff backoff = new(options.RetryDelay, MaxDelay, TimeProvider.System);
         for (int attempt = 1; ; attempt++)
         {
             try
@@ -51,8 +63,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
                     throw known;
             }
 
-            double seconds = Math.Min(Math.ScaleB(options.RetryDelay.TotalSeconds, attempt - 1), MaxDelaySeconds);
-            await Task.Delay(TimeSpan.FromSeconds(seconds), cancellationToken).ConfigureAwait(false);
+            await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -96,7 +96,7 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
     public async Task Attributes_are_set_shown_and_removed()
     {
         string wallet = await network.CreateWalletAsync();
-        string blob = (await StoreAsync("described", wallet)).GetProperty("id").GetString()!;
+        string blob = (await StoreAsync("described", wallet, "--no-name")).GetProperty("id").GetString()!;
         (await network.RunAsync("set-blob-attribute", blob, "--attr", "content-type", "text/plain", "--attr", "title", "Tab\there", "--wallet", wallet)).AssertDone();
         CliRun shown = await network.RunAsync("get-blob-attribute", blob);
         Assert.Equal(["content-type  text/plain", @"title         Tab\there"], shown.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries));

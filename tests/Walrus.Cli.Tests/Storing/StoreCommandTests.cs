@@ -27,6 +27,35 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         Assert.Equal("hello, walrus"u8.ToArray(), (await network.RunAsync("read", id, "--out", "-")).Bytes);
     }
 
+    [Theory]
+    [InlineData("", "größe.png", "image/png")]
+    [InlineData("--upload-relay http://relay.test", "größe.png", "image/png")]
+    [InlineData("--name a.pdf", "a.pdf", "application/pdf")]
+    [InlineData("--no-name --content-type text/csv", null, "text/csv")]
+    [InlineData("--no-name", null, "application/octet-stream")]
+    public async Task A_file_keeps_its_name_and_type(string options, string? name, string type)
+    {
+        string wallet = await network.CreateWalletAsync();
+        string file = _folder.Write("größe.png", System.Text.Encoding.UTF8.GetBytes($"named {options}"));
+        string[] more = options.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+        CliRun stored = await network.RunAsync(["store", file, "--json", "--wallet", wallet, .. more]);
+
+        string id = BlobOf(stored.Json()[0]).GetProperty("id").GetString()!;
+        using HttpResponseMessage read = await (await network.GetAsync()).Gateway.GetAsync($"/v1/blobs/by-object-id/{id}");
+        Assert.Equal(type, $"{read.Content.Headers.ContentType}");
+        Assert.EndsWith($"{id}  {name}".TrimEnd(), (await network.RunAsync("list-blobs", "--wallet", wallet)).Out.TrimEnd());
+    }
+
+    [Fact]
+    public void Unusable_names_and_types_are_refused()
+    {
+        CliRun.Of("store", "a", "b", "--name", "c").AssertFails(2, "Use --name with one file only.");
+        CliRun.Of("store", "a", "--name", "c", "--no-name").AssertFails(2, "Use only one of --name and --no-name.");
+        CliRun.Of("store", "a", "--name", new string('c', 256)).AssertFails(2, "1 to 255 characters");
+        CliRun.Of("store", "a", "--content-type", "png").AssertFails(2, "a media type such as image/png");
+    }
+
     [Fact]
     public async Task Files_of_any_name_and_size_come_with_the_official_fields()
     {

@@ -124,8 +124,9 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
             return reads.Count == 1 ? new() { Content = new ByteArrayContent(bytes, 0, Cut) { Headers = { ContentLength = bytes.Length } } } : await forward();
         }, large);
 
-        WalrusBlob blob = await walrus.StoreAsync(new MemoryStream(bytes));
+        WalrusBlob blob = await walrus.StoreAsync(bytes, new() { Name = "film.mp4" });
 
+        Assert.True(await walrus.GetPropertiesAsync(blob.ObjectId!.Value) is { Name: "film.mp4", ContentType: "video/mp4" });
         Assert.Equal(bytes, await ReadAllAsync(walrus.OpenReadAsync(blob.BlobId)));
         Assert.Equal([bytes.Length, bytes.Length - Cut], uploads);
         Assert.Equal([null, Cut], reads);

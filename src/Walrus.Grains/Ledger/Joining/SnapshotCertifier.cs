@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Work;
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
 using Walrus.Grains.Time;
@@ -74,10 +75,11 @@ internal sealed class SnapshotCertifier : BackgroundService
     /// <summary>Other operators may take minutes to write theirs. Gives up when the epoch is over.</summary>
     private async Task<Certificate?> GatherAsync(SnapshotSummary summary, CancellationToken stopping)
     {
-        for (TimeSpan pause = FirstPause; ; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, MaxPause.Ticks)))
+        Backoff backoff = new(FirstPause, MaxPause, _time);
+        while (true)
         {
             using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-            await Task.WhenAny(Task.Delay(pause, _time, waiting.Token), _snapshots.Written.WaitToReadAsync(waiting.Token).AsTask());
+            await Task.WhenAny(backoff.PauseAsync(waiting.Token), _snapshots.Written.WaitToReadAsync(waiting.Token).AsTask());
             await waiting.CancelAsync();
             stopping.ThrowIfCancellationRequested();
             CommitteeRoster roster = _replica.Read(static machine => CommitteeRoster.Of(machine.CurrentCommittee));

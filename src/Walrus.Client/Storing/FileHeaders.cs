@@ -1,0 +1,66 @@
+using System.Net.Http.Headers;
+using Walrus.Client.Quilts;
+
+namespace Walrus.Client.Storing;
+
+/// <summary>
+/// A file's name and content type. A store sends them as HTTP headers, the blob object keeps them as attributes of the same names,
+/// and a read by object id returns them as headers.
+/// </summary>
+internal sealed record FileHeaders
+{
+    public const int MaxLength = 255;
+
+    private const string Disposition = "content-disposition";
+
+    public FileHeaders(string? name, string? contentType)
+    {
+        Name = string.IsNullOrEmpty(name) ? null : name;
+        // HttpClient may reformat the header, so only the canonical form comes back unchanged.
+        string? canonical = MediaTypeHeaderValue.TryParse(contentType, out MediaTypeHeaderValue? type) ? type.ToString() : contentType;
+        ContentType = string.IsNullOrEmpty(canonical) ? null : canonical;
+    }
+
+    public static FileHeaders None { get; } = new(null, null);
+
+    public string? Name { get; }
+
+    public string? ContentType { get; }
+
+    /// <summary>The headers, which are also the attributes. A gateway keeps a content type only if it comes with a disposition.</summary>
+    public IEnumerable<(string Name, string Value)> Pairs
+    {
+        get
+        {
+            if (this != None)
+                yield return (Disposition, FormatDisposition());
+            if (ContentType is not null)
+                yield return (FileTypes.Tag, ContentType);
+        }
+    }
+
+    /// <summary>Without a content type, the name's extension decides.</summary>
+    public static FileHeaders Guess(string? name, string? contentType) => new(name, contentType ?? FileTypes.Find(name ?? ""));
+
+    /// <summary>Reads the attributes of a blob object, whichever program set them.</summary>
+    public static FileHeaders Of(IEnumerable<KeyValuePair<string, string>> attributes)
+    {
+        _ = ContentDispositionHeaderValue.TryParse(Find(Disposition), out ContentDispositionHeaderValue? header);
+        return new FileHeaders(header?.FileNameStar ?? header?.FileName?.Trim('"'), Find(FileTypes.Tag));
+
+        string? Find(string name) => attributes.FirstOrDefault(pair => name.Equals(pair.Key, StringComparison.OrdinalIgnoreCase)).Value;
+    }
+
+    public static bool IsContentType(string text) =>
+        text.Length <= MaxLength && IsPrintable(text) && text == text.Trim() && MediaTypeHeaderValue.TryParse(text, out _);
+
+    /// <summary>Old clients understand only the plain form, so it is used for every name that needs no escaping.</summary>
+    private string FormatDisposition() => Name switch
+    {
+        null => "inline",
+        _ when IsPrintable(Name) && !Name.AsSpan().ContainsAny("\"\\%?") => $"inline; filename=\"{Name}\"",
+        _ => $"inline; filename*=UTF-8''{Uri.EscapeDataString(Name)}",
+    };
+
+    private static bool IsPrintable(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+}

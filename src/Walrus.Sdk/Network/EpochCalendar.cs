@@ -1,0 +1,43 @@
+using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Proofs;
+
+namespace Walrus.Sdk;
+
+/// <summary>Converts between epochs and dates. An epoch can end late but never early, so every date is a lower bound.</summary>
+/// <param name="Now">The time of the ledger's latest block.</param>
+/// <param name="Current">The epoch of that block.</param>
+/// <param name="NextStart">The earliest start of the next epoch.</param>
+/// <param name="Duration">The shortest length of an epoch.</param>
+internal sealed record EpochCalendar(DateTimeOffset Now, Epoch Current, DateTimeOffset NextStart, TimeSpan Duration)
+{
+    public static EpochCalendar Of(NetworkDetails network)
+    {
+        DateTimeOffset due = Add(network.EpochStart ?? network.Time, 1, network.EpochDuration);
+        return new EpochCalendar(network.Time, network.Info.Epoch, due > network.Time ? due : network.Time, network.EpochDuration);
+    }
+
+    /// <summary>A proof does not say when its epoch began, so that epoch may end at once.</summary>
+    public static EpochCalendar Of(AvailabilityStatement proven, TimeSpan duration) => new(proven.Time, proven.Epoch, proven.Time, duration);
+
+    public DateTimeOffset StartOf(Epoch epoch) => Add(NextStart, epoch.Value - (Current.Value + 1L), Duration);
+
+    /// <summary>The fewest epochs that last until a date, the current one included.</summary>
+    /// <exception cref="WalrusException">The date is in the past, or further ahead than the network stores.</exception>
+    public uint EpochsUntil(DateTimeOffset date, uint maxEpochs)
+    {
+        DateTimeOffset latest = StartOf(Current.Plus(maxEpochs));
+        if (date <= Now || date > latest)
+        {
+            string range = $"it must be after {Now:u}, the network's time, and no later than {latest:u}";
+            throw new WalrusException(WalrusError.Refused, $"Invalid expiry {date:u}: {range}.");
+        }
+
+        long beyond = Math.Max((date - NextStart).Ticks, 0);
+        return (uint)(1 + (beyond + Duration.Ticks - 1) / Duration.Ticks);
+    }
+
+    // Long epochs can reach beyond the year 9999.
+    private static DateTimeOffset Add(DateTimeOffset time, long epochs, TimeSpan duration) => new(
+        (long)Int128.Clamp(time.UtcTicks + (Int128)epochs * duration.Ticks, 0, DateTimeOffset.MaxValue.UtcTicks), TimeSpan.Zero);
+}

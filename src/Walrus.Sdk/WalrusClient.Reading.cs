@@ -1,0 +1,176 @@
+using System.Diagnostics;
+using Walrus.Client.Buffers;
+using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Quilts;
+using Walrus.Ledger.Proofs;
+using Walrus.Sdk;
+
+namespace Walrus;
+
+public sealed partial class WalrusClient
+{
+    /// <summary>Opens a blob as a seekable stream. It fetches only a little ahead, and resumes after a broken connection.</summary>
+    /// <exception cref="WalrusException">The content cannot be read. The stream throws it too.</exception>
+    public Task<Stream> OpenReadAsync(BlobId blob, CancellationToken cancellationToken = default) =>
+        OpenReadAsync(blob, null, $"/v1/blobs/{blob}", cancellationToken);
+
+    /// <summary>Opens one file of a quilt as a seekable stream.</summary>
+    /// <inheritdoc cref="OpenReadAsync(BlobId, CancellationToken)"/>
+    public Task<Stream> OpenReadAsync(QuiltPatchId file, CancellationToken cancellationToken = default) =>
+        OpenReadAsync(file.Quilt, file.Columns, $"/v1/blobs/by-quilt-patch-id/{file}", cancellationToken);
+
+    /// <summary>Opens a blob, or one file of a quilt, by the text of its id.</summary>
+    /// <exception cref="FormatException">The text is not such an id.</exception>
+    /// <exception cref="WalrusException">The content cannot be read.</exception>
+    public Task<Stream> OpenReadAsync(string id, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        if (BlobId.TryParse(id, out BlobId blob))
+            return OpenReadAsync(blob, cancellationToken);
+        if (QuiltPatchId.TryParse(id, out QuiltPatchId file))
+            return OpenReadAsync(file, cancellationToken);
+        throw new FormatException(ObjectId.TryParse(id, out _)
+            ? $"'{id}' is an object id. Read by the blob id, which {nameof(GetPropertiesAsync)} returns."
+            : $"Invalid id '{id}': a blob id has 43 characters of URL-safe base64, and the id of a quilt's file has 50.");
+    }
+
+    /// <summary>Reads a whole blob into memory.</summary>
+    /// <exception cref="WalrusException">The content cannot be read, or is too large for an array.</exception>
+    public Task<byte[]> ReadAllBytesAsync(BlobId blob, CancellationToken cancellationToken = default) =>
+        ToArrayAsync(OpenReadAsync(blob, cancellationToken), cancellationToken);
+
+    /// <summary>Reads one file of a quilt into memory.</summary>
+    /// <inheritdoc cref="ReadAllBytesAsync(BlobId, CancellationToken)"/>
+    public Task<byte[]> ReadAllBytesAsync(QuiltPatchId file, CancellationToken cancellationToken = default) =>
+        ToArrayAsync(OpenReadAsync(file, cancellationToken), cancellationToken);
+
+    /// <summary>Reads a blob, or one file of a quilt, into memory by the text of its id.</summary>
+    /// <inheritdoc cref="OpenReadAsync(string, CancellationToken)"/>
+    public Task<byte[]> ReadAllBytesAsync(string id, CancellationToken cancellationToken = default) =>
+        ToArrayAsync(OpenReadAsync(id, cancellationToken), cancellationToken);
+
+    /// <summary>Downloads a blob to a file. An existing file is overwritten only after the whole content has arrived.</summary>
+    /// <exception cref="WalrusException">The content cannot be read. No partial file is left.</exception>
+    public Task ReadToFileAsync(BlobId blob, string path, CancellationToken cancellationToken = default) =>
+        ToFileAsync(() => OpenReadAsync(blob, cancellationToken), path, cancellationToken);
+
+    /// <summary>Downloads one file of a quilt. An existing file is overwritten only after the whole content has arrived.</summary>
+    /// <inheritdoc cref="ReadToFileAsync(BlobId, string, CancellationToken)"/>
+    public Task ReadToFileAsync(QuiltPatchId file, string path, CancellationToken cancellationToken = default) =>
+        ToFileAsync(() => OpenReadAsync(file, cancellationToken), path, cancellationToken);
+
+    /// <summary>Downloads a blob, or one file of a quilt, by the text of its id.</summary>
+    /// <inheritdoc cref="OpenReadAsync(string, CancellationToken)"/>
+    public Task ReadToFileAsync(string id, string path, CancellationToken cancellationToken = default) =>
+        ToFileAsync(() => OpenReadAsync(id, cancellationToken), path, cancellationToken);
+
+    /// <summary>
+    /// Gets the name, content type, size and expiry of one stored copy of a blob, by its <see cref="WalrusBlob.ObjectId"/>.
+    /// The ledger has no proof of these, so even a verifying client trusts the gateway here.
+    /// </summary>
+    /// <exception cref="WalrusException">There is no such blob, or the gateway did not answer.</exception>
+    public async Task<WalrusBlob> GetPropertiesAsync(ObjectId objectId, CancellationToken cancellationToken = default)
+    {
+        LedgerBlob blob = await _gateway.GetBlobAsync(objectId, cancellationToken).ConfigureAwait(false);
+        if (blob.CertifiedEpoch is null)
+            throw new WalrusException(WalrusError.NotFound, $"The upload of object {objectId} has not finished.");
+        return WalrusBlob.Of(blob, EpochCalendar.Of(await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)));
+    }
+
+    /// <inheritdoc cref="GetPropertiesAsync(ObjectId, CancellationToken)"/>
+    /// <exception cref="FormatException">The text is not an object id.</exception>
+    public Task<WalrusBlob> GetPropertiesAsync(string objectId, CancellationToken cancellationToken = default) =>
+        GetPropertiesAsync(ObjectId.Parse(objectId), cancellationToken);
+
+    /// <summary>Finds out how long the network keeps a blob, over all its copies. Returns null if it does not have the blob.</summary>
+    /// <exception cref="WalrusException">The network did not answer.</exception>
+    public async Task<BlobLifetime?> FindAsync(BlobId blob, CancellationToken cancellationToken = default)
+    {
+        AvailabilityStatement state = await GetStateAsync(blob, cancellationToken).ConfigureAwait(false);
+        if (state.CertifiedUntil is not { } end)
+            return null;
+        EpochCalendar calendar = _verified is null
+            ? EpochCalendar.Of(await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false))
+            : EpochCalendar.Of(state, _verified.Limits.EpochDuration);
+        return new BlobLifetime(end, state.Epoch, state.IsPermanent) { ExpiresOn = calendar.StartOf(end) };
+    }
+
+    private async Task<Stream> OpenReadAsync(BlobId blob, QuiltColumns? file, string path, CancellationToken cancellationToken)
+    {
+        using Activity? activity = Activities.StartActivity("walrus open")?.SetTag("walrus.blob", blob.ToString());
+        bool canBuy = _verified is null && _account is not null && file is null;
+        Stream content;
+        try
+        {
+            content = await BlobStream.OpenAsync(_gateway, DownloadAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WalrusException refused) when (refused.Error == WalrusError.PaymentRequired && canBuy)
+        {
+            content = await Account.BuyAsync(blob, cancellationToken).ConfigureAwait(false);
+        }
+
+        return _options.Encryption is { } key ? await key.DecryptAsync(content, cancellationToken).ConfigureAwait(false) : content;
+
+        Task<Download> DownloadAsync(long offset, CancellationToken limit) =>
+            _verified?.DownloadAsync(blob, file, offset, limit) ?? Download.RequestAsync(_gateway, path, offset, limit);
+    }
+
+    private async Task<AvailabilityStatement> GetStateAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        return (await _gateway.RequestAsync(ProveAsync, cancellationToken).ConfigureAwait(false)).Statement;
+
+        // A proof that is not verified needs no hand-overs between committees.
+        Task<AvailabilityProof> ProveAsync(CancellationToken limit) =>
+            _verified?.ProveAsync(blob, limit) ?? _gateway.Ledger.GetProofAsync(blob, new Epoch(uint.MaxValue), 0, limit);
+    }
+
+    private static async Task<byte[]> ToArrayAsync(Task<Stream> opening, CancellationToken cancellationToken)
+    {
+        using Stream content = await opening.ConfigureAwait(false);
+        if (content.Length > Array.MaxLength)
+        {
+            string advice = $"Use {nameof(OpenReadAsync)} or {nameof(ReadToFileAsync)}.";
+            throw new WalrusException(WalrusError.Refused, $"The content has {content.Length} bytes, too many for an array. {advice}");
+        }
+
+        byte[] bytes = new byte[content.Length];
+        await content.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
+        return bytes;
+    }
+
+    private static async Task ToFileAsync(Func<Task<Stream>> open, string path, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        if (File.Exists(path))
+        {
+            // A rename would lose the file's permissions and links, so the content is copied into it.
+            using FileStream existing = new(path, FileMode.Open, FileAccess.Write, FileShare.None);
+            using FileStream complete = TemporaryFile.Create();
+            await DownloadAsync(complete).ConfigureAwait(false);
+            complete.Position = 0;
+            await complete.CopyToAsync(existing, CancellationToken.None).ConfigureAwait(false);
+            if (existing.CanSeek && existing.Length > complete.Length)
+                existing.SetLength(complete.Length);
+            return;
+        }
+
+        FileStream created = new(path, FileMode.CreateNew, FileAccess.Write, FileShare.None);
+        try
+        {
+            using (created)
+                await DownloadAsync(created).ConfigureAwait(false);
+        }
+        catch
+        {
+            File.Delete(path);
+            throw;
+        }
+
+        async Task DownloadAsync(Stream destination)
+        {
+            using Stream content = await open().ConfigureAwait(false);
+            await content.CopyToAsync(destination, cancellationToken).ConfigureAwait(false);
+        }
+    }
+}

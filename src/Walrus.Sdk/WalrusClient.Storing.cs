@@ -1,0 +1,259 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Walrus.Client.Ledger;
+using Walrus.Client.Storing;
+using Walrus.Client.Text;
+using Walrus.Client.Writing;
+using Walrus.Core;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Core.Quilts;
+using Walrus.Ledger.Proofs;
+using Walrus.Sdk;
+
+namespace Walrus;
+
+public sealed partial class WalrusClient
+{
+    private const long MinResumableBytes = 8 << 20;
+
+    private delegate Task<IBlobSource> OpenContent(UploadBuffers buffers, RedStuffParameters encoding);
+
+    /// <summary>Stores a stream from its current position. Transient failures are retried under one idempotency key.</summary>
+    /// <exception cref="WalrusException">The store failed. It says why, whether WAL may have been spent, and whether to retry.</exception>
+    public Task<WalrusBlob> StoreAsync(Stream content, StoreOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(content);
+        return StoreAsync((buffers, _) => buffers.AddAsync(content, cancellationToken), options ?? new(), null, cancellationToken);
+    }
+
+    /// <summary>Stores bytes.</summary>
+    /// <inheritdoc cref="StoreAsync(Stream, StoreOptions?, CancellationToken)"/>
+    public Task<WalrusBlob> StoreAsync(
+        ReadOnlyMemory<byte> content, StoreOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(content, out ArraySegment<byte> shared) ? shared : content.ToArray();
+        return StoreAsync(new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false), options, cancellationToken);
+    }
+
+    /// <summary>
+    /// Stores a file with its name, and the content type of its extension. Both are public, so a client that encrypts leaves them out.
+    /// </summary>
+    /// <inheritdoc cref="StoreAsync(Stream, StoreOptions?, CancellationToken)"/>
+    public async Task<WalrusBlob> StoreFileAsync(string path, StoreOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        using FileStream file = File.OpenRead(path);
+        return await StoreAsync(
+            (buffers, _) => buffers.AddAsync(file, cancellationToken), options ?? new(), Path.GetFileName(path), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Stores small files together as one blob, a quilt, which costs much less than a blob for each.</summary>
+    /// <inheritdoc cref="StoreAsync(Stream, StoreOptions?, CancellationToken)"/>
+    public async Task<WalrusQuilt> StoreQuiltAsync(
+        IEnumerable<QuiltFile> files, StoreOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(files);
+        Quilt? quilt = null;
+        WalrusBlob blob = await StoreAsync(
+            async (buffers, encoding) => quilt = await PackAsync(files, buffers, encoding, cancellationToken).ConfigureAwait(false),
+            options ?? new(), null, cancellationToken).ConfigureAwait(false);
+        return new WalrusQuilt(blob, quilt!.Index.Patches.ToDictionary(static patch => patch.Identifier, patch => patch.IdIn(blob.BlobId)));
+    }
+
+    /// <summary>Stores at the gateway's expense, and returns its whole answer.</summary>
+    internal async Task<StoreReceipt> PublishAsync(IBlobSource source, StoreOrder order, string? key, CancellationToken cancellationToken)
+    {
+        PublisherUpload upload = new(source, order)
+        {
+            IdempotencyKey = key,
+            IsResumable = source.Length >= MinResumableBytes && _options.MaxAttempts > 1,
+            Progress = new UploadProgress(_options.Progress, source.Length),
+        };
+        try
+        {
+            return await _gateway.RetryAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (WalrusException failure)
+        {
+            failure.MayHavePaid = upload.UncertainAttempts > 0;
+            throw;
+        }
+
+        Task<StoreReceipt> AttemptAsync() =>
+            new PublisherClient(_gateway.Http) { Token = _options.UploadTokens?.Invoke() }.AttemptAsync(upload, cancellationToken);
+    }
+
+    private async Task<WalrusBlob> StoreAsync(OpenContent open, StoreOptions options, string? fileName, CancellationToken cancellationToken)
+    {
+        Validate(options);
+        string key = options.IdempotencyKey ?? Guid.NewGuid().ToString("N");
+        using Activity? activity = Activities.StartActivity("walrus store");
+        try
+        {
+            NetworkDetails? network = _verified is null ? await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false) : null;
+            NetworkLimits limits = _verified?.Limits ?? LimitsOf(network!);
+            StoreOrder order = OrderOf(options, fileName, limits);
+            using UploadBuffers buffers = new(limits.Encoding, _options.Encryption, key);
+            Store store = new(await open(buffers, limits.Encoding).ConfigureAwait(false), order, options, key, limits);
+            WalrusBlob blob = _verified is null
+                ? await StoreAtGatewayAsync(store, EpochCalendar.Of(network!), cancellationToken).ConfigureAwait(false)
+                : await StoreVerifiedAsync(store, _verified, cancellationToken).ConfigureAwait(false);
+            activity?.SetTag("walrus.blob", blob.BlobId.ToString());
+            return blob;
+        }
+        catch (WalrusException failure)
+        {
+            activity?.SetStatus(ActivityStatusCode.Error, failure.Message);
+            failure.IdempotencyKey = key;
+            throw;
+        }
+    }
+
+    private async Task<WalrusBlob> StoreAtGatewayAsync(Store store, EpochCalendar calendar, CancellationToken cancellationToken)
+    {
+        StoreReceipt receipt = await PublishAsync(store.Source, store.OrderAt(calendar), store.Key, cancellationToken).ConfigureAwait(false);
+        ObjectId? earlier = FindEarlierObject(receipt);
+        FileHeaders file = receipt.Object is null ? FileHeaders.None : store.Order.File;
+        if (earlier is { } id)
+            file = store.MayBeRepeat ? await GetFirstHeadersAsync(id, cancellationToken).ConfigureAwait(false) : store.Order.File;
+        return new WalrusBlob(receipt.BlobId, receipt.Object ?? earlier, store.Source.Length, receipt.EndEpoch).With(file, calendar);
+    }
+
+    private async Task<WalrusBlob> StoreVerifiedAsync(Store store, VerifiedNetwork network, CancellationToken cancellationToken)
+    {
+        using PreparedBlob prepared =
+            await network.Uploader.PrepareAsync(store.Limits.Encoding, store.Source, cancellationToken).ConfigureAwait(false);
+        BlobId id = prepared.Metadata.BlobId;
+        AvailabilityStatement before = await GetStateAsync(id, cancellationToken).ConfigureAwait(false);
+        EpochCalendar calendar = EpochCalendar.Of(before, store.Limits.EpochDuration);
+        StoreOrder order = store.OrderAt(calendar);
+        WalrusBlob blob;
+        if (_account is null)
+        {
+            blob = await StoreAtGatewayAsync(store, calendar, cancellationToken).ConfigureAwait(false);
+        }
+        else
+        {
+            DirectUpload upload = new(_gateway, network, _account, prepared, order, store.Key);
+            LedgerBlob? registered =
+                store.MayBeRepeat ? await upload.FindRegistrationAsync(before.Epoch, cancellationToken).ConfigureAwait(false) : null;
+            blob = await upload.RunAsync(registered, cancellationToken).ConfigureAwait(false);
+            blob = blob.With(registered is null ? order.File : FileHeaders.Of(registered.Attributes), calendar);
+        }
+
+        // A repeated store keeps the end that its first call paid for, perhaps in an earlier epoch.
+        Epoch minEnd = before.Epoch.Plus(store.MayBeRepeat ? 1 : order.Epochs);
+        await network.ConfirmAsync(id, IsAsRequested, "stored as requested", cancellationToken).ConfigureAwait(false);
+        return blob;
+
+        bool IsAsRequested(AvailabilityProof proof) =>
+            blob.BlobId == id && blob.EndEpoch >= minEnd && VerifiedNetwork.Shows(proof, blob, order.Permanent || blob.ObjectId is null);
+    }
+
+    /// <summary>A repeated store keeps the name and content type of its first call.</summary>
+    private async Task<FileHeaders> GetFirstHeadersAsync(ObjectId earlier, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return FileHeaders.Of((await _gateway.GetBlobAsync(earlier, cancellationToken).ConfigureAwait(false)).Attributes);
+        }
+        catch (WalrusException failure)
+        {
+            failure.MayHavePaid = true;
+            throw;
+        }
+    }
+
+    /// <summary>The answer to a repeated store names the object of the first.</summary>
+    private static ObjectId? FindEarlierObject(StoreReceipt receipt) =>
+        receipt.Answer.TryGetProperty("alreadyCertified", out JsonElement copy) && copy.ValueKind == JsonValueKind.Object
+        && copy.TryGetProperty("object", out JsonElement name) && ObjectId.TryParse(name.ToString(), out ObjectId id) ? id : null;
+
+    private static void Validate(StoreOptions options)
+    {
+        string? problem = options switch
+        {
+            { IdempotencyKey: { } key } when key.Length is 0 or > 255 || key.AsSpan().ContainsAnyExceptInRange('!', '~') =>
+                "An IdempotencyKey has 1 to 255 visible ASCII characters.",
+            { Epochs: not null, ExpiresOn: not null } => "Set only one of Epochs and ExpiresOn.",
+            { Name.Length: > FileHeaders.MaxLength } => $"A Name has at most {FileHeaders.MaxLength} characters.",
+            { ContentType: { Length: > 0 } type } when !FileHeaders.IsContentType(type) =>
+                $"Invalid ContentType '{type.Visible()}': expected a media type such as image/png.",
+            _ => null,
+        };
+        if (problem is not null)
+            throw new ArgumentException(problem, nameof(options));
+    }
+
+    private static NetworkLimits LimitsOf(NetworkDetails network) =>
+        network.Info.Shards is >= RedStuffParameters.MinShards and <= RedStuffParameters.MaxShards
+            ? new NetworkLimits(new RedStuffParameters(network.Info.Shards), network.EpochDuration, network.Info.MaxEpochsAhead)
+            : throw new WalrusException(
+                WalrusError.VerificationFailed, $"The gateway reports {network.Info.Shards} shards, which no network has.");
+
+    private StoreOrder OrderOf(StoreOptions options, string? fileName, NetworkLimits limits)
+    {
+        // The current epoch may be about to end, so it does not count towards the default lifetime.
+        uint epochs = options.Epochs ?? (uint)Math.Min(1 + Math.Ceiling(StoreOrder.UsualLifetime / limits.EpochDuration), limits.MaxEpochs);
+        if (epochs < 1 || epochs > limits.MaxEpochs)
+            throw new WalrusException(WalrusError.Refused, $"This network stores blobs for 1 to {limits.MaxEpochs} epochs, not {epochs}.");
+        FileHeaders given = new(options.Name, options.ContentType);
+        return new StoreOrder(epochs)
+        {
+            Permanent = options.Permanent,
+            Owner = _account?.Address,
+            File = _options.Encryption is null ? FileHeaders.Guess(options.Name ?? fileName, options.ContentType) : given,
+            // An owner and a given name need an object of their own, even where a permanent copy exists.
+            Force = _account is not null || given != FileHeaders.None,
+        };
+    }
+
+    private static async Task<Quilt> PackAsync(
+        IEnumerable<QuiltFile> files, UploadBuffers buffers, RedStuffParameters encoding, CancellationToken cancellationToken)
+    {
+        try
+        {
+            List<QuiltInput> inputs = [];
+            foreach (QuiltFile file in files)
+            {
+                // Each file takes at least one column, and so does the index.
+                if (inputs.Count == encoding.SecondarySymbols - 1)
+                    throw TooManyFiles(encoding, Math.Max(inputs.Count + 1, files.TryGetNonEnumeratedCount(out int count) ? count : 0));
+                IBlobSource content = await buffers.AddAsync(file.Content, cancellationToken).ConfigureAwait(false);
+                inputs.Add(new QuiltInput(file.Name, content, file.Tags is null ? QuiltTags.Empty : new QuiltTags(file.Tags)));
+            }
+
+            return Quilt.Build(encoding, inputs);
+        }
+        catch (ProtocolException refused)
+        {
+            throw new WalrusException(WalrusError.Refused, refused.Message, refused);
+        }
+    }
+
+    private static WalrusException TooManyFiles(RedStuffParameters network, int files)
+    {
+        string limit = $"A quilt of this network of {network.Shards} shards holds at most {network.SecondarySymbols - 1} files.";
+        string advice = ShardAdvice.ForQuilt(files) is { } larger
+            ? UploadBuffers.Advise(larger, $"{larger.SecondarySymbols - 1} files")
+            : "Store several quilts.";
+        return new WalrusException(WalrusError.Refused, $"{limit} {advice}");
+    }
+
+    private sealed record Store(IBlobSource Source, StoreOrder Order, StoreOptions Options, string Key, NetworkLimits Limits)
+    {
+        /// <summary>Only a key of the caller's can have been used by an earlier call.</summary>
+        public bool MayBeRepeat => Options.IdempotencyKey is not null;
+
+        public StoreOrder OrderAt(EpochCalendar calendar) =>
+            Options.ExpiresOn is { } date ? Order with { Epochs = calendar.EpochsUntil(date, Limits.MaxEpochs) } : Order;
+    }
+
+    private sealed class UploadProgress(IProgress<TransferProgress>? progress, long totalBytes) : IProgress<long>
+    {
+        public void Report(long value) => progress?.Report(new TransferProgress(IsUpload: true, value, totalBytes));
+    }
+}
