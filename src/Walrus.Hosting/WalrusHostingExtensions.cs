@@ -21,6 +21,8 @@ using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.Node;
+using Walrus.Node.Challenges;
+using Walrus.Node.Lifecycle;
 using Walrus.S3;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Spooling;

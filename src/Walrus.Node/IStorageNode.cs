@@ -66,7 +66,7 @@ public interface IStorageNode
     /// <param name="blob">The blob.</param>
     /// <param name="persistence">Permanent, or the deletable blob object.</param>
     /// <param name="wait">How long to wait for the registration; zero: not at all.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusalException">NotRegistered (also: the object is of another blob or kind), MissingSlivers.</exception>
     ValueTask<SignedMessage> ConfirmAsync(BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation);
 
@@ -92,7 +92,7 @@ public interface IStorageNode
     /// <summary>Slivers of a shard for its owner in the current committee (HTTP API 7.8).</summary>
     /// <param name="request">The signed request.</param>
     /// <param name="sender">The key it is said to be signed with.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusalException">
     /// RequestUnauthorized, MessageVerificationFailed, InvalidEpoch, SliverCountExceedsLimit, ShardNotAssigned.
     /// </exception>
@@ -100,6 +100,6 @@ public interface IStorageNode
 
     /// <summary>The node's report on its own health.</summary>
     /// <param name="detailed">Whether to list the shards one by one.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     ValueTask<NodeHealth> HealthAsync(bool detailed, CancellationToken cancellation);
 }

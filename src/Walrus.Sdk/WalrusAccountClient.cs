@@ -51,7 +51,7 @@ public sealed class WalrusAccountClient
         return await ExtendAsync(blob, before, epochs, calendar, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Pays to keep a blob at least until a date, and returns it with its new expiry. Pays nothing if it lasts that long.</summary>
+    /// <summary>Pays for the epochs, if any, that a blob lacks to last until a date. Returns it with its new expiry.</summary>
     public async Task<WalrusBlob> ExtendAsync(WalrusBlob blob, DateTimeOffset expiresOn, CancellationToken cancellationToken = default)
     {
         LedgerBlob before = await _gateway.GetBlobAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false);
@@ -136,8 +136,9 @@ public sealed class WalrusAccountClient
     private async Task<WalrusBlob> ExtendAsync(
         WalrusBlob blob, LedgerBlob before, uint epochs, EpochCalendar calendar, CancellationToken cancellationToken)
     {
+        ExtendBlob command = new(ObjectOf(blob), epochs);
         if (epochs > 0)
-            await SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(ObjectOf(blob), epochs)), cancellationToken).ConfigureAwait(false);
+            await SubmitAsync(new TransactionBuilder().Add(command), cancellationToken).ConfigureAwait(false);
         WalrusBlob extended = (blob with { EndEpoch = EndOf(blob, before).Plus(epochs) }).With(FileHeaders.Of(before.Attributes), calendar);
         if (_verified is not null)
             await _verified.ConfirmAsync(blob.BlobId, IsExtended, "extended", cancellationToken).ConfigureAwait(false);

@@ -114,7 +114,8 @@ public sealed partial class WalrusClient
 
     private async Task<WalrusBlob> StoreAtGatewayAsync(Store store, EpochCalendar calendar, CancellationToken cancellationToken)
     {
-        StoreReceipt receipt = await PublishAsync(store.Source, store.OrderAt(calendar), store.Key, cancellationToken).ConfigureAwait(false);
+        StoreOrder order = store.OrderAt(calendar);
+        StoreReceipt receipt = await PublishAsync(store.Source, order, store.Key, cancellationToken).ConfigureAwait(false);
         ObjectId? earlier = FindEarlierObject(receipt);
         FileHeaders file = receipt.Object is null ? FileHeaders.None : store.Order.File;
         if (earlier is { } id)

@@ -32,7 +32,7 @@ public sealed class PooledBytes : IMemoryOwner<byte>
         return copy;
     }
 
-    /// <summary>The first <paramref name="length"/> bytes under a new owner; this one is empty-handed afterwards.</summary>
+    /// <summary>Moves the first <paramref name="length"/> bytes to a new owner, and leaves this one empty.</summary>
     public PooledBytes Shorten(int length)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)length, (uint)_length);

@@ -25,7 +25,7 @@ public static class BlobEnds
     /// <param name="ledger">The ledger API.</param>
     /// <param name="blob">The blob.</param>
     /// <param name="now">The current epoch.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or the storage nodes do not sign what it says.</exception>
     public static async Task<Epoch?> FindComingEndAsync(this LedgerClient ledger, BlobId blob, Epoch now, CancellationToken cancellation = default)
     {

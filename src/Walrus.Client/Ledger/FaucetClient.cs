@@ -15,7 +15,7 @@ public sealed class FaucetClient(HttpClient http)
     /// <summary>Asks for WAL.</summary>
     /// <param name="recipient">The account that gets it.</param>
     /// <param name="frost">How much.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="LedgerApiException">The gateway cannot be reached, has no faucet, or refuses.</exception>
     public async Task GetWalAsync(Address recipient, ulong frost, CancellationToken cancellation = default)
     {

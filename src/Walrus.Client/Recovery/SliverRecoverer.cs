@@ -44,7 +44,7 @@ public sealed class SliverRecoverer
     /// <param name="lost">Which.</param>
     /// <param name="committee">The nodes that hold the blob.</param>
     /// <param name="self">The node that lost it; it is not asked.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="BlobUnavailableException">Too few nodes give symbols.</exception>
     /// <exception cref="InconsistentSliverException">The blob was written incorrectly; the exception has the proof.</exception>
     public async Task<Sliver> RecoverAsync(LostSliver lost, CommitteeSnapshot committee, ObjectId self, CancellationToken cancellation)

@@ -81,9 +81,10 @@ public sealed class PublisherClient(HttpClient http)
         if (received is null)
             upload.Location = await BeginAsync(upload, cancellationToken).ConfigureAwait(false);
         long offset = received ?? 0;
+        BlobContent rest = new(upload.Blob, upload.Progress, offset) { Headers = { ContentType = new("application/partial-upload") } };
         return new HttpRequestMessage(HttpMethod.Patch, upload.Location)
         {
-            Content = new BlobContent(upload.Blob, upload.Progress, offset) { Headers = { ContentType = new("application/partial-upload") } },
+            Content = rest,
             Headers = { { "Upload-Offset", offset.ToString(CultureInfo.InvariantCulture) }, { "Upload-Complete", "?1" } },
         };
     }

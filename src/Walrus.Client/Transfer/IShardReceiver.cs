@@ -18,6 +18,6 @@ public interface IShardReceiver
     /// <param name="blob">Its blob.</param>
     /// <param name="slice">Its shard and axis.</param>
     /// <param name="bcs">BCS of SliverData; valid until the task completes.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     ValueTask KeepAsync(BlobId blob, ShardSlice slice, ReadOnlyMemory<byte> bcs, CancellationToken cancellation);
 }

@@ -51,7 +51,7 @@ public sealed class BlobUploader(
     /// </summary>
     /// <param name="parameters">The network's parameters.</param>
     /// <param name="source">The blob's bytes; read until the last upload has completed.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="BlobTooLargeException">The blob exceeds what the shards can hold.</exception>
     /// <exception cref="IOException">The source cannot be read.</exception>
     public async Task<PreparedBlob> PrepareAsync(RedStuffParameters parameters, IBlobSource source, CancellationToken cancellation)
@@ -106,7 +106,7 @@ public sealed class BlobUploader(
     /// <param name="committee">The nodes that hold the blob.</param>
     /// <param name="persistence">How the blob is registered.</param>
     /// <param name="limit">Longest time until a quorum has confirmed.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="InsufficientConfirmationsException">A quorum became impossible, or did not confirm in time.</exception>
     /// <exception cref="MemoryBudgetException">Memory for the slivers did not come free in time.</exception>
     /// <exception cref="IOException">The source cannot be read.</exception>

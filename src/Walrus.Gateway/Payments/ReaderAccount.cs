@@ -45,8 +45,8 @@ internal sealed class ReaderAccount : IDisposable
     /// <summary>Held while a voucher is accepted and kept.</summary>
     public SemaphoreSlim Turn { get; } = new(1, 1);
 
-    /// <summary>Held while it is kept, so that what is kept last is what was last.</summary>
-    public SemaphoreSlim Keeping { get; } = new(1, 1);
+    /// <summary>Held while the account is saved, so that an older state cannot overwrite a newer one.</summary>
+    public SemaphoreSlim SaveLock { get; } = new(1, 1);
 
     public Address Reader => Channel.Parties.Reader;
 
@@ -55,7 +55,7 @@ internal sealed class ReaderAccount : IDisposable
     public void Dispose()
     {
         Turn.Dispose();
-        Keeping.Dispose();
+        SaveLock.Dispose();
     }
 
     /// <summary>The state of the channel for a reader who wants to read <paramref name="bytes"/> more.</summary>

@@ -85,7 +85,7 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
     /// <summary>Keeps what an account has to outlast this process; returns when that is durable.</summary>
     public async Task SaveAsync(ReaderAccount account)
     {
-        await account.Keeping.WaitAsync();
+        await account.SaveLock.WaitAsync();
         try
         {
             if (account.ToStore() is { } kept)
@@ -93,7 +93,7 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
         }
         finally
         {
-            account.Keeping.Release();
+            account.SaveLock.Release();
         }
     }
 

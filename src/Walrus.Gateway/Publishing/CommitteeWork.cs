@@ -18,7 +18,7 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
     /// <summary>Returns the result of the first attempt that finishes within its epoch.</summary>
     /// <param name="work">One attempt.</param>
     /// <param name="noteEpochEnd">Called for every epoch that ended too early.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<T> RunAsync<T>(Func<CommitteeSnapshot, CancellationToken, Task<T>> work, Action<Epoch> noteEpochEnd, CancellationToken cancellationToken)
     {
         while (true)

@@ -18,7 +18,7 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
     /// <param name="answers">Answers that were shown.</param>
     /// <param name="by">The disputing node.</param>
     /// <param name="disputed">The disputed answers.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     public async Task<TranscriptDispute?> GatherAsync(
         ChallengeQuestion question, IReadOnlyDictionary<ShardIndex, ShardAnswers> answers, ObjectId by, ShardAnswers disputed, CancellationToken cancellation)
     {

@@ -24,11 +24,11 @@ internal sealed class ConsoleLog
         "Microsoft.Extensions.Diagnostics.HealthChecks",
         // A page that stayed open over a restart sends the token of the previous process, and gets a new one.
         "Microsoft.AspNetCore.Antiforgery",
-        // FallenSilos, MembersWatch and GivenUpProcess say once who lives and who does not; Orleans writes a stack for each try.
+        // DeadSilos, MembersWatch and GivenUpProcess say once who lives and who does not; Orleans writes a stack for each try.
         "Orleans.Runtime.MembershipService",
-        // Each probe of FallenSilos is a failed handshake. SiloTls reports a wrong certificate.
+        // Each probe of DeadSilos is a failed handshake. SiloTls reports a wrong certificate.
         "Orleans.Connections.Security",
-        // A stack for each call to a process that is gone. The caller gets the same failure, and FallenSilos names the process.
+        // A stack for each call to a process that is gone. The caller gets the same failure, and DeadSilos names the process.
         "Orleans.Messaging",
         "Orleans.Runtime.GrainCallCancellationManager",
         // Orleans retries the placement of such calls.

@@ -19,7 +19,7 @@ internal static class SocketListener
         kestrel.Listen(endpoint, listener =>
         {
             listener.Protocols = tls is null ? HttpProtocols.Http1 : HttpProtocols.Http1AndHttp2;
-            listener.Use(ConnectionRoom.OfProcess.Guard);
+            listener.Use(ConnectionLimit.OfProcess.Guard);
             if (tls is null)
                 return;
             listener.Use(RecordBatcher.Use);

@@ -59,7 +59,7 @@ internal static class BlobRules
         RequireExtensible(context, blob);
         ulong cost = SpaceMarket.SellExtension(context.State, blob.End, command.Epochs, blob.Storage.Size);
         context.Pay(cost, CostKind.Storage);
-        context.Put(ProlongBought(context, blob, command.Epochs, cost));
+        context.Put(ExtendBought(context, blob, command.Epochs, cost));
     }
 
     public static void ExtendWithReservation(TransactionContext context, ExtendBlobWithReservation command)
@@ -70,7 +70,7 @@ internal static class BlobRules
         LedgerException.Require(extra.End > blob.End, Reason.EResourceBounds);
         StorageReservation storage = ReservationShapes.FusePeriods(blob.Storage, extra);
         context.Remove(extra.Id);
-        context.Put(Prolong(context, blob, storage));
+        context.Put(ExtendInto(context, blob, storage));
     }
 
     public static void Delete(TransactionContext context, DeleteBlob command)
@@ -105,15 +105,15 @@ internal static class BlobRules
     }
 
     /// <summary>The blob with space for more epochs that was paid for.</summary>
-    public static BlobObject ProlongBought(TransactionContext context, BlobObject blob, uint epochs, ulong cost)
+    public static BlobObject ExtendBought(TransactionContext context, BlobObject blob, uint epochs, ulong cost)
     {
-        BlobObject prolonged = Prolong(context, blob, blob.Storage with { End = blob.End.Plus(epochs) });
-        context.Emit(new StorageExtended(context.Now, blob.Id, blob.End, prolonged.End, blob.Storage.Size, cost));
-        return prolonged;
+        BlobObject extended = ExtendInto(context, blob, blob.Storage with { End = blob.End.Plus(epochs) });
+        context.Emit(new StorageExtended(context.Now, blob.Id, blob.End, extended.End, blob.Storage.Size, cost));
+        return extended;
     }
 
     /// <summary>The blob with a longer reservation, after the event and the aggregate say so.</summary>
-    private static BlobObject Prolong(TransactionContext context, BlobObject blob, StorageReservation storage)
+    private static BlobObject ExtendInto(TransactionContext context, BlobObject blob, StorageReservation storage)
     {
         EventPlace place = context.Emit(new BlobCertified(
             blob.CertifiedEpoch!.Value, blob.BlobId, storage.End, blob.Deletable, blob.Id, IsExtension: true));

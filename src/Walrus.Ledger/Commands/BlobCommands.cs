@@ -33,7 +33,7 @@ public sealed partial record CertifyBlob(ObjectArgument Blob, Certificate Certif
     internal override void Execute(TransactionContext context) => BlobRules.Certify(context, this);
 }
 
-/// <summary>Prolongs a certified blob by paying (control plane 1.4).</summary>
+/// <summary>Extends a certified blob by paying (control plane 1.4).</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Epochs">Epochs to add.</param>
 [Command(22)]
@@ -42,7 +42,7 @@ public sealed partial record ExtendBlob(ObjectArgument Blob, uint Epochs) : Comm
     internal override void Execute(TransactionContext context) => BlobRules.Extend(context, this);
 }
 
-/// <summary>Prolongs a certified blob with a reservation of the same size that touches its own (control plane 1.4).</summary>
+/// <summary>Extends a certified blob with a reservation of the same size that touches its own (control plane 1.4).</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Reservation">Consumed.</param>
 [Command(23)]

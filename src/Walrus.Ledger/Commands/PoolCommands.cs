@@ -25,7 +25,7 @@ public sealed partial record CreatePoolWithReservation(ObjectArgument Reservatio
     internal override void Execute(TransactionContext context) => StoragePoolRules.CreateWithReservation(context, this);
 }
 
-/// <summary>Prolongs a pool, and every blob in it, by paying (control plane 1.7).</summary>
+/// <summary>Extends a pool, and every blob in it, by paying (control plane 1.7).</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="Epochs">Epochs to add.</param>
 [Command(46)]

@@ -14,13 +14,13 @@ namespace Walrus.Ledger.Events;
 public sealed partial record BlobRegistered(
     Epoch Epoch, BlobId BlobId, ulong Size, byte EncodingType, Epoch EndEpoch, bool Deletable, ObjectId ObjectId) : EventBody;
 
-/// <summary>A blob was certified, or a certified one prolonged.</summary>
+/// <summary>A blob was certified, or a certified one extended.</summary>
 /// <param name="Epoch">The epoch of first certification, whose committee attested the data.</param>
 /// <param name="BlobId">Id of the blob.</param>
 /// <param name="EndEpoch">When it ends.</param>
 /// <param name="Deletable">Whether the owner may delete it.</param>
 /// <param name="ObjectId">The blob object.</param>
-/// <param name="IsExtension">Whether it was prolonged.</param>
+/// <param name="IsExtension">Whether it was extended.</param>
 [Event(1)]
 public sealed partial record BlobCertified(
     Epoch Epoch, BlobId BlobId, Epoch EndEpoch, bool Deletable, ObjectId ObjectId, bool IsExtension) : EventBody;

@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Events;
 public sealed partial record StoragePoolCreated(
     Epoch Epoch, ObjectId StoragePoolId, ulong ReservedEncodedCapacityBytes, Epoch StartEpoch, Epoch EndEpoch) : EventBody;
 
-/// <summary>A storage pool was prolonged, and with it every blob in it.</summary>
+/// <summary>A storage pool was extended, and with it every blob in it.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
 /// <param name="StoragePoolId">The pool.</param>
 /// <param name="NewEndEpoch">When it ends now.</param>

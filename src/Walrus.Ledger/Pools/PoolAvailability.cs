@@ -11,7 +11,7 @@ namespace Walrus.Ledger.Pools;
 /// </summary>
 internal static class PoolAvailability
 {
-    /// <summary>Blobs whose entry a block may have changed, in order: its own, and those inside the pools it prolonged.</summary>
+    /// <summary>Blobs whose entry a block may have changed, in order: its own, and those inside the pools it extended.</summary>
     public static IEnumerable<BlobId> Touched(LedgerState block)
     {
         IEnumerable<BlobId> touched = block.Blobs.ChangedKeys;

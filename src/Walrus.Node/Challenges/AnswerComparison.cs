@@ -6,6 +6,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
+using Walrus.Node.Challenges;
 
 namespace Walrus.Grains.Challenges;
 

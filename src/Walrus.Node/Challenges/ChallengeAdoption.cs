@@ -8,7 +8,7 @@ using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Hosting.Nodes;
+namespace Walrus.Node.Challenges;
 
 /// <summary>
 /// Has the nodes of a development network vote for storage challenges if it was founded before there were any, or if its

@@ -3,7 +3,7 @@ using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Node.Challenges;
 
 /// <summary>A member's next step in an epoch's storage challenge.</summary>
 internal enum ChallengeStep

@@ -10,6 +10,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Node.Challenges;
 
 namespace Walrus.Grains.Challenges;
 

@@ -1,9 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Ledger.Events;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Expiry;
 
 /// <summary>
 /// Drops what the node holds of blobs that their owners delete, that the ledger declares invalid (control plane 6.3), or that are denied

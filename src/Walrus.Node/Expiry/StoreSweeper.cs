@@ -1,7 +1,8 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Expiry;
 
 /// <summary>
 /// Deletes the data of blobs that have ended, once per epoch (control plane 5.6, second phase). Ended is what the ledger once had and has no

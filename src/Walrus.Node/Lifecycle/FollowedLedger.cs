@@ -2,9 +2,10 @@ using Microsoft.Extensions.Logging;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Ledger.Blocks;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Lifecycle;
 
 /// <summary>
 /// Makes sure that a node follows the ledger of its slivers and no other, before it deletes anything by it, and moves the bookmark that says

@@ -4,14 +4,16 @@ using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Slivers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Nodes;
 using Walrus.Ledger.Queries;
 using Walrus.Ledger.Transactions;
+using Walrus.Node.Expiry;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Lifecycle;
 
 /// <summary>
 /// Follows the ledger for a node, in the turns of its grain. It enters epochs, tells the shards that were gained or lost, walks over the

@@ -4,7 +4,7 @@ using Walrus.Client.Watching;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 
-namespace Walrus.Hosting.Nodes;
+namespace Walrus.Node.Lifecycle;
 
 /// <summary>Metrics of this process's storage nodes: stored bytes, damage, repairs and unproven shards.</summary>
 internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, IMeterFactory meters) : IHostedService

@@ -13,6 +13,7 @@ using Walrus.Grains.Nodes.Shards;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blobs;
+using Walrus.Node.Lifecycle;
 
 namespace Walrus.Grains.Nodes;
 

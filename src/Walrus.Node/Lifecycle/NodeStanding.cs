@@ -1,8 +1,9 @@
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 using Walrus.Ledger.Nodes;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Lifecycle;
 
 /// <summary>Moves a node through its statuses (control plane 5.5); where it stands is in the node's memory, which is there once the grain is active.</summary>
 internal sealed class NodeStanding(Func<NodeMemory> memory)

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Threading.RateLimiting;
+using Walrus.Client.Buffers;
 using Walrus.Client.Reading;
 using Walrus.Core.Bcs;
-using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Time;
@@ -249,9 +249,5 @@ internal sealed class CatalogSnapshots(
         file.Position = 0;
     }
 
-    private FileStream CreateTemporaryFile()
-    {
-        string path = Path.Combine(Directory.CreateDirectory(space.Folder).FullName, Path.GetRandomFileName());
-        return PortableFile.CreatePrivate(path, FileOptions.DeleteOnClose, bufferSize: 4096);
-    }
+    private FileStream CreateTemporaryFile() => TemporaryFile.Create(Directory.CreateDirectory(space.Folder).FullName, bufferSize: 4096);
 }

@@ -18,7 +18,8 @@ internal sealed record EpochCalendar(DateTimeOffset Now, Epoch Current, DateTime
     }
 
     /// <summary>A proof does not say when its epoch began, so that epoch may end at once.</summary>
-    public static EpochCalendar Of(AvailabilityStatement proven, TimeSpan duration) => new(proven.Time, proven.Epoch, proven.Time, duration);
+    public static EpochCalendar Of(AvailabilityStatement proven, TimeSpan duration) =>
+        new(proven.Time, proven.Epoch, proven.Time, duration);
 
     public DateTimeOffset StartOf(Epoch epoch) => Add(NextStart, epoch.Value - (Current.Value + 1L), Duration);
 

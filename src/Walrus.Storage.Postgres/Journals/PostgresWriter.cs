@@ -29,7 +29,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
     /// <param name="others">Makes those that ask after it.</param>
     /// <param name="options">How long it waits.</param>
     /// <param name="location">Which journal.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="SharedSessionException">The connection has no session of its own.</exception>
     public static async Task<PostgresWriter> BeginAsync(
         NpgsqlDataSource source, PostgresPool others, PostgresJournalOptions options, string location, CancellationToken cancellationToken)

@@ -18,7 +18,7 @@ internal static class JournalSearch
     /// <param name="from">A point at or before the position.</param>
     /// <param name="end">A point behind it, of which the chain need not be known.</param>
     /// <param name="position">The record's position.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public static async ValueTask<JournalPoint> ApproachAsync(
         IStorageFile file, uint seed, JournalPoint from, JournalPoint end, long position, CancellationToken cancellationToken)
     {

@@ -116,7 +116,7 @@ public interface ISliverStore : IAsyncDisposable
     /// <param name="key">Which sliver.</param>
     /// <param name="pieces">Which pieces.</param>
     /// <param name="target">Room for all of them.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False when the sliver is not held, or has another length.</returns>
     /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
     ValueTask<bool> ReadPiecesAsync(SliverKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken = default) =>

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger.Nodes;
+using Walrus.Node.Lifecycle;
 
 namespace Walrus.Node.Tests.Lifecycle;
 

@@ -4,7 +4,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>The failure, if any, that currently stalls one part of the ledger.</summary>
 /// <param name="part">Which part, as the subject of a sentence.</param>
-/// <param name="log">Hears of it; one for all parts, which often wait for the same.</param>
+/// <param name="log">Logs the failure. All parts share it, because they often stall for the same reason.</param>
 internal sealed class LedgerCondition(string part, TroubleLog log)
 {
     private volatile string? _trouble;

@@ -8,7 +8,7 @@ using Walrus.Grains.Health;
 
 namespace Walrus.Hosting.Tests;
 
-public sealed class FallenSilosTests
+public sealed class DeadSilosTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -20,14 +20,14 @@ public sealed class FallenSilosTests
         slow.Start();
         using TcpListener fallen = new(IPAddress.Loopback, 0);
         fallen.Start();
-        (SiloAddress slowSilo, SiloAddress fallenSilo) = (Silo(Port(slow)), Silo(Port(fallen)));
+        (SiloAddress slowSilo, SiloAddress deadSilo) = (Silo(Port(slow)), Silo(Port(fallen)));
         fallen.Stop();
-        Membership membership = new(slowSilo, fallenSilo);
-        using FallenSilos watch = Watch(membership, new MembersInMemory(Silo(1), slowSilo, fallenSilo));
+        Membership membership = new(slowSilo, deadSilo);
+        using DeadSilos watch = Watch(membership, new MembersInMemory(Silo(1), slowSilo, deadSilo));
         await watch.StartAsync(Test);
-        Assert.Equal(fallenSilo, await membership.Killed.WaitAsync(TimeSpan.FromSeconds(30), Test));
+        Assert.Equal(deadSilo, await membership.Killed.WaitAsync(TimeSpan.FromSeconds(30), Test));
         await watch.StopAsync(Test);
-        Assert.Equal([fallenSilo], membership.All.Distinct());
+        Assert.Equal([deadSilo], membership.All.Distinct());
     }
 
     /// <summary>A firewall that rejects connections looks like a process that has ended, from this machine alone.</summary>
@@ -40,7 +40,7 @@ public sealed class FallenSilosTests
         closed.Stop();
         MembersInMemory table = new(Silo(1), refused, other, neighbour);
         Membership membership = new(refused);
-        using FallenSilos watch = Watch(membership, table);
+        using DeadSilos watch = Watch(membership, table);
         await watch.StartAsync(Test);
         await table.Suspected.WaitAsync(TimeSpan.FromSeconds(30), Test);
         // A process of the same machine is behind the same firewall.
@@ -58,17 +58,17 @@ public sealed class FallenSilosTests
     public void Each_looks_at_those_that_follow_it_in_the_ring()
     {
         SiloAddress[] silos = [.. Enumerable.Range(1, 5).Select(Silo).Order()];
-        Assert.Equal([silos[3], silos[4], silos[0]], FallenSilos.Successors(silos[2], silos, 3));
-        Assert.Equal([silos[0], silos[1], silos[2]], FallenSilos.Successors(silos[4], silos, 3));
-        Assert.Equal([silos[1]], FallenSilos.Successors(silos[0], silos[..2], 3));
-        Assert.Empty(FallenSilos.Successors(silos[0], silos[..1], 3));
+        Assert.Equal([silos[3], silos[4], silos[0]], DeadSilos.Successors(silos[2], silos, 3));
+        Assert.Equal([silos[0], silos[1], silos[2]], DeadSilos.Successors(silos[4], silos, 3));
+        Assert.Equal([silos[1]], DeadSilos.Successors(silos[0], silos[..2], 3));
+        Assert.Empty(DeadSilos.Successors(silos[0], silos[..1], 3));
     }
 
-    private static FallenSilos Watch(Membership membership, MembersInMemory table)
+    private static DeadSilos Watch(Membership membership, MembersInMemory table)
     {
         IMeterFactory meters = new ServiceCollection().AddMetrics().BuildServiceProvider().GetRequiredService<IMeterFactory>();
         HealthBoard health = new(TimeProvider.System, meters, NullLogger<HealthBoard>.Instance);
-        return new FallenSilos(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLogger<FallenSilos>.Instance);
+        return new DeadSilos(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLogger<DeadSilos>.Instance);
     }
 
     private static int Port(TcpListener listener) => ((IPEndPoint)listener.LocalEndpoint).Port;

@@ -12,7 +12,7 @@ namespace Walrus.Hosting.Transport;
 /// <param name="countOpen">Counts those that it has.</param>
 /// <param name="time">While there is no room, it counts once a second.</param>
 /// <param name="warn">Hears once a minute that there is no room.</param>
-internal sealed class ConnectionRoom(long limit, Func<int> countOpen, TimeProvider time, Action<string> warn)
+internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvider time, Action<string> warn)
 {
     // Stores, databases and other members of the cluster open more as they work.
     private const int MinSpare = 128;
@@ -29,7 +29,8 @@ internal sealed class ConnectionRoom(long limit, Func<int> countOpen, TimeProvid
     private long? _warned;
 
     /// <summary>The one of this process.</summary>
-    public static ConnectionRoom OfProcess { get; } = new(FileDescriptors.Limit, FileDescriptors.Count, TimeProvider.System, Console.Error.WriteLine);
+    public static ConnectionLimit OfProcess { get; } =
+        new(FileDescriptors.Limit, FileDescriptors.Count, TimeProvider.System, Console.Error.WriteLine);
 
     /// <summary>Lets a connection in when there is room, or another one that can make way.</summary>
     public ConnectionDelegate Guard(ConnectionDelegate next) => async connection =>

@@ -7,16 +7,15 @@ using Walrus.Grains.Health;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Gives up processes that are certainly gone (interfaces 7.4). The system of a machine that lives refuses connections to a port on which no process
-/// listens any more; a process that is merely slow, however slow, does not. So death is declared soon, and never of the living; a machine
-/// that does not answer at all is left to the cluster's own probes, which can be patient. A firewall refuses connections too, to all that are behind it:
-/// it takes the word of two machines, where there are two.
+/// Declares processes dead that are certainly gone (interfaces 7.4). A live machine refuses connections to a port that has no listener,
+/// which never happens to a process that is only slow. A silent machine is left to the cluster's own, slower probes. A firewall refuses
+/// connections too, so two machines must agree where there are two.
 /// </summary>
-internal sealed partial class FallenSilos(
+internal sealed partial class DeadSilos(
     IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, HealthBoard health, TimeProvider time,
-    ILogger<FallenSilos> logger) : BackgroundService
+    ILogger<DeadSilos> logger) : BackgroundService
 {
-    /// <summary>Each process looks at so many that follow it in the ring of addresses: that many neighbours may fall at once.</summary>
+    /// <summary>Each process watches this many successors in the ring of addresses, so this many may die at once.</summary>
     private const int Watched = 3;
     private const int RefusalsForDeath = 3;
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(400);

@@ -3,7 +3,7 @@ using Walrus.Hosting.Transport;
 
 namespace Walrus.Hosting.Tests.Transport;
 
-public sealed class ConnectionRoomTests
+public sealed class ConnectionLimitTests
 {
     private readonly FakeTimeProvider _time = new();
     private readonly List<string> _warnings = [];
@@ -17,7 +17,7 @@ public sealed class ConnectionRoomTests
     [InlineData(4096)]
     public void Connections_leave_each_a_file_for_its_upload_and_some_for_the_rest_of_the_process(int limit)
     {
-        ConnectionRoom room = Create(limit);
+        ConnectionLimit room = Create(limit);
         Fill(room);
         Assert.InRange(_open.Count, (limit - _others) / 4, (limit - _others - 128) / 2);
         Assert.Contains($"may open {limit} files", Assert.Single(_warnings), StringComparison.Ordinal);
@@ -26,7 +26,7 @@ public sealed class ConnectionRoomTests
     [Fact]
     public void The_oldest_makes_way_and_those_that_have_requests_to_finish_keep_others_out()
     {
-        ConnectionRoom room = Create(limit: 1024);
+        ConnectionLimit room = Create(limit: 1024);
         List<LinkedListNode<Action>> places = Fill(room);
         Assert.Equal([1], _asked);
         while (Enter(room) is { } place)
@@ -41,7 +41,7 @@ public sealed class ConnectionRoomTests
     [Fact]
     public void Who_leaves_makes_room_at_once_and_files_that_are_closed_a_second_later()
     {
-        ConnectionRoom room = Create(limit: 1024);
+        ConnectionLimit room = Create(limit: 1024);
         List<LinkedListNode<Action>> places = Fill(room);
         Leave(room, places[7], number: 8);
         Enter(room);
@@ -55,15 +55,15 @@ public sealed class ConnectionRoomTests
     [Fact]
     public void Stores_that_grow_take_the_room_of_connections()
     {
-        ConnectionRoom room = Create(limit: 1024);
+        ConnectionLimit room = Create(limit: 1024);
         _others = 1000;
         Assert.Null(Enter(room));
     }
 
-    private ConnectionRoom Create(int limit) => new(limit, () => _others + _open.Count, _time, _warnings.Add);
+    private ConnectionLimit Create(int limit) => new(limit, () => _others + _open.Count, _time, _warnings.Add);
 
     /// <summary>Connects until the first is asked to make way.</summary>
-    private List<LinkedListNode<Action>> Fill(ConnectionRoom room)
+    private List<LinkedListNode<Action>> Fill(ConnectionLimit room)
     {
         List<LinkedListNode<Action>> places = [];
         while (_asked.Count == 0)
@@ -71,7 +71,7 @@ public sealed class ConnectionRoomTests
         return places;
     }
 
-    private LinkedListNode<Action>? Enter(ConnectionRoom room)
+    private LinkedListNode<Action>? Enter(ConnectionLimit room)
     {
         // The system has opened it when it asks to come in.
         int number = ++_last;
@@ -82,7 +82,7 @@ public sealed class ConnectionRoomTests
         return place;
     }
 
-    private void Leave(ConnectionRoom room, LinkedListNode<Action> place, int number)
+    private void Leave(ConnectionLimit room, LinkedListNode<Action> place, int number)
     {
         _open.Remove(number);
         room.Leave(place);
