@@ -6,7 +6,7 @@ using Walrus.Benchmarks.Network;
 using Walrus.Benchmarks.S3;
 using Walrus.Benchmarks.Storage;
 
-// Throughput and latency of a whole component are no matter of nanoseconds: such measurements have a verb of their own.
+// Measurements of whole components have commands of their own.
 if (args is ["ledger", ..])
     return await LedgerBenchmark.RunAsync(args[1..]);
 if (args is ["store", ..])
@@ -19,6 +19,8 @@ if (args is ["network", ..])
     return await NetworkBenchmark.RunAsync(args[1..]);
 if (args is ["tls", ..])
     return await TlsCost.RunAsync(args[1..]);
+if (args is ["cluster", ..])
+    return await ClusterCost.RunAsync(args[1..]);
 if (args is ["s3", ..])
     return await S3Benchmark.RunAsync(args[1..]);
 BenchmarkSwitcher.FromAssembly(typeof(InProcessConfig).Assembly).Run(args, new InProcessConfig());

@@ -1,22 +1,18 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Walrus.Client.Ledger;
-using Walrus.Core.Bcs;
 using Walrus.Core.Signatures;
 
 namespace Walrus.Benchmarks.Network;
 
 /// <summary>
 /// <c>tls [FIRST PORT]</c>: the processor time of storing and reading 20 MB with TLS, as a ratio to cleartext. Two networks get their load
-/// in
-/// turns. First each is one server, where only the client's connection is a socket. Then each has its gateway and its nodes apart, so
+/// in turns. First each is one server, where only the client's connection is a socket. Then each has its gateway and its nodes apart, so
 /// every sliver is encrypted and decrypted too.
 /// </summary>
 internal sealed class TlsCost(ServerUnderTest gateway, ServerUnderTest? nodes) : IAsyncDisposable
 {
     private const int Nodes = 10;
-    private const int Shards = 301;
     private const int Size = 20_000_000;
     private const int WarmUpRounds = 4;
     private const int Rounds = 8;
@@ -77,28 +73,15 @@ internal sealed class TlsCost(ServerUnderTest gateway, ServerUnderTest? nodes) :
     private static async Task<TlsCost> StartOneAsync(string folder, int? port, bool usesTls) =>
         new(await StartAsync(Path.Combine(folder, "data"), port, usesTls ? ["--node-tls", .. WriteCertificate(folder)] : []), nodes: null);
 
-    /// <summary>The nodes' process also orders the ledger, which the measured gateway follows over HTTP.</summary>
     private static async Task<TlsCost> StartApartAsync(string folder, int? port, bool usesTls)
     {
-        ServerUnderTest nodes = await StartAsync(
-            Path.Combine(folder, "nodes"), port, ["--roles", "node,gateway", "--node-tls", $"{usesTls}"]);
-        try
-        {
-            string genesis = Path.Combine(folder, "genesis.bin"), keys = Path.Combine(nodes.Folder, "keys");
-            await File.WriteAllBytesAsync(genesis, BcsFormat.ToBytes(await new LedgerClient(nodes.Gateway).GetGenesisAsync()));
-            string[] options = ["--roles", "gateway", "--ledger", $"{nodes.Gateway.BaseAddress}", "--genesis", genesis, "--keys", keys];
-            string[] tls = usesTls ? WriteCertificate(folder) : [];
-            return new TlsCost(await StartAsync(Path.Combine(folder, "gateway"), port, [.. options, .. tls]), nodes);
-        }
-        catch
-        {
-            await nodes.DisposeAsync();
-            throw;
-        }
+        string[] nodeOptions = usesTls ? ["--node-tls"] : [], gatewayOptions = ["--roles", "gateway", .. usesTls ? WriteCertificate(folder) : []];
+        SplitNetwork network = await SplitNetwork.StartAsync(SplitNetwork.ThisBuild, folder, Nodes, port, nodeOptions, gatewayOptions);
+        return new TlsCost(network.Gateway, network.Nodes);
     }
 
     private static Task<ServerUnderTest> StartAsync(string data, int? port, string[] options) => ServerUnderTest.StartAsync(
-        Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll"), data, Nodes, Shards, port, ["--scrub-rate", "0", .. options]);
+        SplitNetwork.ThisBuild, data, Nodes, SplitNetwork.Shards, port, ["--scrub-rate", "0", .. options]);
 
     private static string[] WriteCertificate(string folder)
     {

@@ -9,8 +9,7 @@ namespace Walrus.Benchmarks.S3;
 /// <summary>A Walrus server with ten nodes and the bucket <c>bench</c>, and a client of it.</summary>
 internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
 {
-    private S3UnderTest(ServerUnderTest server, S3BenchmarkOptions options, Dictionary<string, string> variables)
-        : base(new Uri(variables["AWS_ENDPOINT_URL"]), variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"]) =>
+    private S3UnderTest(ServerUnderTest server, S3BenchmarkOptions options, Dictionary<string, string> variables) : base(variables) =>
         (Server, Options, Variables) = (server, options, variables);
 
     public ServerUnderTest Server { get; }
@@ -24,8 +23,7 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         ServerUnderTest server = await ServerUnderTest.StartAsync(program, folder, nodes: 10, options.Shards, port);
         try
         {
-            IEnumerable<string[]> pairs = File.ReadLines(Path.Combine(folder, "s3.env")).Select(static line => line.Split('=', 2));
-            S3UnderTest s3 = new(server, options, pairs.ToDictionary(static pair => pair[0], static pair => pair[1]));
+            S3UnderTest s3 = new(server, options, ReadVariables(folder));
             await s3.PutAsync("/bench");
 
             // Otherwise the first snapshot of the catalog would fall into the measurement.
@@ -39,6 +37,10 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         }
     }
 
+    public static Dictionary<string, string> ReadVariables(string folder) => File.ReadLines(Path.Combine(folder, "s3.env"))
+        .Select(static line => line.Split('=', 2))
+        .ToDictionary(static pair => pair[0], static pair => pair[1]);
+
     /// <summary>Starts the release that <c>--baseline</c> names beside this server.</summary>
     public Task<S3UnderTest> StartBaselineAsync() =>
         StartAsync(Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15, Options);
@@ -50,12 +52,6 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = inFlight }, async (index, _) =>
             times[index] = await TimeAsync(() => PutAsync($"/bench/{key ?? Guid.NewGuid().ToString()}", new ByteArrayContent(new byte[1000]))));
         return times;
-    }
-
-    public async Task<S3StatusBody> GetStatusAsync()
-    {
-        using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, "/_walrus/status");
-        return (await answer.Content.ReadFromJsonAsync(S3Json.Default.S3StatusBody))!;
     }
 
     public static async Task<TimeSpan> TimeAsync(Func<Task> work)
@@ -78,6 +74,9 @@ internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDispos
     private readonly HttpClient _http = new() { Timeout = Timeout.InfiniteTimeSpan };
     private readonly S3Signer _signer = new(endpoint, keyId, secret, TimeProvider.System);
 
+    public ThinS3Client(Dictionary<string, string> variables)
+        : this(new Uri(variables["AWS_ENDPOINT_URL"]), variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"]) { }
+
     /// <summary>Returns when the headers of a successful answer are here.</summary>
     public async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null)
     {
@@ -99,6 +98,12 @@ internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDispos
             position += read;
         if (position != expected.Length)
             throw new InvalidOperationException("A read returned other bytes than were stored.");
+    }
+
+    public async Task<S3StatusBody> GetStatusAsync()
+    {
+        using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, "/_walrus/status");
+        return (await answer.Content.ReadFromJsonAsync(S3Json.Default.S3StatusBody))!;
     }
 
     public void Dispose() => _http.Dispose();

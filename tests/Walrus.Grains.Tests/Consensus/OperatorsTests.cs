@@ -68,7 +68,8 @@ public sealed class OperatorsTests
 
         ObjectId owned = network.Ledger.Read(machine => machine.FindBlob(BlobId.Parse(blob))!.Objects.Keys.Single());
         await network.Services(0).GetRequiredService<AccountSubmitters>().Operator
-            .SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(owned, 1)), Cancellation);
+            .SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(owned, 1)), Cancellation)
+            .WaitAsync(TimeSpan.FromSeconds(60), Cancellation);
         await network.Clock.AdvanceEpochsAsync(1, Cancellation);
 
         await AssertOneLedgerAsync(network);

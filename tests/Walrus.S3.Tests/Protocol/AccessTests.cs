@@ -62,8 +62,10 @@ public sealed class AccessTests(Networks networks)
         await AssertAllowedAsync(callers.Anonymous, []);
     }
 
-    [Theory, InlineData("x-amz-acl: private"), InlineData("x-amz-acl: public-read")]
-    public async Task Routes_for_versions_copies_and_management_are_closed_too(string acl)
+    [Theory]
+    [InlineData("x-amz-acl: private", null), InlineData("x-amz-acl: public-read", null)]
+    [InlineData("x-amz-acl: private", "Allow"), InlineData("x-amz-acl: private", "Deny")]
+    public async Task Routes_for_versions_copies_and_management_follow_the_same_rules(string acl, string? effect)
     {
         Callers callers = await CreateAsync(Database.Sqlite, acl);
         (TestBucket owner, string source) = (callers.Owner, $"x-amz-copy-source: {callers.Owner.Name}/key");
@@ -72,6 +74,19 @@ public sealed class AccessTests(Networks networks)
         await owner.PutAsync("key", [3]);
         TestBucket[] writers = [owner, callers.OfBucket], users = [.. writers, callers.Reader];
         TestBucket[] all = [.. users, callers.Stranger, callers.Anonymous];
+        if (effect == "Allow")
+        {
+            await owner.SetPolicyAsync("""
+                {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam:::user/stranger"}, "Action": "s3:*", "Resource": "ARN/*"}
+                """);
+            (writers, users) = ([.. writers, callers.Stranger], [.. users, callers.Stranger]);
+        }
+        else if (effect == "Deny")
+        {
+            await owner.SetPolicyAsync("""{"Effect": "Deny", "Principal": "*", "Action": "s3:*", "Resource": "ARN/*"}""");
+            (writers, users) = ([], []);
+        }
+
         string[] management =
         [
             "GET /_walrus/keys", "POST /_walrus/keys", "DELETE /_walrus/keys/x", $"PUT /_walrus/quotas/{owner.Name}?bytes=1",
