@@ -13,12 +13,17 @@ internal sealed class SignatureV4
 
     private readonly byte[] _key;
 
+    // A key takes four HMACs to derive, and serves for a day.
+    private static SigningKey? s_last;
+
     public SignatureV4(string secret, DateTimeOffset time, string region = "us-east-1")
     {
         Time = time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
         string[] scope = [Time[..8], region, "s3", "aws4_request"];
         Scope = string.Join('/', scope);
-        _key = scope.Aggregate(Encoding.UTF8.GetBytes("AWS4" + secret), Hmac);
+        if (s_last is not { } last || last.Scope != Scope || last.Secret != secret)
+            s_last = last = new SigningKey(secret, Scope, scope.Aggregate(Encoding.UTF8.GetBytes("AWS4" + secret), Hmac));
+        _key = last.Bytes;
     }
 
     public string Time { get; }
@@ -55,6 +60,8 @@ internal sealed class SignatureV4
     private string Sign(string algorithm, string text) => Convert.ToHexStringLower(Hmac(_key, $"{algorithm}\n{Time}\n{Scope}\n{text}"));
 
     private static byte[] Hmac(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
+
+    private sealed record SigningKey(string Secret, string Scope, byte[] Bytes);
 }
 
 /// <summary>Creates signed requests and presigned links for one S3 endpoint. Paths start with a slash and are not encoded.</summary>

@@ -37,6 +37,18 @@ internal sealed class HeaderBytes : Encoding
         return encoded.Length;
     }
 
+    // Kestrel writes headers with these two. The base class would allocate an array as long as the whole output buffer for each.
+    public override int GetByteCount(ReadOnlySpan<char> chars) => IsEscaped(chars) ? Encode(chars).Length : UTF8.GetByteCount(chars);
+
+    public override int GetBytes(ReadOnlySpan<char> chars, Span<byte> bytes)
+    {
+        if (!IsEscaped(chars))
+            return UTF8.GetBytes(chars, bytes);
+        byte[] encoded = Encode(chars);
+        encoded.CopyTo(bytes);
+        return encoded.Length;
+    }
+
     public override int GetMaxByteCount(int charCount) => UTF8.GetMaxByteCount(charCount);
 
     public override int GetMaxCharCount(int byteCount) => UTF8.GetMaxCharCount(byteCount);
