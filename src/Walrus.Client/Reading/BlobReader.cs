@@ -85,7 +85,8 @@ public sealed class BlobReader
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time, or the blob needs more than there is.</exception>
     public Task<BlobRead> OpenAsync(
-        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check, CancellationToken cancellation) =>
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ByteRange? range, ConsistencyCheck check,
+        CancellationToken cancellation) =>
         OpenAsync(metadata, committee, range, check, skipsRoots: false, cancellation);
 
     /// <summary>With <paramref name="skipsRoots"/>, the bytes may be wrong: the caller must authenticate them.</summary>

@@ -220,19 +220,26 @@ internal sealed class SliverFetcher(
         return null;
     }
 
-    /// <summary>Borrows the slivers from a node of this process, or asks for a bundle. Null if they have to be fetched one by one.</summary>
+    /// <summary>Borrows the slivers from a node of this process, or asks for a bundle. Null if they must be fetched singly.</summary>
     private async Task<Received?> ReceiveAsync(CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
     {
         StorageNodeClient client = clients.For(node);
         IEnumerable<SliverPairIndex> pairs = group.Select(index => Parameters.PairOf(index, axis));
-        if (client.FindInProcess() is { } own && await own.TryLendAsync(Blob, axis, pairs, cancellationToken).ConfigureAwait(false) is { } lent)
+        if (client.FindInProcess() is { } own
+            && await own.TryLendAsync(Blob, axis, pairs, cancellationToken).ConfigureAwait(false) is { } lent)
             return new Received(lent.Buffers, () => lent.Slivers.Select(bcs => Sliver.FromBytes(bcs, axis)));
+        if (group.Length == 1)
+            return null;
 
-        PooledBytes? body = group.Length == 1 ? null
-            : await client.Bundles.TryGetAsync(Blob, axis, pairs, group.Length * EntryLength(axis), cancellationToken).ConfigureAwait(false);
-        return body is null ? null : new Received(body, () => SliverBundle.Parse(body.Memory, Parameters) is { Metadata.IsEmpty: true } bundle
-            ? bundle.Slivers.Select(static entry => entry.Sliver)
-            : throw new BcsException(Unasked));
+        int limit = group.Length * EntryLength(axis);
+        PooledBytes? body = await client.Bundles.TryGetAsync(Blob, axis, pairs, limit, cancellationToken).ConfigureAwait(false);
+        return body is null ? null : new Received(body, () => ParseBundle(body.Memory));
+    }
+
+    private IEnumerable<Sliver> ParseBundle(ReadOnlyMemory<byte> body)
+    {
+        SliverBundle bundle = SliverBundle.Parse(body, Parameters);
+        return bundle.Metadata.IsEmpty ? bundle.Slivers.Select(static entry => entry.Sliver) : throw new BcsException(Unasked);
     }
 
     private Sliver[] Unpack(CommitteeMember node, Received received, SliverIndex[] group, Axis axis)

@@ -9,7 +9,7 @@ internal interface IInProcessNodes
     IInProcessNode? Find(Uri nodeUrl, ReadOnlyMemory<byte> networkKey);
 }
 
-/// <summary>A node of this process. It lends slivers in the buffers that its store filled, which saves a request and three copies.</summary>
+/// <summary>A node of this process. It lends slivers in its store's buffers, which saves a request and three copies.</summary>
 internal interface IInProcessNode
 {
     /// <summary>Those of the slivers that the node holds. Null if it refuses or fails: a request over HTTP then tells why.</summary>

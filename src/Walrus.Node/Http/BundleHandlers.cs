@@ -22,7 +22,7 @@ internal interface IBundleNode : IStorageNode
     ValueTask<IMemoryOwner<byte>> GetBundleAsync(BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken);
 }
 
-/// <summary>A feature of connections that start in this process. Only a transport can set it, so nothing that a client sends does.</summary>
+/// <summary>A feature of connections that start in this process. Only a transport can set it; a client cannot.</summary>
 internal interface IInProcessConnection;
 
 /// <summary>Several slivers of a blob in one request.</summary>

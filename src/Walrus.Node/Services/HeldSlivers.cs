@@ -62,7 +62,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
     }
 
-    /// <summary>A <see cref="SliverBundle"/> of the held slivers of one axis, or null if none is held. It counts until it is disposed.</summary>
+    /// <summary>A <see cref="SliverBundle"/> of the held slivers of one axis, or null. Its memory counts until it is disposed.</summary>
     /// <exception cref="StorageNodeRefusalException">SliverCountExceedsLimit; Unavailable: too many answers are on their way.</exception>
     public async ValueTask<IMemoryOwner<byte>?> ReadBundleAsync(IEnumerable<SliverKey> keys, CancellationToken cancellationToken)
     {

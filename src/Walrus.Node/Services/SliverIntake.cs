@@ -71,7 +71,8 @@ internal sealed partial class SliverIntake
         return await CompleteAsync(key.Blob, await put, cancellationToken);
     }
 
-    public async ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken)
+    public async ValueTask<StoreOutcome> PutBundleAsync(
+        BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken)
     {
         SliverBundle bundle = ParseBundle(body);
         await Registrations.RequireRegisteredAsync(blob, cancellationToken);

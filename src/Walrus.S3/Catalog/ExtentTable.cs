@@ -91,14 +91,19 @@ internal static class ExtentTable
     {
         foreach ((long[] ids, int references) in GroupByReferences(segments))
         {
-            // SQLite builds a temporary table for each list, and a small object has one extent.
+            // A small object has one extent. For a list or a sum, SQLite would build temporary tables.
             (string test, object value) = ids is [long only] ? ("= $1", (object)only) : (db.InList, ids);
             db.Execute(
-                $"""
-                UPDATE blob SET live = live - dead.bytes, touched = $3, released = 1
-                FROM (SELECT blob AS id, sum(length) AS bytes FROM extent WHERE id {test} AND refs = $2 GROUP BY blob) dead
-                WHERE blob.id = dead.id
-                """,
+                ids.Length == 1
+                    ? """
+                    UPDATE blob SET live = live - (SELECT length FROM extent WHERE id = $1), touched = $3, released = 1
+                    WHERE id = (SELECT blob FROM extent WHERE id = $1 AND refs = $2)
+                    """
+                    : $"""
+                    UPDATE blob SET live = live - dead.bytes, touched = $3, released = 1
+                    FROM (SELECT blob AS id, sum(length) AS bytes FROM extent WHERE id {test} AND refs = $2 GROUP BY blob) dead
+                    WHERE blob.id = dead.id
+                    """,
                 value, references, db.Now);
             db.Execute($"DELETE FROM extent WHERE id {test} AND refs = $2", value, references);
             db.Execute($"UPDATE extent SET refs = refs - $2 WHERE id {test}", value, references);

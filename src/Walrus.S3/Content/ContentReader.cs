@@ -53,8 +53,9 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
         }
 
         long copied = TrustsTags && extent.Location is not null ? await CopyWhileAuthenticAsync(extent, range, sink, cancellationToken) : 0;
-        if (copied < range.Length)
-            await DecryptAsync(extent, new ByteRange(range.Offset + copied, range.Length - copied), CopyStoredAsync, sink, cancellationToken);
+        ByteRange rest = new(range.Offset + copied, range.Length - copied);
+        if (rest.Length > 0)
+            await DecryptAsync(extent, rest, CopyStoredAsync, sink, cancellationToken);
     }
 
     /// <summary>Reads whole extents as they are stored. The result has null for those whose blob the network cannot deliver.</summary>

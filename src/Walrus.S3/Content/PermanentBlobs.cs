@@ -85,7 +85,8 @@ internal sealed class PermanentBlobs(BlobAccount account, BlobNetwork network, L
             // The second attempt uses the registration of the first.
             await using BlobSpool bytes = new(space);
             Extent whole = new(Id: 0, absent.Length, SealedKey: null, Data: null, new(blob, Object: default, Columns: null, EndEpoch: 0));
-            await network.ReadAsync(whole, new ByteRange(0, whole.Length), part => bytes.WriteAsync(part, cancellationToken), cancellationToken);
+            await network.ReadAsync(
+                whole, new ByteRange(0, whole.Length), part => bytes.WriteAsync(part, cancellationToken), cancellationToken);
             return await network.StoreAgainAsync(metadata, bytes, lockedEpoch, cancellationToken);
         }
     }

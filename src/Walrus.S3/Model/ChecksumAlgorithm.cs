@@ -26,6 +26,9 @@ internal sealed class ChecksumAlgorithm
         new("SHA1", 20), new("SHA256", 32), new("SHA512", 64), Md5,
     ];
 
+    private static readonly Dictionary<string, ChecksumAlgorithm> ByName =
+        All.ToDictionary(static known => known.Name, StringComparer.OrdinalIgnoreCase);
+
     private readonly int _bytes;
     private readonly Func<NonCryptographicHashAlgorithm>? _create;
 
@@ -49,7 +52,7 @@ internal sealed class ChecksumAlgorithm
 
     [return: NotNullIfNotNull(nameof(name))]
     public static ChecksumAlgorithm? Parse(string? name) => name is null ? null
-        : All.FirstOrDefault(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+        : ByName.GetValueOrDefault(name)
             ?? throw S3Exception.InvalidRequest($"Unknown checksum algorithm '{name}'. Choose one of {Names}.");
 
     public byte[] Decode(string text, string header, string errorCode)

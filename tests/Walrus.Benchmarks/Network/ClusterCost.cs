@@ -21,7 +21,8 @@ internal static class ClusterCost
     {
         int? port = args is [string first, ..] ? int.Parse(first, CultureInfo.InvariantCulture) : null;
         string own = SplitNetwork.ThisBuild;
-        Console.WriteLine("Processor ms for each MB\n\n| network | put: gateway | put: a node | get: gateway | get: a node |\n|---|---|---|---|---|");
+        Console.WriteLine("Processor ms for each MB\n");
+        Console.WriteLine("| network | put: gateway | put: a node | get: gateway | get: a node |\n|---|---|---|---|---|");
         await CompareAsync(port, new("4 nodes, TLS", own, 4, ["--node-tls"]), new("10 nodes, TLS", own, 10, ["--node-tls"]));
         if (args is [_, string baseline])
             await CompareAsync(port, new("10 nodes", own, 10, []), new("10 nodes, baseline", baseline, 10, []));
@@ -58,7 +59,8 @@ internal static class ClusterCost
     private static async Task<ThinS3Client> ConnectAsync(SplitNetwork network)
     {
         ThinS3Client s3 = new(S3UnderTest.ReadVariables(network.Gateway.Folder));
-        await new FaucetClient(network.Nodes.Gateway).GetWalAsync(Address.Parse((await s3.GetStatusAsync()).Account), frost: 1_000_000_000_000);
+        Address account = Address.Parse((await s3.GetStatusAsync()).Account);
+        await new FaucetClient(network.Nodes.Gateway).GetWalAsync(account, frost: 1_000_000_000_000);
         return s3;
     }
 

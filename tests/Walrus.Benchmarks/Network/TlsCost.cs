@@ -75,7 +75,8 @@ internal sealed class TlsCost(ServerUnderTest gateway, ServerUnderTest? nodes) :
 
     private static async Task<TlsCost> StartApartAsync(string folder, int? port, bool usesTls)
     {
-        string[] nodeOptions = usesTls ? ["--node-tls"] : [], gatewayOptions = ["--roles", "gateway", .. usesTls ? WriteCertificate(folder) : []];
+        string[] nodeOptions = usesTls ? ["--node-tls"] : [];
+        string[] gatewayOptions = ["--roles", "gateway", .. usesTls ? WriteCertificate(folder) : []];
         SplitNetwork network = await SplitNetwork.StartAsync(SplitNetwork.ThisBuild, folder, Nodes, port, nodeOptions, gatewayOptions);
         return new TlsCost(network.Gateway, network.Nodes);
     }

@@ -71,7 +71,7 @@ internal static class OtherServer
         }
 
         // The first round warms up.
-        Figure[] medians = Array.ConvertAll(figures, static results => results.Skip(1).OrderBy(static next => next.Value).ElementAt(Rounds / 2));
+        Figure[] medians = [.. figures.Select(static all => all.Skip(1).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
         double ratio = medians[0].Value / medians[1].Value;
         string beside = $"other: {medians[1].Value:F1}" + (medians is [_, _, var old] ? $"; baseline: {old}" : "");
         S3Benchmark.Print(
@@ -118,17 +118,20 @@ internal static class OtherServer
         {
             string[] paths = load.IsRead ? await StoreOnceAsync(load, contents) : NewPaths(load);
             var times = new TimeSpan[load.Count * load.Passes];
-            ServerCost cost = await MeasureAsync(() => Ratios.RepeatAsync(
-                times.Length, load.InFlight, async index => times[index] = await S3UnderTest.TimeAsync(() => SendAsync(index % load.Count))));
+            ServerCost cost = await MeasureAsync(() => Ratios.RepeatAsync(times.Length, load.InFlight, TimeAsync));
             return new Figure(load.IsRate ? times.Length / cost.Wall.TotalSeconds : S3Benchmark.MedianMs(times), cost.Cpu / times.Length);
 
-            Task SendAsync(int index) => load.IsRead ? client.ReadAsync(paths[index], contents[index]) : PutAsync(paths[index], contents[index]);
+            async Task TimeAsync(int request) => times[request] = await S3UnderTest.TimeAsync(() => SendAsync(request % load.Count));
+
+            Task SendAsync(int index) =>
+                load.IsRead ? client.ReadAsync(paths[index], contents[index]) : PutAsync(paths[index], contents[index]);
         }
 
         public async Task DeleteBucketAsync()
         {
             string[] paths = [.. _paths];
-            await Ratios.RepeatAsync(paths.Length, inFlight: 16, async index => (await client.SendAsync(HttpMethod.Delete, paths[index])).Dispose());
+            await Ratios.RepeatAsync(
+                paths.Length, inFlight: 16, async index => (await client.SendAsync(HttpMethod.Delete, paths[index])).Dispose());
             (await client.SendAsync(HttpMethod.Delete, $"/{bucket}")).Dispose();
         }
 

@@ -78,12 +78,16 @@ internal class ThinS3Client(Uri endpoint, string keyId, string secret) : IDispos
         : this(new Uri(variables["AWS_ENDPOINT_URL"]), variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"]) { }
 
     /// <summary>Returns when the headers of a successful answer are here.</summary>
-    public async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null)
+    public async Task<HttpResponseMessage> SendAsync(
+        HttpMethod method, string path, HttpContent? body = null, Dictionary<string, string>? query = null)
     {
-        using HttpRequestMessage request = _signer.CreateRequest(method, path, query, new() { ["x-amz-content-sha256"] = SignatureV4.UnsignedPayload });
+        Dictionary<string, string> headers = new() { ["x-amz-content-sha256"] = SignatureV4.UnsignedPayload };
+        using HttpRequestMessage request = _signer.CreateRequest(method, path, query, headers);
         request.Content = body;
         HttpResponseMessage answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        return answer.IsSuccessStatusCode ? answer : throw new InvalidOperationException($"{method} {path}: {await answer.Content.ReadAsStringAsync()}");
+        return answer.IsSuccessStatusCode
+            ? answer
+            : throw new InvalidOperationException($"{method} {path}: {await answer.Content.ReadAsStringAsync()}");
     }
 
     public async Task PutAsync(string path, HttpContent? body = null) => (await SendAsync(HttpMethod.Put, path, body)).Dispose();

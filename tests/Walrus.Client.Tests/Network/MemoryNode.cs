@@ -109,7 +109,8 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
         return ValueTask.FromResult(added ? StoreOutcome.Stored : StoreOutcome.AlreadyStored);
     }
 
-    public async ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken)
+    public async ValueTask<StoreOutcome> PutBundleAsync(
+        BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken)
     {
         SliverBundle bundle = SliverBundle.Parse(body, parameters);
         if (!bundle.Metadata.IsEmpty)

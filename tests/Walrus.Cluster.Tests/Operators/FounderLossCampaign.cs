@@ -118,7 +118,8 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
     /// <summary>Votes in the first half of an epoch, because a proposal closes at its end.</summary>
     private async Task VoteEarlyAsync()
     {
-        await _network.UntilAsync("there is time for a vote", async () => (await Witness.Ledger.GetInfoAsync()).EpochState != "NextSelected");
+        await _network.UntilAsync(
+            "there is time for a vote", async () => (await Witness.Ledger.GetInfoAsync()).EpochState != "NextSelected");
         string proposed = await Survivors[0].RunAsync("walrus node set-parameter ChallengeWindows 512 --propose --keys keys --json");
         await RunAsync(Survivors[1..], $"walrus node vote {JsonElement.Parse(proposed).GetProperty("proposal")} --keys keys");
     }
@@ -155,7 +156,8 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     private async Task AssertOneLedgerAsync(OperatorHost[] operators)
     {
-        ulong height = (await Task.WhenAll(operators.Select(static each => each.Ledger.GetInfoAsync()))).Min(static info => info.HeadHeight);
+        ulong height = (await Task.WhenAll(operators.Select(static each => each.Ledger.GetInfoAsync())))
+            .Min(static info => info.HeadHeight);
         byte[] expected = BcsFormat.ToBytes(await Witness.Ledger.GetBlockAsync(height));
         foreach (OperatorHost each in operators)
         {

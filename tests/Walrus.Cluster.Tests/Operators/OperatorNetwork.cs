@@ -33,7 +33,7 @@ internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestO
         return added;
     }
 
-    /// <summary>Founds and starts a network of 100 shards. The first operator assembles the genesis from everybody's public files.</summary>
+    /// <summary>Founds and starts a network of 100 shards. The first operator assembles the genesis from all public files.</summary>
     public async Task FoundAsync(int operators, string epoch)
     {
         while (_operators.Count < operators)

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>Times stores of 1 KB among seven operators, one at a time, with a round trip of 100 ms on every link, the client's too.</summary>
+/// <summary>Times stores of 1 KB among seven operators, one at a time, with a round trip of 100 ms on every link.</summary>
 [Trait("Category", "Campaign")]
 public sealed class StoreLatencyCampaign(ITestOutputHelper output)
 {

@@ -57,7 +57,8 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
         using NodeApi own = fixture.InProcessApi(fixture.Member);
 
         (string, string)[] asOwn = [("Host", fixture.Member.Url.Authority), ("X-Forwarded-For", "127.0.0.1")];
-        (await _api.SendAsync(HttpMethod.Put, Path(blob), new ByteArrayContent(wrong), headers: asOwn)).AssertRefused(400, "INVALID_SLIVER");
+        NodeAnswer overSocket = await _api.SendAsync(HttpMethod.Put, Path(blob), new ByteArrayContent(wrong), headers: asOwn);
+        overSocket.AssertRefused(400, "INVALID_SLIVER");
         (await own.PutAsync(Path(blob), misshapen)).AssertRefused(400, "INVALID_SLIVER");
         Assert.Equal(201, (await own.PutAsync(Path(blob), wrong)).Code);
     }

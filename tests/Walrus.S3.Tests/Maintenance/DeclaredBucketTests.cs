@@ -12,7 +12,8 @@ public sealed class DeclaredBucketTests(Networks networks)
     {
         DeclaredBucket[] declared = DeclaredBucket.TryParseList("public, photos+versioning+cors=https://app.example/+public, public")!;
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, S3 = new() { Buckets = declared } });
-        TestBucket photos = new(network, "photos", new(network.S3.AccessKey, network.S3.SecretKey)), other = photos with { Name = "public" };
+        TestBucket photos = new(network, "photos", new(network.S3.AccessKey, network.S3.SecretKey));
+        TestBucket other = photos with { Name = "public" };
 
         Assert.Contains("x-amz-version-id", (await photos.PutAsync("key", [1])).Headers);
         Reply read = await (photos with { Key = null }).GetAsync("key", Page);
@@ -50,7 +51,8 @@ public sealed class DeclaredBucketTests(Networks networks)
         TestBucket bucket = await networks.CreateBucketAsync();
         await bucket.SetAsync("?publicAccessBlock", "PublicAccessBlockConfiguration", "<BlockPublicPolicy>true</BlockPublicPolicy>");
 
-        Exception refusal = await Assert.ThrowsAsync<S3Exception>(() => bucket.Network.S3.CreateBucketAsync(bucket.Name, publicReads: true));
+        Exception refusal = await Assert.ThrowsAsync<S3Exception>(
+            () => bucket.Network.S3.CreateBucketAsync(bucket.Name, publicReads: true));
 
         Assert.Contains("blocks public policies", refusal.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<ArgumentException>("name", () => bucket.Network.S3.CreateBucketAsync("A"));

@@ -143,7 +143,9 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Options 
     /// <summary>A grant to a misspelt name would go to the first user who takes it.</summary>
     public static async Task RequireUsersAsync(SqlSession db, Grant[]? acl, params string?[] known)
     {
-        foreach (string? user in (acl ?? []).Select(static grant => grant.User).Except([null, S3Options.RootUser, .. known]))
+        if (acl is null)
+            return;
+        foreach (string? user in acl.Select(static grant => grant.User).Except([null, S3Options.RootUser, .. known]))
         {
             if (!await db.HasUserAsync(user!))
                 throw S3Exception.InvalidArgument($"The ACL names the unknown user '{user}'.");

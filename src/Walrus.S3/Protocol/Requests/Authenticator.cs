@@ -181,17 +181,28 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
     private static KeyValuePair<string, string>[] ReadSignedHeaders(S3Request request, ClaimV4 claim)
     {
         string[] signed = claim.SignedHeaders.Split(';');
+        HashSet<string> names = new(signed.Length + 1, StringComparer.OrdinalIgnoreCase);
+        signed = Array.FindAll(signed, names.Add);
 
         // The payload's hash is signed in any case.
-        string? unsigned = request.Http.Request.Headers.Keys.Where(S3Request.IsAmazonHeader).Append("host")
-            .Except([.. signed, RequestBody.PayloadHeader], StringComparer.OrdinalIgnoreCase).FirstOrDefault();
-        if (unsigned is not null)
-            throw S3Exception.AccessDenied($"The header {unsigned} must be signed.");
+        names.Add(RequestBody.PayloadHeader);
+        foreach ((string name, _) in request.Http.Request.Headers)
+        {
+            if (S3Request.IsAmazonHeader(name))
+                RequireSigned(name);
+        }
+
+        RequireSigned("host");
+        return Array.ConvertAll(signed, name => KeyValuePair.Create(name, HeaderBytes.AsText(ValueOf(name))));
 
         // A proxy answers Expect itself and does not pass it on.
-        return [.. signed.Distinct(StringComparer.OrdinalIgnoreCase)
-            .Select(
-                name => KeyValuePair.Create(name, HeaderBytes.AsText(request.Header(name) ?? (name == "expect" ? "100-continue" : ""))))];
+        string ValueOf(string name) => request.Header(name) ?? (name == "expect" ? "100-continue" : "");
+
+        void RequireSigned(string name)
+        {
+            if (!names.Contains(name))
+                throw S3Exception.AccessDenied($"The header {name} must be signed.");
+        }
     }
 
     /// <summary>Some SDKs move the x-amz headers of a presigned request into its query.</summary>
