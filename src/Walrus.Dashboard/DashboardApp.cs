@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
-using MudBlazor.Services;
 using Walrus.Client.Buffers;
 using Walrus.Client.Quilts;
 using Walrus.Dashboard.Auditing;
@@ -54,32 +53,45 @@ public static class DashboardApp
         return services;
     }
 
-    /// <summary>Adds what pages ask for, but for what belongs to web servers.</summary>
+    /// <summary>Adds the services of the pages, without those of the web server.</summary>
     internal static void AddParts(this IServiceCollection services, IServiceProvider process, DashboardOptions options)
     {
         services.AddSingleton(options);
         services.AddSingleton(process.GetRequiredService<LedgerReplica>());
-        services.AddSingleton(_ => ActivatorUtilities.CreateInstance<NetworkTrends>(process));
-        services.AddSingleton(viewer => CreateWatch(process, viewer.GetRequiredService<NetworkTrends>()));
+        services.AddSingleton(_ => CreateTrends(process));
+        services.AddSingleton(viewer => CreateWatch(process, viewer.GetRequiredService<NetworkTrends>(), options));
         services.AddSingleton(_ => process.GetRequiredService<NetworkSurvey>());
         services.AddSingleton(_ => new TranscriptAudits(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<DevelopmentControls>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerBook>(process));
+        services.AddSingleton(viewer => new BlockSearch(process.GetRequiredService<LedgerArchive>(), viewer.GetRequiredService<LedgerBook>()));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerPast>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlobContents>(process));
         services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<StoredFiles>(process, viewer.GetRequiredService<LedgerBook>(), CreateQuiltFiles(process)));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<SliverSurvey>(process));
         services.AddSingleton<S3SignIns>().AddSingleton<ZipDownloads>().AddScoped<S3Session>().AddScoped<ObjectSurvey>();
-        services.AddMudServices();
     }
 
-    private static NetworkWatch CreateWatch(IServiceProvider process, NetworkTrends trends)
+    private static INodeProbe CreateProbe(IServiceProvider process) =>
+        process.GetService<INodeProbe>() ?? ActivatorUtilities.CreateInstance<NodeProbe>(process);
+
+    private static NetworkTrends CreateTrends(IServiceProvider process)
     {
-        INodeProbe probe = process.GetService<INodeProbe>() ?? ActivatorUtilities.CreateInstance<NodeProbe>(process);
+        NetworkTrends trends = ActivatorUtilities.CreateInstance<NetworkTrends>(process);
+        trends.Nodes = ActivatorUtilities.CreateInstance<NodeSampler>(process, CreateProbe(process));
+        return trends;
+    }
+
+    private static NetworkWatch CreateWatch(IServiceProvider process, NetworkTrends trends, DashboardOptions options)
+    {
         EpochHistorian historian = ActivatorUtilities.CreateInstance<EpochHistorian>(process);
-        NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, probe, historian, trends);
+        NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, CreateProbe(process), historian, trends);
         watch.Board = process.GetService<HealthBoard>();
         watch.Consensus = process.GetService<ConsensusWatch>();
+        // Only a silo can ask other processes.
+        NetworkSurvey? survey = process.GetService<ISiloStatusOracle>() is null ? null : process.GetRequiredService<NetworkSurvey>();
+        TimeProvider time = process.GetRequiredService<NetworkClock>().Underlying;
+        watch.Names = new AccountNames(process.GetRequiredService<ProcessIdentity>(), survey, time, options.IsDevelopment);
         return watch;
     }
 

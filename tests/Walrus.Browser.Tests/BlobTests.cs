@@ -16,14 +16,20 @@ public sealed class BlobTests(Browser browser, Network network)
         string text = $"hello from {Guid.NewGuid()}";
         await page.GetByLabel("File", new() { Exact = true }).SetInputFilesAsync(new FilePayload { Name = "hello.txt", MimeType = "text/plain", Buffer = Encoding.UTF8.GetBytes(text) });
         await Expect(page.Locator(".upload")).ToContainTextAsync("The gateway pays");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Store it" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Upload", Exact = true }).ClickAsync();
         ILocator link = page.Locator(".upload a");
         await Expect(link).ToBeVisibleAsync(new() { Timeout = 60_000 });
         await Expect(page.Locator(".upload time")).ToBeVisibleAsync();
         await Expect(page.Locator(".slivers .present").First).ToBeVisibleAsync(new() { Timeout = 30_000 });
+        string id = (await link.TextContentAsync())!;
         await link.ClickAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Look inside" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Show preview" }).ClickAsync();
         await Expect(page.Locator("pre.content")).ToHaveTextAsync(text, new() { Timeout = 30_000 });
+
+        await page.GetByRole(AriaRole.Button, new() { Name = "Copy blob ID" }).ClickAsync();
+        await page.Keyboard.PressAsync("/");
+        await page.Keyboard.PressAsync("Control+V");
+        await Expect(page.GetByLabel("Search", new() { Exact = true })).ToHaveValueAsync(id);
         Assert.Empty(window.Complaints);
     }
 

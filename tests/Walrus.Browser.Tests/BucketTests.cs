@@ -169,7 +169,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
         await ExpectTextAsync("The balance lasts");
         await Expect(Page.Locator("tr:has-text('family.photos') [data-label=Objects]")).ToHaveTextAsync("4");
         await Button("Delete family.photos").ClickAsync();
-        await Button("Delete for good").ClickAsync();
+        await Button("Delete permanently").ClickAsync();
         await ExpectTextAsync("BucketNotEmpty: ");
         await Page.GetByLabel("Rights").SelectOptionAsync("read");
         await Button("Create key").ClickAsync();
@@ -205,7 +205,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
     private async Task DeleteAsync(string name)
     {
         await Button($"Delete {name}").ClickAsync();
-        await Button("Delete for good").ClickAsync();
+        await Button("Delete permanently").ClickAsync();
         await Expect(Page.Locator("main")).Not.ToContainTextAsync(name, Slow);
     }
 }

@@ -14,13 +14,13 @@ public sealed class DevelopmentTests(Browser browser, Network network)
         IPage page = window.Page;
         ILocator sentence = page.Locator(".health > p").First, status = page.Locator("main > [role=status]");
         await page.GetByRole(AriaRole.Button, new() { Name = "Stop node-2" }).ClickAsync();
-        await Expect(sentence).ToHaveTextAsync("1 of 10 nodes away: reads safe, writes safe.", new() { Timeout = 30_000 });
+        await Expect(sentence).ToHaveTextAsync("1 of 10 nodes is down. Reads and writes work.", new() { Timeout = 30_000 });
         await page.GetByRole(AriaRole.Button, new() { Name = "Start node-2" }).ClickAsync();
-        await Expect(sentence).ToHaveTextAsync("All 10 nodes answer: reads safe, writes safe.", new() { Timeout = 30_000 });
+        await Expect(sentence).ToHaveTextAsync("All 10 nodes are up. Reads and writes work.", new() { Timeout = 30_000 });
 
         int epoch = await network.EpochAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "To the next epoch" }).ClickAsync();
-        await Expect(status).ToContainTextAsync("The clock moves to the next epoch: done.", new() { Timeout = 60_000 });
+        await page.GetByRole(AriaRole.Button, new() { Name = "Next epoch" }).ClickAsync();
+        await Expect(status).ToContainTextAsync("Advancing to the next epoch: done.", new() { Timeout = 60_000 });
         Assert.Equal(epoch + 1, await network.EpochAsync());
         Assert.Empty(window.Complaints);
     }

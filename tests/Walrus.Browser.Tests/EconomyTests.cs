@@ -11,10 +11,10 @@ public sealed class EconomyTests(Browser browser, Network network)
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/economy");
         IPage page = window.Page;
-        await page.GetByLabel("Stake, in WAL").FillAsync("400000000");
-        await page.GetByLabel("With").SelectOptionAsync("node-6");
+        await page.GetByLabel("Amount (WAL)").FillAsync("400000000");
+        await page.GetByRole(AriaRole.Combobox).SelectOptionAsync("node-6");
         await Expect(page.Locator("[aria-labelledby=calculator] .facts")).ToContainTextAsync("(+");
-        await page.GetByLabel("Stake, in WAL").FillAsync("0.1");
+        await page.GetByLabel("Amount (WAL)").FillAsync("0.1");
         await Expect(page.Locator("[aria-labelledby=calculator] .state")).ToContainTextAsync("at least 1 WAL");
         await page.Locator("a.source").First.ClickAsync();
         await Expect(page.Locator("h1")).ToContainTextAsync("Block ");

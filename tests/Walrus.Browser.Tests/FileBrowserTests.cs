@@ -115,7 +115,7 @@ public sealed class FileBrowserTests(Browser browser, Network network) : BucketW
         Assert.Contains("x-amz-expiration", (await PutAsync("logs/a", [1])).Headers);
         await Assert.ThrowsAsync<S3ClientException>(() => PutAsync("large", new byte[2000]));
         await Button("Delete Lifecycle rule 1").ClickAsync();
-        await Button("Delete for good").ClickAsync();
+        await Button("Delete permanently").ClickAsync();
         await ExpectTextAsync("stay until you delete them");
         await S3.DeleteObjectAsync(_bucket, "logs/a", CancellationToken.None);
         await Link("Files").ClickAsync();
@@ -143,7 +143,7 @@ public sealed class FileBrowserTests(Browser browser, Network network) : BucketW
         await ExpectNamesAsync("5099");
         await Page.GetByLabel("Filter by name").FillAsync("");
         await ExpectTextAsync("of 5,000");
-        await Link("Further names").ClickAsync();
+        await Link("Next page").ClickAsync();
         await ExpectTextAsync("1–50 of 100");
         await Link("many").ClickAsync();
         await SelectAsync("all/");

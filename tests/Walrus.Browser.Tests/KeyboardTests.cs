@@ -13,7 +13,7 @@ public sealed class KeyboardTests(Browser browser, Network network)
         await window.GoAsync("/nodes");
         await Expect(window.Page.Locator("h1")).ToBeFocusedAsync();
         await window.Page.Keyboard.PressAsync("Tab");
-        await Expect(window.Page.Locator("main a").First).ToBeFocusedAsync();
+        await Expect(window.Page.Locator("main .scroll")).ToBeFocusedAsync();
         await window.Page.GetByText("Skip to the content").PressAsync("Enter");
         await Expect(window.Page.Locator("main")).ToBeFocusedAsync();
     }

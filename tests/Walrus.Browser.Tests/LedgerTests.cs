@@ -9,22 +9,19 @@ public sealed class LedgerTests(Browser browser, Network network)
     [Fact]
     public async Task Somebody_finds_the_way_from_the_newest_block_to_the_past()
     {
-        await network.StoreAsync(10);
+        await network.StoreAsync(11);
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/ledger");
         IPage page = window.Page;
-        await Expect(page.Locator(".blocks tbody tr")).ToHaveCountAsync(20);
+        await Expect(page.Locator(".blocks tbody tr:not(.folded)")).ToHaveCountAsync(20);
         await page.GetByRole(AriaRole.Link, new() { Name = "Older" }).ClickAsync();
         await Expect(page.Locator("h2").GetByText("Blocks", new() { Exact = true })).ToBeVisibleAsync();
-        await page.Locator(".blocks tbody th a").First.ClickAsync();
+        await page.Locator(".blocks tbody tr:not(.folded) th a").First.ClickAsync();
         await Expect(page.Locator("h1")).ToContainTextAsync("Block ");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Go back to it" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Show state" }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Row, new() { NameRegex = new("^Supply") })).ToBeVisibleAsync(new() { Timeout = 30_000 });
 
-        await page.GetByRole(AriaRole.Link, new() { Name = "Ledger" }).First.ClickAsync();
-        // A new page moves the focus to its heading, away from a field that was filled too early.
-        await Expect(page.GetByRole(AriaRole.Heading, new() { Name = "Ledger", Exact = true })).ToBeFocusedAsync();
-        await page.GetByLabel("Block, transaction, account").FillAsync("1");
+        await page.GetByLabel("Search", new() { Exact = true }).FillAsync("1");
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator("h1")).ToHaveTextAsync("Block 1");
         Assert.Empty(window.Complaints);
@@ -35,7 +32,7 @@ public sealed class LedgerTests(Browser browser, Network network)
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/ledger");
-        ILocator newest = window.Page.Locator(".blocks tbody th").First;
+        ILocator newest = window.Page.Locator(".blocks tbody tr:not(.folded) th").First;
         long before = long.Parse(await newest.TextContentAsync() ?? "", NumberStyles.AllowThousands, CultureInfo.InvariantCulture);
         await network.StoreAsync(1);
         await Expect(newest).Not.ToHaveTextAsync(before.ToString("N0", CultureInfo.InvariantCulture), new() { Timeout = 30_000 });

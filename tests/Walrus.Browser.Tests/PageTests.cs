@@ -4,8 +4,7 @@ using Walrus.Client.Ledger;
 namespace Walrus.Browser.Tests;
 
 /// <summary>
-/// Every page in light and dark, on a desk and on a phone. With a folder in WALRUS_SCREENSHOTS, pictures of them are put there: these are
-/// the ones in docs/images.
+/// Every page in light and dark, on a desk and on a phone. With a folder in WALRUS_SCREENSHOTS, pictures of them are put there.
 /// </summary>
 public sealed class PageTests(Browser browser, Network network)
 {
@@ -53,6 +52,7 @@ public sealed class PageTests(Browser browser, Network network)
     }
 
     [Fact]
+    [Trait("Category", "Campaign")]
     public async Task Every_page_follows_while_nodes_stop_a_challenge_runs_and_epochs_change()
     {
         (string Name, string Path)[] pages = await Site.FillAsync(network);

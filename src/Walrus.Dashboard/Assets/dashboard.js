@@ -11,19 +11,38 @@ document.addEventListener('click', event => {
   document.getElementById('main').focus();
 }, true);
 
-// Copies the field beside the button. Pages without HTTPS have no navigator.clipboard.
+// Copies a button's data-copy, or else the field beside it. Pages without HTTPS have no navigator.clipboard.
 document.addEventListener('click', event => {
-  if (!event.target.matches?.('[data-copy]')) return;
-  event.target.parentElement.querySelector('input').select();
-  if (document.execCommand('copy')) event.target.firstChild.data = 'Copied';
+  const button = event.target.closest?.('[data-copy]');
+  if (!button) return;
+  const field = button.dataset.copy ? Object.assign(document.createElement('textarea'), { value: button.dataset.copy, className: 'sr' }) : null;
+  if (field) button.after(field);
+  (field ?? button.parentElement.querySelector('input')).select();
+  const copied = document.execCommand('copy');
+  field?.remove();
+  button.focus();
+  if (!copied) return;
+  if (!field) return void (button.firstChild.data = 'Copied');
+  const label = button.title;
+  button.ariaLabel = 'Copied';
+  setTimeout(() => { button.ariaLabel = label; }, 1500);
 });
 
-// Style sheets that the first paint does not wait for.
-for (const late of document.querySelectorAll('link[data-late]')) {
-  const use = () => { late.media = 'all'; };
-  if (late.sheet) use();
-  else late.addEventListener('load', use);
-}
+// The menu of narrow screens closes when a page is chosen, and on Escape. The key / leads to the search.
+const menuButton = () => document.querySelector('.menu-button');
+document.addEventListener('click', event => {
+  if (event.target.closest?.('.menu-button')) menuButton().ariaExpanded = menuButton().ariaExpanded !== 'true';
+  else if (event.target.closest?.('.top a')) menuButton().ariaExpanded = false;
+});
+document.addEventListener('keydown', event => {
+  if (event.key === 'Escape' && menuButton()?.ariaExpanded === 'true') {
+    menuButton().ariaExpanded = false;
+    menuButton().focus();
+  } else if (event.key === '/' && !event.ctrlKey && !event.metaKey && !event.target.closest?.('input, textarea, select, dialog')) {
+    event.preventDefault();
+    document.querySelector('.lookup input')?.focus();
+  }
+});
 
 // A server that falls silent is missed after seconds, and tried again until it answers.
 Blazor.start({ circuit: {

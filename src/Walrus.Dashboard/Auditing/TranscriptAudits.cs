@@ -65,11 +65,11 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
         Bytes32 chain = transcript.ChallengeChainEnd;
         if (transcript.NetworkId != machine.Network.Bytes
             || (chain != machine.Genesis.ChallengeChainEnd && chain != machine.ChallengeChainEnd))
-            return "The transcript is of another network.";
+            return "The transcript belongs to another network.";
         Committee? committee = new[] { machine.CurrentCommittee, machine.PreviousCommittee }.FirstOrDefault(known => known?.Epoch.Value == transcript.Epoch);
         return committee is null || (transcript.Committee.Length == committee.Members.Count && committee.Members.All(member => IsNamed(transcript, member)))
             ? null
-            : $"The transcript has another committee than epoch {transcript.Epoch} had.";
+            : $"The transcript does not match the committee of epoch {transcript.Epoch}.";
     }
 
     private static bool IsNamed(ChallengeTranscript transcript, CommitteeMember member) => transcript.Committee.Any(named =>

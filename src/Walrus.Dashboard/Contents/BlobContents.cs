@@ -65,7 +65,7 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         if (!isCertified)
             throw new UnreadableException("The blob cannot be read.");
         if (price > 0)
-            throw new UnreadableException($"Reading costs {Words.Wal(price)} per MiB in this network. A client that pays can read the blob.");
+            throw new UnreadableException($"There is no preview, because reads cost {Words.Price(price)} per MiB on this network.");
         return await reader.ReadMetadataAsync(blob, committees.For(blob), cancellationToken);
     }
 

@@ -32,8 +32,8 @@ public abstract record BlobInsight
     {
         bool isWhole = beginning.Length == size;
         if (PictureType(beginning) is { } type)
-            return isWhole ? new Picture($"data:{type};base64,{Convert.ToBase64String(beginning)}") : new Nothing("The picture is too large for this page. Download it.");
-        return ReadText(beginning, isWhole) is { } text ? new Text(text, isWhole) : new Nothing("It is neither text nor a picture. Download it.");
+            return isWhole ? new Picture($"data:{type};base64,{Convert.ToBase64String(beginning)}") : new Nothing("The image is too large to preview.");
+        return ReadText(beginning, isWhole) is { } text ? new Text(text, isWhole) : new Nothing("There is no preview for this type of file.");
     }
 
     private static string? PictureType(ReadOnlySpan<byte> bytes)

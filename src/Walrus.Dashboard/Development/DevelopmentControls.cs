@@ -46,7 +46,7 @@ public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
         }
         catch (Exception lost) when (lost is NodeUnavailableException || LostActor.IsLost(lost))
         {
-            return "The process of this node does not run.";
+            return "This node's process is not running.";
         }
     }
 }

@@ -12,15 +12,15 @@ public sealed record Fault(string Name, string Title, string Meaning, bool HasRa
     /// <summary>All of them.</summary>
     public static ImmutableArray<Fault> All { get; } =
     [
-        new("bit-rot", "Flip bits on its disk", "It finds and repairs them when it scrubs its disk, or when a client reads them.", true),
-        new("drop-slivers", "Lose slivers", "It rebuilds them from the other nodes.", true),
-        new("wipe", "Lose the whole disk", "It rebuilds everything from the other nodes.", false),
-        new("lie", "Give wrong bytes", "Readers notice, and ask others.", true),
-        new("slow", "Answer late", "Readers use the nodes that answer sooner.", true),
-        new("refuse-writes", "Take no writes", "Blobs are certified without it. It catches up later.", true),
-        new("stay-silent", "Stay silent in storage challenges", "None of its shards is proven, and it earns nothing.", false),
-        new("answer-wrongly", "Make up answers in storage challenges", "The others dispute them, and it earns nothing.", false),
-        new("dispute-all", "Dispute all other nodes in storage challenges", "A single node cannot refute another.", false),
-        new("none", "Behave again", "What it lost stays lost until it is rebuilt.", false),
+        new("bit-rot", "Bit rot", "The node finds and repairs flipped bits during a scrub or a read.", true),
+        new("drop-slivers", "Lost slivers", "The node rebuilds them from the other nodes.", true),
+        new("wipe", "Disk wipe", "The node rebuilds everything from the other nodes.", false),
+        new("lie", "Corrupt responses", "Readers detect the wrong bytes and use other nodes.", true),
+        new("slow", "Slow responses", "Readers use faster nodes.", true),
+        new("refuse-writes", "Rejected writes", "Blobs are certified without the node, and it catches up later.", true),
+        new("stay-silent", "No challenge answers", "The node proves no shards and earns nothing.", false),
+        new("answer-wrongly", "Wrong challenge answers", "The other nodes dispute them, and the node earns nothing.", false),
+        new("dispute-all", "False disputes", "The node disputes all others, but one node alone cannot refute an answer.", false),
+        new("none", "No fault", "Clears the fault. Lost data stays lost until it is rebuilt.", false),
     ];
 }

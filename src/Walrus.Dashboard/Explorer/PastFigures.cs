@@ -19,14 +19,14 @@ public sealed record PastFigure(string Name, string Then, string Now)
             Of("Epoch", static ledger => Words.Number(ledger.Status.Epoch.Value)),
             Of("Nodes in the committee", static ledger => Words.Number(ledger.Current.Members.Count)),
             Of("Blobs", static ledger => Words.Number(ledger.Blobs)),
-            Of("Encoded data, paid for", static ledger => Words.Bytes(ledger.Buckets[0].UsedCapacity)),
-            Of("Capacity", static ledger => Words.Bytes(ledger.Capacity)),
-            Of("Paid for the epoch", static ledger => Words.Wal(ledger.Buckets[0].Rewards)),
+            Of("Used capacity", static ledger => Words.Bytes(ledger.Buckets[0].UsedCapacity)),
+            Of("Total capacity", static ledger => Words.Bytes(ledger.Capacity)),
+            Of("Epoch revenue", static ledger => Words.Wal(ledger.Buckets[0].Rewards)),
             Of("Stake", static ledger => Words.Wal(ledger.Nodes.Values.Aggregate(0UL, static (sum, node) => sum + node.Stake))),
             Of("Supply", static ledger => Words.Wal(ledger.Supply)),
             Of("Burned", static ledger => Words.Wal(ledger.Burned)),
-            Of("Storing, per MiB and epoch", static ledger => Words.Wal(ledger.Prices.Storage)),
-            Of("Writing, per MiB", static ledger => Words.Wal(ledger.Prices.Write)),
+            Of("Storage, per MiB per epoch", static ledger => Words.Price(ledger.Prices.Storage)),
+            Of("Write, per MiB", static ledger => Words.Price(ledger.Prices.Write)),
         ];
 
         PastFigure Of(string name, Func<LedgerFacts, string> value) => new(name, value(then), value(now));

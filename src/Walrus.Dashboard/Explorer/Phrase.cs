@@ -55,5 +55,8 @@ public sealed class Phrase(int literalLength, int formattedCount)
     /// <summary>The sentence as plain text.</summary>
     public override string ToString() => string.Concat(_parts.Select(static part => part.Text));
 
+    /// <summary>Another phrase, with its links.</summary>
+    internal void AppendFormatted(Phrase phrase) => _parts.AddRange(phrase._parts);
+
     private void Name(object subject, string text) => _parts.Add(new PhrasePart(Views.Words.Ends(text), subject));
 }

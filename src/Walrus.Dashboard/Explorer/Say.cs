@@ -2,11 +2,10 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Rendering;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
-using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>Shows a sentence with its links. Nodes, and the accounts that act for them, go by their names.</summary>
+/// <summary>Shows a sentence with its links. Nodes and known accounts appear by name.</summary>
 public sealed class Say : ComponentBase
 {
     /// <summary>The sentence.</summary>
@@ -39,14 +38,10 @@ public sealed class Say : ComponentBase
     private (string Link, string Name)? Find(PhrasePart part) => part.Subject switch
     {
         BlobId blob => ($"blobs/{blob}", part.Text),
-        Address account => ($"ledger/accounts/{account}", FindOwner(View.Moment.Ledger, account) ?? part.Text),
+        Address account => ($"ledger/accounts/{account}", View.Moment.NameOf(account) ?? part.Text),
         ObjectId item when FindName(item) is { } name => (Notices.LinkOf(item), name),
         _ => null,
     };
 
     private string? FindName(ObjectId item) => View.Moment.Ledger.Nodes.GetValueOrDefault(item)?.Name;
-
-    /// <summary>The node that an account acts for; null when it acts for none.</summary>
-    internal static string? FindOwner(LedgerFacts ledger, Address account) =>
-        ledger.NodeAccounts.TryGetValue(account, out ObjectId node) ? ledger.NameOf(node) : null;
 }

@@ -6,7 +6,7 @@ namespace Walrus.Dashboard.Http;
 /// <summary>The security headers of the dashboard's pages: no code from other origins, and no framing.</summary>
 internal static class SecurityHeaders
 {
-    // MudBlazor gives some elements a style attribute. Style sheets and scripts come from here alone.
+    // Charts place their labels with style attributes. Style sheets and scripts come from here alone.
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; "
         + "base-uri 'self'; form-action 'self'; frame-ancestors 'none';";

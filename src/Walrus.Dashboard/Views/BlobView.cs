@@ -32,10 +32,10 @@ public sealed record BlobView(BlobId Id, Level Level, string State, ulong? Size,
         bool isCertified = machine.IsCertified(id);
         (Level level, string state) = info switch
         {
-            { Invalid: not null } => (Level.Alarm, "It was encoded wrongly, and cannot be read."),
-            _ when isCertified => (Level.Good, "A quorum of the nodes confirmed that they hold it."),
-            _ when machine.IsRegistered(id) => (Level.Notice, "It is paid for, but not on the nodes yet."),
-            _ => (Level.Unknown, "Its time is over, or it was denied."),
+            { Invalid: not null } => (Level.Alarm, "Invalid: the blob was encoded incorrectly and cannot be read."),
+            _ when isCertified => (Level.Good, "Certified: a quorum of the nodes has stored it."),
+            _ when machine.IsRegistered(id) => (Level.Notice, "Pending: the blob is paid for, but not certified yet."),
+            _ => (Level.Unknown, "Expired, or blocked by a deny list."),
         };
         (ulong Size, BlobAttributes? Attributes)[] objects = [.. machine.RegistrationsOf(id)];
         ulong? size = objects.Length > 0 ? objects[0].Size : null;

@@ -40,7 +40,7 @@ public sealed record ChallengeView(
         ImmutableArray<NodeProof> nodes = NodeProof.All(moment, story, isNow);
         (Level level, string sentence) = story.Settled is { } settled
             ? Judge(settled.Applied, nodes)
-            : isNow ? Describe(moment, story, rounds) : (Level.Unknown, "It was not settled: the network went on without a result.");
+            : isNow ? Describe(moment, story, rounds) : (Level.Unknown, "The epoch ended without a result.");
         return new ChallengeView(epoch, level, sentence, rounds, nodes, DisputeMatrix.Of(ledger, story), isNow ? TimeOfTranscript(moment) : null) { IsPast = !isNow };
     }
 
@@ -64,7 +64,7 @@ public sealed record ChallengeView(
         if (!applied)
             return (Level.Alarm, $"Only {proven} of {shards} shards were proven. That points to an outage rather than cheating, so no node was penalized.");
         return proven == shards
-            ? (Level.Good, $"All {nodes.Length} nodes proved that they hold what they are paid for.")
+            ? (Level.Good, $"All {nodes.Length} nodes passed.")
             : (Level.Warning, $"{proven} of {shards} shards were proven. The others earned nothing.");
     }
 
@@ -74,20 +74,20 @@ public sealed record ChallengeView(
         if (ledger.NoChallenges is { } reason)
             return (Level.Notice, reason);
         if (ledger.Schedule is null)
-            return (Level.Unknown, "Shards are being moved. The time of the challenge is set when that is done.");
+            return (Level.Unknown, "The challenge will be scheduled once the shards have moved.");
         if (rounds.FirstOrDefault(static round => round.IsRunning) is { } running)
-            return (Level.Notice, $"Round {running.Number} runs: the nodes prove that they still hold what they are paid for.");
+            return (Level.Notice, $"Round {running.Number} is running: the nodes are proving that they still have their data.");
         int answered = story.Answers.Count();
         if (answered > 0)
         {
             return story.Disputes.IsEmpty
-                ? (Level.Good, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} committed to answers, and none is disputed.")
-                : (Level.Warning, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} committed to answers. Some are disputed.");
+                ? (Level.Good, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} answered, with no disputes.")
+                : (Level.Warning, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} answered. Some answers are disputed.");
         }
 
         return rounds.FirstOrDefault(round => round.Pause > moment.Now) is { } next
             ? (Level.Unknown, $"The next round begins in {Words.Span(next.Pause!.Value - moment.Now)}.")
-            : (Level.Unknown, "There is nothing to ask for: only blobs count that were stored before the next committee was chosen.");
+            : (Level.Unknown, "No blobs are eligible. Only blobs stored before the next committee is chosen count.");
     }
 }
 

@@ -22,13 +22,13 @@ public sealed record Coming(string Title, string Meaning, DateTimeOffset? At)
     {
         if (ledger.Next is not { } next)
             return "No committee can be chosen yet: no node has stake.";
-        string when = ledger.IsNextChosen ? "" : " as stake is now";
+        string when = ledger.IsNextChosen ? "" : " at current stakes";
         int moving = ShardMap.CountMoves(ledger.Current, next);
         if (moving == 0)
-            return $"The same nodes continue, and no shard moves{when}.";
+            return $"No shards will move{when}.";
         string[] joining = [.. next.Except(ledger.Current).Select(ledger.NameOf)];
         string[] leaving = [.. ledger.Current.Except(next).Select(ledger.NameOf)];
-        return $"{Words.Count(moving, "shard moves", "shards move")}{when}{Part(joining, "joins", "join")}{Part(leaving, "leaves", "leave")}.";
+        return $"{Words.Count(moving, "shard")} will move{when}{Part(joining, "joins", "join")}{Part(leaving, "leaves", "leave")}.";
     }
 
     private static string Part(string[] names, string one, string many) =>

@@ -78,22 +78,22 @@ public sealed record EpochClock(
             .. ledger.Current.Members.Where(member => ledger.Nodes[member.Node].Node.LastSyncDone < ledger.Status.Epoch)
                 .Select(member => ledger.NameOf(member.Node)).Order(NaturalOrder.Comparer),
         ];
-        string meaning = $"Nodes take over their shards and confirm it: {done} of {ledger.Genesis.Shards} are confirmed. The others are those of {Words.List(missing)}.";
+        string meaning = $"{done} of {ledger.Genesis.Shards} shards are confirmed by their new nodes. Waiting for {Words.List(missing)}.";
         Coming next = new(
-            $"The time of epoch {epoch} begins",
-            $"It does as soon as two thirds of the shards are confirmed, and lasts {Words.Span(TimeSpan.FromMilliseconds(ledger.Genesis.EpochDurationMs))}.", At: null);
+            $"The clock of epoch {epoch} starts",
+            $"It starts once two thirds of the shards are confirmed, and runs for {Words.Span(TimeSpan.FromMilliseconds(ledger.Genesis.EpochDurationMs))}.", At: null);
         return new EpochClock(epoch, "Moving shards", meaning, [], (double)done / ledger.Genesis.Shards, Ends: null, Left: null, [next]);
     }
 
     private static (string Title, string Meaning) Describe(LedgerFacts ledger, EpochStage stage, double fraction)
     {
         if (fraction >= 1)
-            return ("Changing epoch", "The time of this epoch is over. The next one begins in a moment.");
+            return ("Changing epoch", "This epoch is over, and the next one is about to start.");
         if (ledger.Round is not { } round)
             return (stage.Title, stage.Meaning);
         int answered = ledger.Challenge.Answered.Count;
-        string progress = round.Opening is null ? "the nodes agree on what is asked" : $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} answered";
-        return ($"Storage challenge, round {round.Number + 1}", $"The nodes prove that they still hold what they are paid for: {progress}.");
+        string progress = round.Opening is null ? "drawing the seed" : $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} answered";
+        return ($"Storage challenge, round {round.Number + 1}", $"Nodes are proving that they still have their data: {progress}.");
     }
 
     private static ImmutableArray<EpochStage> StagesOf(LedgerFacts ledger, DateTimeOffset start, DateTimeOffset end)
@@ -102,7 +102,7 @@ public sealed record EpochClock(
         List<EpochStage> stages =
         [
             Make(StageKind.Voting, "Voting", $"Stake and votes decide who stores your data in epoch {next}.", 0),
-            Make(StageKind.Chosen, "Next committee chosen", $"The nodes of epoch {next} are known, and can get ready.", Half),
+            Make(StageKind.Chosen, "Next committee chosen", $"The nodes of epoch {next} are known, and can prepare.", Half),
         ];
         if (ledger.Schedule is { } schedule)
         {
@@ -117,5 +117,5 @@ public sealed record EpochClock(
     }
 
     private static string ChallengeMeaning(ChallengeSchedule schedule) =>
-        $"Nodes prove that they still hold what they are paid for, in up to {Words.Count(schedule.Rounds, "round")}.";
+        $"Nodes prove that they still have their data, in up to {Words.Count(schedule.Rounds, "round")}.";
 }

@@ -1,5 +1,4 @@
 using Walrus.Dashboard.Watching;
-using Walrus.Ledger.Accounting;
 
 namespace Walrus.Dashboard.Views;
 
@@ -7,42 +6,49 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Name">What it counts.</param>
 /// <param name="Value">The number with its unit.</param>
 /// <param name="Note">What it says, in a few words.</param>
-/// <param name="Exact">More of it, for who points at it.</param>
+/// <param name="Exact">Its tooltip.</param>
 public sealed record Figure(string Name, string Value, string Note, string? Exact = null);
 
-/// <summary>How much there is of everything.</summary>
+/// <summary>The key figures of the network.</summary>
 public static class Figures
 {
+    private const string NoGateway = "no gateway here";
+    private const string ErrorsHelp = "Requests to this process's gateway and S3 that failed with a server error";
+
     /// <summary>The figures of the overview.</summary>
     public static IReadOnlyList<Figure> Of(NetworkMoment moment)
     {
         ArgumentNullException.ThrowIfNull(moment);
         LedgerFacts ledger = moment.Ledger;
-        RingEntry bucket = ledger.Buckets[0];
         return
         [
-            new("Blobs", Words.Number(ledger.Blobs), ledger.Blobs == 0 ? "nothing is stored yet" : "stored and certified", "Blobs of which a quorum of the nodes confirmed that they hold them"),
-            new("Encoded data", Words.Bytes(bucket.UsedCapacity), $"paid for, of {Words.Bytes(ledger.Capacity)}", "Bytes of slivers on all nodes together that are paid for in this epoch; blobs are charged for their size once encoded"),
-            OnDisks(moment),
-            new("Reads", moment.Traffic is { } reads ? $"{Words.Rate(reads.Reads)}/s" : "–", TrafficNote(moment), "Blobs read through the gateway of this process, over the last ten seconds"),
-            new("Writes", moment.Traffic is { } writes ? $"{Words.Rate(writes.Writes)}/s" : "–", TrafficNote(moment), "Blobs stored through the gateway of this process, over the last ten seconds"),
-            new("Paid this epoch", Words.Wal(bucket.Rewards), "goes to the nodes at its end", Words.Frost(bucket.Rewards)),
-            new("Burned", Words.Wal(ledger.Burned), "since the network began", Words.Frost(ledger.Burned)),
+            new(
+                "Stored data", moment.UserBytes is { } bytes ? Words.Bytes(bytes) : "–", "before encoding",
+                "The total size of all certified blobs, as users uploaded them"),
+            new("Blobs", Words.Number(ledger.Blobs), "certified", "Blobs that a quorum of the nodes has confirmed"),
+            new(
+                "Encoded", Words.Bytes(ledger.Buckets[0].UsedCapacity), $"of {Words.Bytes(ledger.Capacity)}",
+                "Capacity that is paid for in this epoch. Blobs are charged by their encoded size."),
+            OnDisk(moment),
+            Rate(moment, "Reads", moment.Traffic?.Reads),
+            Rate(moment, "Writes", moment.Traffic?.Writes),
+            moment.HasTraffic
+                ? new("Errors", Words.Number(moment.CountErrors(NetworkTrends.RecentSpan)), "in the last hour", ErrorsHelp)
+                : new("Errors", "–", NoGateway),
         ];
     }
 
-    private static string TrafficNote(NetworkMoment moment) => (moment.HasGateway, moment.Traffic) switch
-    {
-        (false, _) => "no gateway in this process",
-        (_, null) => "counted from now on",
-        _ => "at this gateway",
-    };
+    private static Figure Rate(NetworkMoment moment, string name, double? rate) => new(
+        name, rate is { } known ? $"{Words.Rate(known)}/s" : "–", moment.HasGateway ? "at this gateway" : NoGateway,
+        "The average of the last ten seconds");
 
-    private static Figure OnDisks(NetworkMoment moment)
+    private static Figure OnDisk(NetworkMoment moment)
     {
-        long[] reports = [.. (moment.Nodes?.Values ?? []).Select(static sign => sign.Report).OfType<Grains.Contracts.Nodes.NodeReport>().Select(static report => report.StoredBytes)];
-        return reports.Length == 0
-            ? new("On disks", "–", "no node of this cluster tells")
-            : new("On disks", Words.Bytes((ulong)reports.Sum()), $"at {Words.Count(reports.Length, "node")}", "Bytes that the stores of the nodes take, with what is deleted but not yet reclaimed");
+        long[] sizes = [.. (moment.Nodes?.Values ?? []).Select(static sign => sign.Report?.StoredBytes).OfType<long>()];
+        return sizes.Length == 0
+            ? new("On disk", "–", "no node reports it")
+            : new(
+                "On disk", Words.Bytes((ulong)sizes.Sum()), $"on {Words.Count(sizes.Length, "node")}",
+                "Disk space that the nodes use, including deleted data that is not reclaimed yet");
     }
 }

@@ -49,20 +49,23 @@ public sealed record NetworkHealth(Level Level, string Headline, string Sentence
         // As the ledger's predicate has it, which is never less than n - f.
         int toWrite = Enumerable.Range(0, shards + 1).First(weight => ShardWeights.IsQuorum(weight, shards));
         int toRead = new RedStuffParameters(shards).PrimarySymbols;
-        NetworkHealth health = new(Level.Unknown, "Asking the nodes", "In a moment you will see whether they answer.", shards, shards, toRead, toWrite, members.Count);
+        NetworkHealth health = new(Level.Unknown, "Checking the nodes", "This takes a few seconds.", shards, shards, toRead, toWrite, members.Count);
         if (moment.Nodes is null)
             return health;
         CommitteeMember[] away = [.. members.Where(member => moment.SignOf(member.Node) is { Answers: false })];
         health = health with { Answering = shards - away.Sum(static member => member.Weight) };
-        string who = away.Length == 0 ? $"All {members.Count} nodes answer" : $"{away.Length} of {members.Count} nodes away";
-        string sentence = $"{who}: reads {Safe(health.ReadsAreSafe)}, writes {Safe(health.WritesAreSafe)}.";
+        string nodes = away.Length == 0
+            ? $"All {members.Count} nodes are up."
+            : $"{away.Length} of {members.Count} nodes {(away.Length == 1 ? "is" : "are")} down.";
+        string sentence = $"{nodes} {Describe(health)}";
         return (health.ReadsAreSafe, health.WritesAreSafe) switch
         {
             (true, true) => health with { Level = Level.Good, Headline = "Your data is safe", Sentence = sentence },
-            (true, false) => health with { Level = Level.Warning, Headline = "Your data is safe, but nothing new can be stored", Sentence = sentence },
-            _ => health with { Level = Level.Alarm, Headline = "Data cannot be read until more nodes are back", Sentence = sentence },
+            (true, false) => health with { Level = Level.Warning, Headline = "Your data is safe, but writes are unavailable", Sentence = sentence },
+            _ => health with { Level = Level.Alarm, Headline = "Data is unavailable until more nodes are up", Sentence = sentence },
         };
     }
 
-    private static string Safe(bool isSafe) => isSafe ? "safe" : "stopped";
+    private static string Describe(NetworkHealth health) =>
+        health.WritesAreSafe ? "Reads and writes work." : health.ReadsAreSafe ? "Only reads work." : "Reads and writes fail.";
 }

@@ -16,9 +16,9 @@ public sealed record NodeColumn(string Name, string Title, bool IsNumber)
         new("state", "State", false) { Key = static node => -(int)node.Level },
         new("shards", "Shards", true) { Key = static node => node.Shards },
         new("disk", "On disk", true) { Key = static node => node.Sign?.Report?.StoredBytes ?? -1 },
-        new("latency", "Answers in", true) { Key = static node => node.Sign?.Times?.Median ?? TimeSpan.Zero },
+        new("latency", "Latency", true) { Key = static node => node.Sign?.Times?.Median ?? TimeSpan.Zero },
         new("challenge", "Last challenge", false) { Key = static node => -(node.Records.FirstOrDefault()?.Outcome?.Unproven.Length ?? -1) },
-        new("stake", "Stake", true) { Key = static node => node.Facts.Stake },
+        new("stake", "Stake (WAL)", true) { Key = static node => node.Facts.Stake },
         new("commission", "Commission", true) { Key = static node => node.Facts.Pool.CommissionBp },
         new("next", "Next epoch", false) { Key = static node => -Math.Abs(node.NextShards - node.Shards) },
     ];

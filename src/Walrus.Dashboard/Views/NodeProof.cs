@@ -11,7 +11,7 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Round">The round in which it answered, from 1; null if it has not.</param>
 /// <param name="Proven">Shards that it committed to answers for, and that are not refuted.</param>
 /// <param name="Refuted">Shards whose answers others refuted.</param>
-/// <param name="Silent">Shards that it committed to no answers for.</param>
+/// <param name="Silent">Shards that did not answer for.</param>
 /// <param name="Lost">FROST that it lost; null until the epoch has ended.</param>
 public sealed record NodeProof(ObjectId Node, string Name, int? Round, int Proven, ImmutableArray<int> Refuted, ImmutableArray<int> Silent, ulong? Lost)
 {
@@ -25,8 +25,8 @@ public sealed record NodeProof(ObjectId Node, string Name, int? Round, int Prove
         {
             string[] reasons =
             [
-                .. Silent.IsEmpty ? Array.Empty<string>() : [Silent.Length == Shards ? "it committed to no answers" : $"no answers for {Noun(Silent)} {Words.Ranges(Silent)}"],
-                .. Refuted.IsEmpty ? Array.Empty<string>() : [Refuted.Length == Shards ? "others refuted all its answers" : $"others refuted the answers of {Noun(Refuted)} {Words.Ranges(Refuted)}"],
+                .. Silent.IsEmpty ? Array.Empty<string>() : [Silent.Length == Shards ? "did not answer" : $"no answers for {Noun(Silent)} {Words.Ranges(Silent)}"],
+                .. Refuted.IsEmpty ? Array.Empty<string>() : [Refuted.Length == Shards ? "all answers refuted" : $"answers refuted for {Noun(Refuted)} {Words.Ranges(Refuted)}"],
             ];
             return reasons.Length == 0 ? null : string.Join("; ", reasons);
         }

@@ -19,9 +19,9 @@ public sealed record NodeRecord(uint Epoch, ulong Reward, ChallengeOutcome? Outc
     /// <summary>The result in words.</summary>
     public string Result => Outcome switch
     {
-        null => "no challenge held",
-        { Unproven.IsEmpty: true } => $"all {Outcome.Proven} shards proven",
-        _ => $"{Outcome.Proven} of {Outcome.Proven + Outcome.Unproven.Length} shards proven",
+        null => "no challenge",
+        { Unproven.IsEmpty: true } => $"{Outcome.Proven}/{Outcome.Proven} shards proven",
+        _ => $"{Outcome.Proven}/{Outcome.Proven + Outcome.Unproven.Length} shards proven",
     };
 }
 
@@ -64,10 +64,10 @@ public sealed record NodeView
     /// <summary>The changes for this node in the next epoch.</summary>
     public string Change => (Shards, NextShards) switch
     {
-        (0, 0) => "stays outside",
+        (0, 0) => "no shards",
         (0, _) => $"joins with {Words.Count(NextShards, "shard")}",
         (_, 0) => "leaves the committee",
-        _ when Shards == NextShards => "stays the same",
+        _ when Shards == NextShards => "no change",
         _ => NextShards > Shards ? $"+{NextShards - Shards} shards" : $"−{Shards - NextShards} shards",
     };
 
@@ -93,10 +93,10 @@ public sealed record NodeView
             ? (Level.Unknown, facts.Node.IsRetired ? "retired" : "not in the committee")
             : sign switch
             {
-                null => (Level.Unknown, "being asked"),
-                { Answers: false } => (Level.Warning, "away"),
+                null => (Level.Unknown, "checking"),
+                { Answers: false } => (Level.Warning, "down"),
                 { Report.Backlog: > 0 } => (Level.Notice, "repairing"),
-                _ => (Level.Good, "answers"),
+                _ => (Level.Good, "up"),
             };
         return new NodeView
         {

@@ -16,6 +16,7 @@ public static class Notices
 {
     private const double NearlySold = 0.9;
     private static readonly TimeSpan Late = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RecentErrors = TimeSpan.FromMinutes(5);
 
     /// <summary>All of it, the worst first.</summary>
     public static IReadOnlyList<Notice> Of(NetworkMoment moment)
@@ -42,13 +43,13 @@ public static class Notices
         (string name, string link) = (ledger.NameOf(member.Node), LinkOf(member.Node));
         NodeSign? sign = moment.SignOf(member.Node);
         if (sign is { Answers: false })
-            yield return new(Level.Warning, $"{name} does not answer. Its {Words.Count(member.Weight, "shard")} are read from other nodes.", link);
+            yield return new(Level.Warning, $"{name} is down, with {Words.Count(member.Weight, "shard")}.", link);
         if (sign?.Report is { Backlog: > 0 } report)
-            yield return new(Level.Notice, $"{name} rebuilds what it lacks of {Words.Count(report.Backlog, "blob")}.", link);
+            yield return new(Level.Notice, $"{name} is repairing {Words.Count(report.Backlog, "blob")}.", link);
         if (sign?.Scrub is { Damaged: > 0 } scrub)
-            yield return new(Level.Warning, $"{name} found {Words.Count(scrub.Damaged, "damaged entry", "damaged entries")} on its disk and repairs them. Look at the disk.", link);
+            yield return new(Level.Warning, $"{name} found {Words.Count(scrub.Damaged, "damaged entry", "damaged entries")} and is repairing them. Check its disk.", link);
         if (ledger.Challenge.Failing.Contains(member.Node))
-            yield return new(Level.Warning, $"{name} failed the storage challenge of epoch {ledger.Status.Epoch.Value - 1}. If it fails again, the next selection passes over it.", link);
+            yield return new(Level.Warning, $"{name} failed the storage challenge of epoch {ledger.Status.Epoch.Value - 1}. If it fails again, it is left out of the next committee.", link);
         if (LacksAnswers(ledger, member))
             yield return new(Level.Warning, $"{name} has not answered this epoch's storage challenge. It loses its rewards unless it answers in the next round.", link);
     }
@@ -72,11 +73,13 @@ public static class Notices
         if (moment.Trouble is { } trouble)
             yield return new(Level.Alarm, trouble, "epochs");
         if (ledger.SyncTimeoutMs is { } timeout && moment.Now > Words.At(timeout))
-            yield return new(Level.Alarm, "Moving the shards takes longer than an epoch. Nodes that do not confirm their shards hold up the network.", "epochs");
+            yield return new(Level.Alarm, "The shard transfer has timed out. Nodes that have not confirmed their shards are blocking the epoch.", "epochs");
         if (ledger.Status.EndMs is { } end && moment.Now > Words.At(end) + Late)
             yield return new(Level.Warning, $"Epoch {ledger.Status.Epoch.Value + 1} is {Words.Span(moment.Now - Words.At(end))} late.", "epochs");
         if (ledger.Buckets[0].UsedCapacity > NearlySold * ledger.Capacity)
-            yield return new(Level.Warning, $"{Words.Percent(ledger.Buckets[0].UsedCapacity, ledger.Capacity)} of the capacity is sold. Nodes can vote for more, or others join.", "epochs");
+            yield return new(Level.Warning, $"{Words.Percent(ledger.Buckets[0].UsedCapacity, ledger.Capacity)} of the capacity is used. Raise the nodes' capacity, or add nodes.", "epochs");
+        if (moment.CountErrors(RecentErrors) is > 0 and long errors)
+            yield return new(Level.Warning, $"{Words.Count(errors, "request")} failed with a server error in the last 5 minutes.", "status");
         if (ledger.NoChallenges is { } reason)
             yield return new(Level.Notice, reason, "challenges");
         if (ledger.Next is null)

@@ -20,37 +20,37 @@ public static class Rules
     public static string Describe(GovernedChange change) => change switch
     {
         GovernedChange.SetParameter set => $"{NameOf(set.Parameter)}: {ValueOf(set.Parameter, set.Value)}",
-        GovernedChange.Activate activate => $"Feature {activate.Feature} is switched on",
+        GovernedChange.Activate activate => $"Feature {activate.Feature} is enabled",
         _ => throw new ArgumentException($"Unknown kind of change: {change?.GetType().Name}.", nameof(change)),
     };
 
     private static string NameOf(GovernedParameter parameter) => parameter switch
     {
-        GovernedParameter.SyncTimeoutPermille => "Moving shards may be forced to end after",
-        GovernedParameter.OldShardEpochs => "Nodes keep shards that they lost for up to",
-        GovernedParameter.ProposalTimeLockEpochs => "Adopted changes wait for at least",
-        GovernedParameter.ChallengeStartPermille => "Storage challenges begin at",
-        GovernedParameter.ChallengeEndPermille => "Storage challenges end at",
-        GovernedParameter.ChallengeWindows => "Samples in a challenge, at most",
-        GovernedParameter.ChallengePenaltyFrost => "Fine for each shard that a failing node cannot prove",
-        GovernedParameter.ChallengeSkewMillis => "Clocks may be off by",
-        GovernedParameter.ChallengeCommitMicros => "Time to answer, for each shard and sample",
-        GovernedParameter.ChallengeRounds => "Rounds of a challenge, at most",
-        GovernedParameter.CommitteeOrdering => "The ledger is ordered by",
-        GovernedParameter.ClockOffsetMillis => "Ledger time is ahead of the clocks by",
+        GovernedParameter.SyncTimeoutPermille => "Shard transfer timeout",
+        GovernedParameter.OldShardEpochs => "Retention of moved shards",
+        GovernedParameter.ProposalTimeLockEpochs => "Delay of adopted changes",
+        GovernedParameter.ChallengeStartPermille => "Challenges start at",
+        GovernedParameter.ChallengeEndPermille => "Challenges end at",
+        GovernedParameter.ChallengeWindows => "Maximum samples per challenge",
+        GovernedParameter.ChallengePenaltyFrost => "Penalty per unproven shard",
+        GovernedParameter.ChallengeSkewMillis => "Allowed clock skew",
+        GovernedParameter.ChallengeCommitMicros => "Time to answer, per shard and sample",
+        GovernedParameter.ChallengeRounds => "Maximum rounds per challenge",
+        GovernedParameter.CommitteeOrdering => "Ledger ordered by",
+        GovernedParameter.ClockOffsetMillis => "Ledger clock offset",
         _ => parameter.ToString(),
     };
 
     private static string ValueOf(GovernedParameter parameter, ulong value) => parameter switch
     {
-        GovernedParameter.SyncTimeoutPermille => $"{value / 10.0:0.#} % of an epoch",
-        GovernedParameter.ChallengeStartPermille or GovernedParameter.ChallengeEndPermille => $"{value / 10.0:0.#} % of the epoch",
+        GovernedParameter.SyncTimeoutPermille => $"{value / 10.0:0.#}% of an epoch",
+        GovernedParameter.ChallengeStartPermille or GovernedParameter.ChallengeEndPermille => $"{value / 10.0:0.#}% of the epoch",
         GovernedParameter.OldShardEpochs or GovernedParameter.ProposalTimeLockEpochs => Words.Count((long)value, "epoch"),
         GovernedParameter.ChallengePenaltyFrost => value == 0 ? "none" : Words.Wal(value),
         GovernedParameter.ChallengeSkewMillis or GovernedParameter.ClockOffsetMillis => $"{Words.Number((long)value)} ms",
         GovernedParameter.CommitteeOrdering => value == 0 ? "one operator" : "the committee",
         GovernedParameter.ChallengeCommitMicros => $"{Words.Number((long)value)} µs",
-        GovernedParameter.ChallengeRounds => value == 0 ? "none are held" : Words.Number((long)value),
+        GovernedParameter.ChallengeRounds => value == 0 ? "off" : Words.Number((long)value),
         _ => Words.Number((long)value),
     };
 }

@@ -27,10 +27,10 @@ public sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong Ear
     /// <summary>Why the ledger would refuse a stake, in words.</summary>
     public static string Explain(LedgerException refusal) => refusal?.Reason switch
     {
-        Reason.EStakeBelowThreshold => "A stake is at least 1 WAL.",
-        Reason.EPoolIsNotActive => "This node takes no more stake.",
-        Reason.EOverflow => "There is not as much WAL.",
+        Reason.EStakeBelowThreshold => "A stake must be at least 1 WAL.",
+        Reason.EPoolIsNotActive => "This node no longer accepts stake.",
+        Reason.EOverflow => "The amount is too large.",
         null => throw new ArgumentNullException(nameof(refusal)),
-        string other => $"The ledger would refuse it: {Explorer.Names.OfReason(other)}.",
+        string other => $"The ledger would reject it: {Explorer.Names.OfReason(other)}.",
     };
 }

@@ -5,7 +5,7 @@ namespace Walrus.Dashboard.Views;
 /// <summary>Numbers as people read them.</summary>
 public static class Words
 {
-    /// <summary>FROST from which on amounts are told in WAL.</summary>
+    /// <summary>Amounts below this many FROST are shown to the last digit.</summary>
     public const ulong SmallestWal = 1_000_000;
 
     private const ulong FrostPerWal = 1_000_000_000;
@@ -26,30 +26,28 @@ public static class Words
         return $"{Short(value)} {ByteUnits[unit]}";
     }
 
-    /// <summary>FROST as WAL; tiny amounts as FROST.</summary>
-    public static string Wal(ulong frost) => frost switch
-    {
-        0 => "0 WAL",
-        < SmallestWal => $"{Number((long)frost)} FROST",
-        _ => $"{WalNumber(frost)} WAL",
-    };
+    /// <summary>An amount of FROST, in WAL.</summary>
+    public static string Wal(ulong frost) => $"{WalNumber(frost)} WAL";
+
+    /// <summary>A price per MiB. Prices are so small that they are given in FROST.</summary>
+    internal static string Price(ulong frost) => $"{frost.ToString("N0", CultureInfo.InvariantCulture)} FROST";
 
     /// <summary>FROST as a number of WAL; tiny amounts to the last digit.</summary>
     public static string WalNumber(ulong frost) => frost < SmallestWal
         ? ((decimal)frost / FrostPerWal).ToString("0.#########", CultureInfo.InvariantCulture)
         : Short((double)frost / FrostPerWal);
 
-    /// <summary>The exact amount, for who wants to know.</summary>
+    /// <summary>The exact amount, for tooltips.</summary>
     public static string Frost(ulong frost) => $"{frost.ToString("N0", CultureInfo.InvariantCulture)} FROST (1 WAL = 1,000,000,000 FROST)";
 
     /// <summary>"0.3", "12", "1,200".</summary>
     public static string Rate(double perSecond) => Short(perSecond);
 
-    /// <summary>A part of a whole: "33 %"; "&lt; 1 %" for a little.</summary>
+    /// <summary>A part of a whole: "33%"; "&lt;1%" for a little.</summary>
     public static string Percent(double part, double whole)
     {
-        double percent = whole <= 0 ? 0 : 100 * part / whole;
-        return percent is > 0 and < 1 ? "< 1 %" : $"{Math.Floor(percent).ToString(CultureInfo.InvariantCulture)} %";
+        double percent = whole <= 0 ? 0 : Math.Round(100 * part / whole, 6);
+        return percent is > 0 and < 1 ? "<1%" : $"{Math.Floor(percent).ToString(CultureInfo.InvariantCulture)}%";
     }
 
     /// <summary>Two units at most: "45 s", "12 min 5 s", "3 d 4 h".</summary>
@@ -98,7 +96,7 @@ public static class Words
     public static string Ends(string name) => name.Length <= 14 ? name : $"{name[..6]}…{name[^4..]}";
 
     /// <summary>Basis points as a percentage.</summary>
-    public static string BasisPoints(int points) => $"{(points / 100.0).ToString("0.##", CultureInfo.InvariantCulture)} %";
+    public static string BasisPoints(int points) => $"{(points / 100.0).ToString("0.##", CultureInfo.InvariantCulture)}%";
 
     /// <summary>Milliseconds since 1970 as an instant.</summary>
     public static DateTimeOffset At(ulong milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(milliseconds, (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));

@@ -7,6 +7,8 @@ namespace Walrus.Dashboard.Watching;
 /// <summary>Everything that the dashboard knows at one moment. What people see is computed from it, and from nothing else.</summary>
 public sealed record NetworkMoment
 {
+    private const string Treasury = "Treasury";
+
     /// <summary>The network's time.</summary>
     public required DateTimeOffset Now { get; init; }
 
@@ -33,6 +35,33 @@ public sealed record NetworkMoment
 
     /// <summary>The state of ordering by the committee; null while one operator orders.</summary>
     internal ConsensusBody? Consensus { get; init; }
+
+    /// <summary>Every sample of the last hour, oldest first.</summary>
+    internal ImmutableArray<TrendPoint> Recent { get; init; } = [];
+
+    /// <summary>The size of all certified blobs before encoding; null until they are counted.</summary>
+    internal ulong? UserBytes { get; init; }
+
+    /// <summary>The names of the accounts that processes use.</summary>
+    internal ImmutableDictionary<Address, string> AccountNames { get; init; } = ImmutableDictionary<Address, string>.Empty;
+
+    /// <summary>Whether this process serves requests of users.</summary>
+    internal bool HasTraffic => HasGateway || Trends.Any(static point => point.Counts.S3 > 0);
+
+    /// <summary>Requests that failed with a server error in the last stretch of time, up to an hour.</summary>
+    internal long CountErrors(TimeSpan span) =>
+        Recent.Where(point => point.Ended > Recent[^1].Ended - span).Sum(static point => point.Counts.ServerErrors);
+
+    /// <summary>The role of an account, or the node that it acts for; null if it is unknown.</summary>
+    internal string? NameOf(Address account) => AccountNames.GetValueOrDefault(account)
+        ?? (Ledger.NodeAccounts.TryGetValue(account, out ObjectId node) ? Ledger.NameOf(node) : null)
+        ?? (account == Ledger.Genesis.Foundation ? Treasury : null);
+
+    /// <summary>The account with this role.</summary>
+    internal Address? FindAccount(string name) => name.Equals(Treasury, StringComparison.OrdinalIgnoreCase)
+        ? Ledger.Genesis.Foundation
+        : AccountNames.Where(known => name.Equals(known.Value, StringComparison.OrdinalIgnoreCase))
+            .Select(static known => (Address?)known.Key).FirstOrDefault();
 
     /// <summary>A node's probe result; null when it was not asked yet, or is in no committee.</summary>
     public NodeSign? SignOf(ObjectId node) => Nodes?.GetValueOrDefault(node);

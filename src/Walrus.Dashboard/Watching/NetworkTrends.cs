@@ -1,40 +1,73 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>The activity in one interval.</summary>
-/// <param name="Ended">When it ended.</param>
-/// <param name="Length">How long it was.</param>
+/// <param name="Ended">Its end, by the machine's clock.</param>
+/// <param name="Length">Its length.</param>
 /// <param name="Reads">Reads that the gateway answered.</param>
 /// <param name="Stores">Stores that it answered.</param>
 /// <param name="Stored">Encoded bytes that were paid for at its end.</param>
 public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTotal Reads, RequestTotal Stores, ulong Stored)
 {
-    internal TrendPoint With(TrendPoint next) => new(next.Ended, Length + next.Length, Reads + next.Reads, Stores + next.Stores, next.Stored);
+    internal RequestCounts Counts { get; init; }
+
+    /// <summary>The size of all certified blobs before encoding; null until they are counted.</summary>
+    internal ulong? UserBytes { get; init; }
+
+    /// <summary>The fewest nodes that were up at once; null if they were not probed.</summary>
+    internal int? NodesUp { get; init; }
+
+    internal ImmutableDictionary<ObjectId, NodePoint> Nodes { get; init; } = ImmutableDictionary<ObjectId, NodePoint>.Empty;
+
+    /// <summary>One point for this interval and the next.</summary>
+    internal TrendPoint With(TrendPoint next) => next with
+    {
+        Length = Length + next.Length,
+        Reads = Reads + next.Reads,
+        Stores = Stores + next.Stores,
+        Counts = Counts + next.Counts,
+        NodesUp = new[] { NodesUp, next.NodesUp }.Min(),
+        Nodes = Nodes.SetItems(next.Nodes.Select(node =>
+            Nodes.TryGetValue(node.Key, out NodePoint? before) ? KeyValuePair.Create(node.Key, before.With(node.Value)) : node)),
+    };
 }
 
-/// <summary>
-/// Remembers what the network did since this process started, for a day at most: the longer that is, the longer the stretch that a point stands
-/// for. It is all in memory, and as small after a day as after an hour.
-/// </summary>
+/// <summary>Records the network's activity for the charts, in memory: the last hour in full, and a day at a lower resolution.</summary>
 public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMeterFactory meters) : BackgroundService
 {
+    /// <summary>The time between two samples.</summary>
+    internal static readonly TimeSpan Step = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time that <see cref="Recent"/> covers.</summary>
+    internal static readonly TimeSpan RecentSpan = TimeSpan.FromHours(1);
+
     private const int MaxPoints = 180;
-    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(15);
+    private const int BlobsPerSample = 20_000;
     private static readonly TimeSpan MaxInterval = TimeSpan.FromMinutes(8);
 
-    /// <summary>The points, oldest first.</summary>
+    /// <summary>The points of the last day, oldest first.</summary>
     public ImmutableArray<TrendPoint> Points { get; private set; } = [];
 
-    /// <summary>With one more point. When there are too many, two become one; once a point stands for eight minutes, the oldest goes.</summary>
+    /// <summary>Every sample of the last hour, oldest first.</summary>
+    internal ImmutableArray<TrendPoint> Recent { get; private set; } = [];
+
+    internal UserBytes UserBytes { get; } = new();
+
+    internal NodeSampler? Nodes { get; set; }
+
+    /// <summary>Adds a point. If there are too many, pairs are merged; once a point covers eight minutes, the oldest is dropped.</summary>
     public static ImmutableArray<TrendPoint> Add(ImmutableArray<TrendPoint> points, TrendPoint next)
     {
         // The last one grows until it is as long as the others.
-        points = points is [.., var last] && last.Length < points[0].Length ? points.SetItem(points.Length - 1, last.With(next)) : points.Add(next);
+        points = points is [.., var last] && last.Length < points[0].Length
+            ? points.SetItem(points.Length - 1, last.With(next))
+            : points.Add(next);
         if (points.Length <= MaxPoints)
             return points;
         return points[0].Length >= MaxInterval
@@ -46,21 +79,36 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using TrafficMeter traffic = new(meters, clock.Underlying);
-        using PeriodicTimer timer = new(Shortest, clock.Underlying);
-        (RequestTotal reads, RequestTotal stores) = (default, default);
+        using PeriodicTimer timer = new(Step, clock.Underlying);
+        long sampled = clock.Underlying.GetTimestamp();
         try
         {
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
-                (RequestTotal allReads, RequestTotal allStores) = traffic.Totals;
-                Points = Add(Points, new TrendPoint(
-                    clock.GetUtcNow(), Shortest, allReads - reads, allStores - stores, replica.Read(static machine => machine.UsedCapacity)));
-                (reads, stores) = (allReads, allStores);
+                // A busy machine may skip ticks.
+                TimeSpan length = Step * Math.Max(1, Math.Round(clock.Underlying.GetElapsedTime(sampled) / Step));
+                sampled = clock.Underlying.GetTimestamp();
+                TrendPoint point = await SampleAsync(traffic, length, stoppingToken);
+                Points = Add(Points, point);
+                Recent = [.. Recent.TakeLast((int)(RecentSpan / Step) - 1), point];
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
             // The server stops.
         }
+    }
+
+    private async Task<TrendPoint> SampleAsync(TrafficMeter traffic, TimeSpan length, CancellationToken cancellationToken)
+    {
+        (RequestTotal reads, RequestTotal stores, RequestCounts counts) = traffic.TakeIncrease();
+        TrendPoint point = new(clock.Underlying.GetUtcNow(), length, reads, stores, replica.Read(static machine => machine.UsedCapacity))
+        {
+            Counts = counts,
+            UserBytes = UserBytes.Count(replica, BlobsPerSample),
+        };
+        return Nodes is not null && await Nodes.SampleAsync(cancellationToken) is { } nodes
+            ? point with { Nodes = nodes, NodesUp = nodes.Values.Sum(static node => node.Answers) }
+            : point;
     }
 }

@@ -50,7 +50,9 @@ public sealed partial class NetworkWatch(
     /// <summary>Where a failure to look at the network is reported.</summary>
     internal HealthBoard? Board { get; set; }
 
-    /// <summary>How many look at present.</summary>
+    internal AccountNames? Names { get; set; }
+
+    /// <summary>The number of open pages.</summary>
     public int Viewers => _viewers.Count;
 
     /// <summary>The newest view; if there was no viewer until now, one is made.</summary>
@@ -133,7 +135,7 @@ public sealed partial class NetworkWatch(
                 LogFailure(logger, failure);
                 Board?.Report(Failing, $"The dashboard cannot look at the network, and shows old figures: {failure.Message}");
                 if (_current is { } last)
-                    _current = new NetworkView(last.Moment with { Nodes = null, Trouble = "The dashboard cannot look at the network. The log of its server has the reason." });
+                    _current = new NetworkView(last.Moment with { Nodes = null, Trouble = "The dashboard cannot refresh its data. See the server log." });
             }
 
             foreach (Action seen in _viewers)
@@ -163,6 +165,9 @@ public sealed partial class NetworkWatch(
             Traffic = traffic.Read(),
             HasGateway = traffic.HasGateway,
             Trends = trends?.Points ?? [],
+            Recent = trends?.Recent ?? [],
+            UserBytes = trends?.UserBytes.Count(replica, maxBlobs: 4 * UserBytes.PageSize),
+            AccountNames = Names is null ? ImmutableDictionary<Address, string>.Empty : await Names.ReadAsync(_ledger.Genesis),
             History = _history,
             Trouble = replica.Trouble,
             Consensus = Consensus?.Describe(),
@@ -186,6 +191,7 @@ public sealed partial class NetworkWatch(
         Task<ImmutableDictionary<ObjectId, NodeSign>> answered = _asking;
         _asking = null;
         _signs = await answered;
+        trends?.Nodes?.Observe(_signs);
     }
 
     private sealed class Viewer(NetworkWatch watch, Action seen) : IDisposable

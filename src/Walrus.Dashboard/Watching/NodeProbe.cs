@@ -77,9 +77,10 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
             Task<ScrubState> scrub = grains.GetGrain<INodeControlGrain>(member.Name).ReadScrubAsync();
             return new NodeSign(Answers: true, await report.WaitAsync(cancellationToken), await scrub.WaitAsync(cancellationToken));
         }
-        catch (Exception unknown) when (unknown is NodeUnavailableException or NotSupportedException || LostActor.IsLost(unknown))
+        catch (Exception unknown)
+            when (unknown is NodeUnavailableException or NotSupportedException or OperationCanceledException || LostActor.IsLost(unknown))
         {
-            // It is just being stopped.
+            // It is stopping, or too busy to report in time.
             return new NodeSign(Answers: true);
         }
     }

@@ -23,11 +23,19 @@ public readonly record struct RequestTotal(long Count, double Seconds)
     public static RequestTotal operator -(RequestTotal one, RequestTotal before) => new(one.Count - before.Count, one.Seconds - before.Seconds);
 }
 
-/// <summary>Listens to the gateway's own measurements, from its making to its end.</summary>
+/// <summary>Requests to S3, and the errors of the gateway and S3 together.</summary>
+internal readonly record struct RequestCounts(long S3, long ClientErrors, long ServerErrors)
+{
+    public static RequestCounts operator +(RequestCounts one, RequestCounts other) =>
+        new(one.S3 + other.S3, one.ClientErrors + other.ClientErrors, one.ServerErrors + other.ServerErrors);
+}
+
+/// <summary>Listens to the metrics of this process's gateway and S3 until it is disposed.</summary>
 public sealed class TrafficMeter : IDisposable
 {
     private const string Reads = "walrus.reads.duration";
     private const string Writes = "walrus.stores.duration";
+    private const string ReadResults = "walrus.reads", WriteResults = "walrus.stores", S3Results = "walrus.s3.requests";
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -36,6 +44,8 @@ public sealed class TrafficMeter : IDisposable
     private readonly Queue<(long At, long Reads, long Writes)> _samples = new();
     private RequestTotal _reads;
     private RequestTotal _writes;
+    private (RequestTotal Reads, RequestTotal Stores) _taken;
+    private RequestCounts _counts;
     private bool _hasGateway;
 
     /// <summary>Begins to listen.</summary>
@@ -46,12 +56,14 @@ public sealed class TrafficMeter : IDisposable
         _time = time;
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Meter.Name != WalrusTelemetry.Name || instrument.Meter.Scope != meters || instrument.Name is not (Reads or Writes))
+            if (instrument.Meter.Name != WalrusTelemetry.Name || instrument.Meter.Scope != meters)
                 return;
-            _hasGateway = true;
-            listener.EnableMeasurementEvents(instrument);
+            _hasGateway |= instrument.Name is Reads or Writes;
+            if (instrument.Name is Reads or Writes or ReadResults or WriteResults or S3Results)
+                listener.EnableMeasurementEvents(instrument);
         };
         _listener.SetMeasurementEventCallback<double>(Count);
+        _listener.SetMeasurementEventCallback<long>(CountResult);
         _listener.Start();
         _samples.Enqueue((_time.GetTimestamp(), 0, 0));
     }
@@ -88,6 +100,34 @@ public sealed class TrafficMeter : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _listener.Dispose();
+
+    /// <summary>The requests since the last call.</summary>
+    internal (RequestTotal Reads, RequestTotal Stores, RequestCounts Counts) TakeIncrease()
+    {
+        lock (_lock)
+        {
+            (RequestTotal, RequestTotal, RequestCounts) increase = (_reads - _taken.Reads, _writes - _taken.Stores, _counts);
+            (_taken, _counts) = ((_reads, _writes), default);
+            return increase;
+        }
+    }
+
+    private void CountResult(Instrument instrument, long count, ReadOnlySpan<KeyValuePair<string, object?>> tags, object? state)
+    {
+        RequestCounts counts = new(S3: instrument.Name == S3Results ? count : 0, ClientErrors: 0, ServerErrors: 0);
+        foreach (KeyValuePair<string, object?> tag in tags)
+        {
+            counts = (tag.Key, tag.Value) switch
+            {
+                ("result", "failed") or ("status", >= 500) => counts with { ServerErrors = count },
+                ("result", "refused") or ("status", >= 400) => counts with { ClientErrors = count },
+                _ => counts,
+            };
+        }
+
+        lock (_lock)
+            _counts += counts;
+    }
 
     private void Count(Instrument instrument, double seconds, ReadOnlySpan<KeyValuePair<string, object?>> tags, object? state)
     {

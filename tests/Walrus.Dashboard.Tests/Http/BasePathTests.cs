@@ -38,7 +38,7 @@ public sealed class BasePathTests(LiveNetwork live)
         request.Headers.Accept.ParseAdd("text/html");
         using HttpResponseMessage answer = await browser.SendAsync(request, Test);
         Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
-        Assert.Contains("There is no such page", await answer.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
+        Assert.Contains("Page not found", await answer.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
     }
 
     private async Task<WebApplication> StartAsync()

@@ -2,10 +2,12 @@ using AngleSharp.Dom;
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
+using Walrus.Testing;
 
 namespace Walrus.Dashboard.Tests.Pages;
 
@@ -14,10 +16,22 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     [Fact]
     public async Task The_certificate_leads_to_its_transaction()
     {
-        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()), until: "[aria-labelledby=proof] a");
+        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()), until: "[aria-labelledby=proof] a.id");
         // A quorum is enough; who came later is not in it.
-        Assert.Matches("Confirmed by *([789]|10) nodes of epoch 1", page.Find("[aria-labelledby=proof]").TextContent);
-        Assert.StartsWith("ledger/transactions/", page.Find("[aria-labelledby=proof] a").GetAttribute("href"), StringComparison.Ordinal);
+        Assert.Matches("Confirmed by *([789]|10) nodes in epoch 1", page.Find("[aria-labelledby=proof]").TextContent);
+        Assert.StartsWith("ledger/transactions/", page.Find("[aria-labelledby=proof] a.id").GetAttribute("href"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task It_names_its_owner_and_offers_its_id_for_copying()
+    {
+        Address owner = Live.Network.Holder.Address;
+        StoredBlob blob = await Live.Network.Client.StoreAsync("whose am I?"u8.ToArray(), epochs: 3, owner: owner);
+        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, $"{blob.BlobId}"));
+        Assert.Equal($"ledger/accounts/{owner}", page.Find(".owners a").GetAttribute("href"));
+        Assert.Equal(
+            [$"{blob.BlobId}", $"{owner}", $"{blob.Object}"],
+            page.FindAll(":is(header, .owners) .copy").Select(static button => button.GetAttribute("data-copy")));
     }
 
     [Fact]
@@ -26,8 +40,8 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
         IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()));
         IElement[] story = [.. page.FindAll("[aria-labelledby=life] .events li")];
         Assert.Equal(2, story.Length);
-        Assert.Contains("is registered until epoch", story[0].TextContent, StringComparison.Ordinal);
-        Assert.Contains("is on the nodes", story[1].TextContent, StringComparison.Ordinal);
+        Assert.Contains("was registered through epoch 20.", story[0].TextContent, StringComparison.Ordinal);
+        Assert.Contains("was certified through epoch 20.", story[1].TextContent, StringComparison.Ordinal);
         Assert.All(story, static item => Assert.StartsWith("ledger/blocks/", item.QuerySelector(".source")!.GetAttribute("href"), StringComparison.Ordinal));
     }
 
@@ -89,6 +103,6 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     public async Task A_blob_whose_time_is_over_says_when_that_was()
     {
         IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Ended.BlobId.ToString()), until: ".empty h2");
-        Assert.Matches("^It expired at *[0-9]+ [A-Z][a-z]+ [0-9:]+ UTC$", page.Find(".empty h2").TextContent.Trim());
+        Assert.Matches("^Expired at *[0-9]+ [A-Z][a-z]+ [0-9:]+ UTC$", page.Find(".empty h2").TextContent.Trim());
     }
 }

@@ -14,13 +14,21 @@ public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
+    public async Task A_row_has_one_unit()
+    {
+        IRenderedComponent<Economy> page = await ShowAsync<Economy>();
+        Assert.Equal(Enumerable.Repeat(" WAL", 5), page.FindAll(".figures b small").Select(static unit => unit.TextContent));
+        Assert.Equal(3, page.FindAll("[aria-labelledby=prices] thead th").Count(static heading => heading.TextContent.EndsWith("(FROST)", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task The_calculator_answers_at_once_and_says_what_is_wrong()
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
-        Assert.Contains("Counts from", page.Find("[aria-labelledby=calculator] .facts").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Active from", page.Find("[aria-labelledby=calculator] .facts").TextContent, StringComparison.Ordinal);
         await page.Find("input[type=number]").InputAsync("0.5");
         Assert.Contains("at least 1 WAL", page.Find("[aria-labelledby=calculator] .state").TextContent, StringComparison.Ordinal);
         await page.Find("input[type=number]").InputAsync("lots");
-        Assert.Contains("Type an amount", page.Find("[aria-labelledby=calculator] .state").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Enter an amount", page.Find("[aria-labelledby=calculator] .state").TextContent, StringComparison.Ordinal);
     }
 }

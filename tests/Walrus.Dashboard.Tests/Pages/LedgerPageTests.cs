@@ -3,7 +3,9 @@ using AngleSharp.Dom;
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Pages;
+using Walrus.Dashboard.Parts;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
@@ -19,10 +21,11 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     {
         for (int i = 0; (await LookAsync()).Moment.Ledger.Head.Height < 25; i++)
             await Live.Network.Client.StoreAsync(new byte[] { (byte)i, 25 }, epochs: 1);
+        Services.GetRequiredService<NavigationManager>().NavigateTo("ledger?empty=true");
         IRenderedComponent<LedgerPage> page = await ShowAsync<LedgerPage>(until: ".blocks tbody tr");
         long[] heights = [.. page.FindAll(".blocks tbody th").Select(static cell => long.Parse(cell.TextContent, System.Globalization.NumberStyles.AllowThousands, System.Globalization.CultureInfo.InvariantCulture))];
         Assert.Equal(Enumerable.Range(0, 20).Select(step => heights[0] - step), heights);
-        Assert.Equal($"ledger?before={heights[^1]}", page.Find("nav a").GetAttribute("href"));
+        Assert.Equal($"ledger?before={heights[^1]}&empty=true", page.Find("nav a").GetAttribute("href"));
     }
 
     [Fact]
@@ -30,9 +33,9 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     {
         Block block = await FindAsync<CertifyBlob>();
         IRenderedComponent<BlockPage> page = await ShowAsync<BlockPage>(parameters => parameters.Add(static page => page.Height, (long)block.Header.Height), until: ".events li");
-        Assert.Contains("shows that the nodes hold blob object", page.Find(".transactions").TextContent, StringComparison.Ordinal);
+        Assert.Contains("certifies blob object", page.Find(".transactions").TextContent, StringComparison.Ordinal);
         IElement link = page.Find($".events a[href='blobs/{Live.Blob.BlobId}']");
-        Assert.Contains("is on the nodes, and stays until epoch", link.ParentElement!.TextContent, StringComparison.Ordinal);
+        Assert.Contains("was certified through epoch", link.ParentElement!.TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -55,9 +58,9 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
         TransactionDigest digest = block.Transactions.Single(static signed => signed.Transaction.Commands.Any(static command => command is CertifyBlob)).Digest;
         Services.GetRequiredService<NavigationManager>().NavigateTo($"ledger/transactions/{digest}?block={block.Header.Height}");
         IRenderedComponent<TransactionPage> page = await ShowAsync<TransactionPage>(parameters => parameters.Add(static page => page.Digest, digest.ToString()), until: ".commands li");
-        Assert.Equal("It took effect.", page.Find(".state").TextContent.Trim());
+        Assert.Equal("Success", page.Find(".state").TextContent.Trim());
         IRenderedComponent<TransactionPage> unknown = await ShowAsync<TransactionPage>(parameters => parameters.Add(static page => page.Digest, "nothing"), until: ".empty");
-        Assert.Contains("not the digest of a transaction", unknown.Find(".empty").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Invalid transaction digest", unknown.Find(".empty").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,6 +69,44 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
         await Live.Network.Holder.StakeAsync(Live.Network.Nodes[2], 5_000_000_000);
         IRenderedComponent<AccountPage> page = await ShowAsync<AccountPage>(parameters => parameters.Add(static page => page.Id, Live.Network.Holder.Address.ToString()));
         Assert.Contains(page.FindAll(".events li"), static item => item.TextContent.StartsWith("5 WAL staked with node-2", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_account_lists_what_it_sent_and_received()
+    {
+        Address stranger = Address.Parse($"0x{new string('7', 64)}");
+        await Live.Network.Holder.PayAsync(stranger, 2_000_000_000);
+        await Live.Network.Holder.PayAsync(stranger, 3_000_000_000);
+        IRenderedComponent<AccountPage> page =
+            await ShowAsync<AccountPage>(parameters => parameters.Add(static page => page.Id, $"{stranger}"), until: ".history");
+        Assert.Equal(
+            ["sends 3 WAL to 0x7777…7777", "sends 2 WAL to 0x7777…7777"],
+            page.FindAll(".history [data-label=Action]").Select(static cell => cell.TextContent.Trim().Split(' ', 2)[1]));
+
+        Block block = await FindAsync<CertifyBlob>();
+        SignedTransaction sent = block.Transactions.First(static signed => signed.Transaction.Commands.OfType<CertifyBlob>().Any());
+        Services.GetRequiredService<NavigationManager>().NavigateTo($"ledger?before={block.Header.Height + 1}");
+        page = await ShowAsync<AccountPage>(parameters => parameters.Add(static page => page.Id, $"{sent.Transaction.Sender}"), until: ".history");
+        Assert.Equal($"ledger/transactions/{sent.Digest}?block={block.Header.Height}", page.Find(".history th a").GetAttribute("href"));
+    }
+
+    [Fact]
+    public async Task Known_accounts_have_names_that_the_search_finds()
+    {
+        IRenderedComponent<LedgerPage> page = await ShowAsync<LedgerPage>();
+        IRenderedComponent<LedgerSearch> search = await ShowAsync<LedgerSearch>();
+        NavigationManager navigation = Services.GetRequiredService<NavigationManager>();
+        foreach (string name in (string[])["Gateway", "Treasury"])
+            Assert.Equal(page.FindAll(".accounts th a").Single(link => link.TextContent == name).GetAttribute("href"), await SearchAsync(name));
+        Assert.Equal("ledger/blocks/1", await SearchAsync(" 1 "));
+        Assert.Equal("blobs?find=a%26b.txt", await SearchAsync("a&b.txt"));
+
+        async Task<string> SearchAsync(string text)
+        {
+            await search.Find("input").InputAsync(text.ToLowerInvariant());
+            await search.Find("form").SubmitAsync(EventArgs.Empty);
+            return navigation.ToBaseRelativePath(navigation.Uri);
+        }
     }
 
     /// <summary>The first block with a command of this kind.</summary>

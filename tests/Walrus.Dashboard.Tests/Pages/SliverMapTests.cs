@@ -12,7 +12,7 @@ public sealed class SliverMapTests(LiveNetwork live) : PageContext(live)
     public async Task Every_node_says_what_it_holds()
     {
         IRenderedComponent<SliverMap> map = await OpenAsync();
-        Assert.Contains("10 of 10 are there now", map.Find("p").TextContent, StringComparison.Ordinal);
+        Assert.Contains("10 of 10 sliver pairs are present", map.Find("p").TextContent, StringComparison.Ordinal);
         Assert.Equal(Enumerable.Repeat("1 of 1 pair", 10), map.FindAll(".holders span").Select(static item => item.TextContent));
         Assert.Equal(10, map.FindAll(".slivers .present").Count);
     }
@@ -24,7 +24,7 @@ public sealed class SliverMapTests(LiveNetwork live) : PageContext(live)
         try
         {
             IRenderedComponent<SliverMap> map = await OpenAsync();
-            Assert.Equal("away", map.FindAll(".holders li").Single(static item => item.TextContent.Contains("node-6", StringComparison.Ordinal)).QuerySelector("span")!.TextContent);
+            Assert.Equal("down", map.FindAll(".holders li").Single(static item => item.TextContent.Contains("node-6", StringComparison.Ordinal)).QuerySelector("span")!.TextContent);
             Assert.Equal("node-6", Assert.Single(map.FindAll(".slivers .away")).ParentElement!.QuerySelector("title")!.TextContent);
         }
         finally

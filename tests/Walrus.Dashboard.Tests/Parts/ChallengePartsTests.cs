@@ -19,13 +19,13 @@ public sealed class ChallengePartsTests : BunitContext
         _bench.PauseFor(0);
         _bench.Ok(Node(0), _bench.Nonce(Node(0), 0));
         IRenderedComponent<RoundCard> running = Show();
-        Assert.Equal("runs now", running.Find(".badge").TextContent);
+        Assert.Equal("Running", running.Find(".badge").TextContent);
         Assert.Equal(["Reads pause", "Nonces"], running.FindAll(".done b").Select(static step => step.TextContent));
 
         _bench.Hold(1);
         IRenderedComponent<RoundCard> held = Show(round: 1);
         Assert.Equal(4, held.FindAll(".done").Count);
-        Assert.Contains("4 nodes committed, for 40 shards", held.Markup, StringComparison.Ordinal);
+        Assert.Contains("4 nodes answered for 40 shards", held.Markup, StringComparison.Ordinal);
     }
 
     [Fact]

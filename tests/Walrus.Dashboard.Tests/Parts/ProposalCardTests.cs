@@ -20,13 +20,13 @@ public sealed class ProposalCardTests : BunitContext
         _ledger.Vote(proposal, support: true, 0, 1, 2);
         _ledger.Vote(proposal, support: false, 3);
         IRenderedComponent<ProposalCard> card = Show();
-        Assert.Equal("Samples in a challenge, at most: 64", card.Find("h3").TextContent);
-        Assert.Equal("It would not pass yet.", card.Find(".state").TextContent.Trim());
+        Assert.Equal("Maximum samples per challenge: 64", card.Find("h3").TextContent);
+        Assert.Equal("Not passing yet", card.Find(".state").TextContent.Trim());
         Assert.Equal(["node-3"], card.FindAll(".votes .against a").Select(static link => link.TextContent));
-        Assert.StartsWith("Nodes, by shards: 30 % for, 10 % against", card.Find("figcaption").TextContent, StringComparison.Ordinal);
+        Assert.StartsWith("Nodes, by shards: 30% for, 10% against", card.Find("figcaption").TextContent, StringComparison.Ordinal);
 
         _ledger.Vote(proposal, support: true, 4, 5, 6, 7);
-        Assert.Equal("It would pass.", Show().Find(".state").TextContent.Trim());
+        Assert.Equal("Passing", Show().Find(".state").TextContent.Trim());
     }
 
     private IRenderedComponent<ProposalCard> Show()

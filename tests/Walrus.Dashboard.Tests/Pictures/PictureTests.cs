@@ -37,7 +37,7 @@ public sealed class PictureTests : BunitContext
         IElement gauge = Render<ShardGauge>(parameters => parameters.Add(static picture => picture.Health, health)).Find("svg");
         Assert.Equal("80%", gauge.QuerySelector(".fill")!.GetAttribute("width"));
         Assert.Equal(["34%", "67%"], gauge.QuerySelectorAll("line").Select(static line => line.GetAttribute("x1")));
-        Assert.StartsWith("80 of 100 shards answer.", gauge.GetAttribute("aria-label"), StringComparison.Ordinal);
+        Assert.StartsWith("80 of 100 shards online.", gauge.GetAttribute("aria-label"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class PictureTests : BunitContext
     {
         IRenderedComponent<VoteBar> bar = Render<VoteBar>(parameters =>
             parameters.Add(static bar => bar.Title, "Nodes").Add(static bar => bar.For, 30).Add(static bar => bar.Against, 10).Add(static bar => bar.All, 100).Add(static bar => bar.Needed, 0.5));
-        Assert.Equal("Nodes: 30 % for, 10 % against", bar.Find("figcaption").TextContent);
+        Assert.Equal("Nodes: 30% for, 10% against", bar.Find("figcaption").TextContent);
         Assert.Equal(("30%", "50%"), (bar.Find(".for").GetAttribute("width"), bar.Find("line").GetAttribute("x1")));
     }
 
@@ -115,5 +115,5 @@ public sealed class PictureTests : BunitContext
 
     [Fact]
     public void Nothing_to_do_is_said_as_well() =>
-        Assert.Equal("Nothing needs your attention.", Render<NoticeList>(parameters => parameters.Add(static list => list.Notices, [])).Find("p").TextContent.Trim());
+        Assert.Equal("No alerts.", Render<NoticeList>(parameters => parameters.Add(static list => list.Notices, [])).Find("p").TextContent.Trim());
 }

@@ -26,7 +26,7 @@ public sealed class ChallengeViewTests
 
         _bench.Hold(1);
         ChallengeView held = See(1);
-        Assert.Equal((Level.Good, "4 of 4 nodes committed to answers, and none is disputed."), (held.Level, held.Sentence));
+        Assert.Equal((Level.Good, "4 of 4 nodes answered, with no disputes."), (held.Level, held.Sentence));
         Assert.Equal([null, 5ul], held.Rounds.Select(static round => round.Story.Opening?.Eligible));
         Assert.All(held.Nodes, static node => Assert.Equal((10, 2, null), (node.Proven, node.Round, node.Reason)));
     }
@@ -35,7 +35,7 @@ public sealed class ChallengeViewTests
     public void Who_stays_silent_is_named_and_loses()
     {
         _bench.Hold(0, Node(0), Node(1), Node(2));
-        Assert.Equal("it committed to no answers", ProofOf(3).Reason);
+        Assert.Equal("did not answer", ProofOf(3).Reason);
         _bench.End();
         NodeProof silent = ProofOf(3);
         Assert.Equal((0, 10), (silent.Proven, silent.Silent.Length));
@@ -53,7 +53,7 @@ public sealed class ChallengeViewTests
         Assert.Null(ProofOf(3).Reason);
 
         _bench.Ok(Node(1), _bench.Dispute(Node(1), Node(3)));
-        Assert.Equal("others refuted all its answers", ProofOf(3).Reason);
+        Assert.Equal("all answers refuted", ProofOf(3).Reason);
         Assert.Equal(Level.Warning, See(1).Level);
     }
 

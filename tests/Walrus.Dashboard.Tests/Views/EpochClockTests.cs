@@ -14,7 +14,7 @@ public sealed class EpochClockTests
     {
         EpochClock moving = EpochClock.Of(_ledger.Take());
         Assert.Equal(("Moving shards", null), (moving.Title, moving.Ends));
-        Assert.EndsWith("0 of 100 are confirmed. The others are those of node-0, node-1 and 8 more.", moving.Meaning, StringComparison.Ordinal);
+        Assert.EndsWith("0 of 100 shards are confirmed by their new nodes. Waiting for node-0, node-1 and 8 more.", moving.Meaning, StringComparison.Ordinal);
         _ledger.Sync();
         EpochClock begun = EpochClock.Of(_ledger.Take());
         Assert.Equal(("Voting", 0, TimeSpan.FromHours(1)), (begun.Title, begun.Fraction, begun.Left));
@@ -45,7 +45,7 @@ public sealed class EpochClockTests
         _ledger.Sync();
         EpochClock clock = At(0.6);
         Assert.Equal(["Storage challenge", "Epoch 2 begins"], clock.Next.Select(static coming => coming.Title));
-        Assert.StartsWith("The same nodes continue, and no shard moves", clock.Next[^1].Meaning, StringComparison.Ordinal);
+        Assert.StartsWith("No shards will move", clock.Next[^1].Meaning, StringComparison.Ordinal);
     }
 
     private StageKind StageAt(double fraction) => At(fraction).Stage!.Kind;

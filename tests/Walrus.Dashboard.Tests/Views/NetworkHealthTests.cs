@@ -8,11 +8,11 @@ public sealed class NetworkHealthTests
     private static readonly TestLedger Ledger = new(nodes: 10, shards: 100);
 
     [Theory]
-    [InlineData(0, Level.Good, "All 10 nodes answer: reads safe, writes safe.")]
-    [InlineData(3, Level.Good, "3 of 10 nodes away: reads safe, writes safe.")]
-    [InlineData(4, Level.Warning, "4 of 10 nodes away: reads safe, writes stopped.")]
-    [InlineData(6, Level.Warning, "6 of 10 nodes away: reads safe, writes stopped.")]
-    [InlineData(7, Level.Alarm, "7 of 10 nodes away: reads stopped, writes stopped.")]
+    [InlineData(0, Level.Good, "All 10 nodes are up. Reads and writes work.")]
+    [InlineData(3, Level.Good, "3 of 10 nodes are down. Reads and writes work.")]
+    [InlineData(4, Level.Warning, "4 of 10 nodes are down. Only reads work.")]
+    [InlineData(6, Level.Warning, "6 of 10 nodes are down. Only reads work.")]
+    [InlineData(7, Level.Alarm, "7 of 10 nodes are down. Reads and writes fail.")]
     public void It_says_what_the_quorum_rules_allow(int away, Level level, string sentence)
     {
         NetworkHealth health = NetworkHealth.Of(Ledger.Take([.. Enumerable.Range(0, away)]));
@@ -24,6 +24,6 @@ public sealed class NetworkHealthTests
     public void Nothing_is_claimed_before_the_nodes_were_asked()
     {
         NetworkHealth health = NetworkHealth.Of(Ledger.Take() with { Nodes = null });
-        Assert.Equal((Level.Unknown, "Asking the nodes"), (health.Level, health.Headline));
+        Assert.Equal((Level.Unknown, "Checking the nodes"), (health.Level, health.Headline));
     }
 }

@@ -29,7 +29,7 @@ public sealed class NoticesTests
         };
         IReadOnlyList<Notice> notices = Notices.Of(moment);
         Assert.Equal([Level.Alarm, Level.Warning, Level.Warning, Level.Notice], notices.Select(static notice => notice.Level));
-        Assert.Equal(($"nodes/{behind}", "node-1 rebuilds what it lacks of 7 blobs."), (notices[^1].Link, notices[^1].Text));
+        Assert.Equal(($"nodes/{behind}", "node-1 is repairing 7 blobs."), (notices[^1].Link, notices[^1].Text));
         Assert.Contains(notices, notice => notice.Link == $"nodes/{damaged}" && notice.Text.Contains("1 damaged entry ", StringComparison.Ordinal));
     }
 

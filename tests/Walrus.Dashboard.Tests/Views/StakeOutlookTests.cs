@@ -29,6 +29,6 @@ public sealed class StakeOutlookTests
     public void Refusals_of_the_ledger_are_said_in_words()
     {
         LedgerException refusal = Assert.Throws<LedgerException>(() => StakeOutlook.Of(_ledger.Machine, _ledger.IdOf(3), Wal - 1));
-        Assert.Equal("A stake is at least 1 WAL.", StakeOutlook.Explain(refusal));
+        Assert.Equal("A stake must be at least 1 WAL.", StakeOutlook.Explain(refusal));
     }
 }

@@ -14,11 +14,11 @@ public sealed class WordsTests
 
     [Theory]
     [InlineData(0UL, "0 WAL")]
-    [InlineData(1UL, "1 FROST")]
+    [InlineData(1UL, "0.000000001 WAL")]
     [InlineData(1_000_000UL, "0.001 WAL")]
     [InlineData(1_500_000_000UL, "1.5 WAL")]
     [InlineData(5_000_000_000_000_000_000UL, "5,000,000,000 WAL")]
-    public void Amounts_are_in_WAL_unless_they_are_tiny(ulong frost, string text) => Assert.Equal(text, Words.Wal(frost));
+    public void Amounts_are_in_WAL_however_tiny(ulong frost, string text) => Assert.Equal(text, Words.Wal(frost));
 
     [Theory]
     [InlineData(-5, "0 s")]

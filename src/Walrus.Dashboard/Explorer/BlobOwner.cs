@@ -1,0 +1,26 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger;
+
+namespace Walrus.Dashboard.Explorer;
+
+/// <summary>One registration of a blob. Several accounts may each own one.</summary>
+/// <param name="Object">The blob object.</param>
+/// <param name="Account">Its owner; null if it is shared.</param>
+/// <param name="IsDeletable">Whether the owner may delete it before it expires.</param>
+/// <param name="IsPooled">Whether it is in a storage pool, whose owner counts as its own.</param>
+internal sealed record BlobOwner(ObjectId Object, Address? Account, bool IsDeletable, bool IsPooled)
+{
+    /// <summary>The first registrations of a blob, and the number of all. Called under the replica's lock.</summary>
+    public static (BlobOwner[] First, int Count) Of(LedgerMachine machine, BlobId blob, int max)
+    {
+        if (machine.FindBlob(blob) is not { } info)
+            return ([], 0);
+        IEnumerable<BlobOwner> single =
+            from item in info.Objects
+            select new BlobOwner(item.Key, machine.FindObject(item.Key)?.Owner, item.Value.Deletable, IsPooled: false);
+        IEnumerable<BlobOwner> pooled =
+            from item in info.Pooled
+            select new BlobOwner(item.Key, machine.FindStoragePool(item.Value.Pool)?.Owner, item.Value.Deletable, IsPooled: true);
+        return ([.. single.Concat(pooled).Take(max)], info.Objects.Count + info.Pooled.Count);
+    }
+}

@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Time;
+
+namespace Walrus.Dashboard.Watching;
+
+/// <summary>A storage node in one interval of the charts.</summary>
+/// <param name="Probes">How often it was sampled.</param>
+/// <param name="Answers">How often it was up.</param>
+/// <param name="Latency">Its response times.</param>
+/// <param name="Disk">The bytes on its disk; null if it does not report them.</param>
+/// <param name="Backlog">The most blobs that it had to repair; null if it does not report them.</param>
+internal sealed record NodePoint(int Probes, int Answers, RequestTotal Latency, long? Disk, int? Backlog)
+{
+    public static NodePoint Of(NodeSign sign) => new(
+        Probes: 1, sign.Answers ? 1 : 0, sign.Times?.Last is [.., var time] ? new RequestTotal(1, time.TotalSeconds) : default,
+        sign.Report?.StoredBytes, sign.Report?.Backlog);
+
+    public NodePoint With(NodePoint next) => new(
+        Probes + next.Probes, Answers + next.Answers, Latency + next.Latency, next.Disk ?? Disk, new[] { Backlog, next.Backlog }.Max());
+}
+
+/// <summary>Supplies the charts with node data. It reuses the probes that viewers cause, and otherwise probes once a minute.</summary>
+internal sealed partial class NodeSampler(INodeProbe probe, NetworkClock clock, ILogger<NodeSampler> logger)
+{
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
+
+    private volatile Sample _last = new(Nodes: null, clock.Underlying.GetTimestamp());
+
+    public void Observe(ImmutableDictionary<ObjectId, NodeSign>? signs) => _last = new Sample(
+        signs?.ToImmutableDictionary(static sign => sign.Key, static sign => NodePoint.Of(sign.Value)), clock.Underlying.GetTimestamp());
+
+    /// <summary>The nodes as last seen; null before the first probe, and after a failed one.</summary>
+    public async Task<ImmutableDictionary<ObjectId, NodePoint>?> SampleAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (clock.Underlying.GetElapsedTime(_last.Taken) >= MaxAge)
+                Observe(await probe.AskAsync(cancellationToken));
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            LogFailure(logger, failure);
+            Observe(signs: null);
+        }
+
+        return _last.Nodes;
+    }
+
+    [LoggerMessage(Level = LogLevel.Debug, Message = "The dashboard could not probe the nodes, so their charts have a gap")]
+    private static partial void LogFailure(ILogger logger, Exception failure);
+
+    private sealed record Sample(ImmutableDictionary<ObjectId, NodePoint>? Nodes, long Taken);
+}
