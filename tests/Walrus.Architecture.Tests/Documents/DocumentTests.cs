@@ -31,6 +31,19 @@ public sealed class DocumentTests
             where !link.Target.Contains(':') && !IsThere(path, link.Target)
             select $"{path}:{link.Line}: {link.Target}");
 
+    [Fact]
+    public void Every_image_is_on_a_page()
+    {
+        IEnumerable<string> linked =
+            from page in Repository.Files(".md")
+            from link in Markdown.Links(Repository.Read(page))
+            select Path.GetFileName(link.Target);
+        // The icon is shown on the pages of the packages.
+        Findings.None("Images that no page shows", Repository.Files(".png")
+            .Where(static path => path.StartsWith("docs/", StringComparison.Ordinal))
+            .ExceptBy(linked.Append("icon.png"), static path => Path.GetFileName(path)));
+    }
+
     private static bool IsThere(string page, string target)
     {
         string[] parts = target.Split('#', 2);
