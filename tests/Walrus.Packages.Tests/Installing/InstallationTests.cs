@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Walrus.Architecture.Tests;
 using Walrus.Server.Tests;
@@ -53,7 +54,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
     [Trait("Category", "Cluster")]
     public async Task The_packages_of_this_build_serve_every_kind_of_user()
     {
-        await _user.PackAsync(Repository.Root, "--no-build");
+        await _user.PackAsync(Repository.Root, "--no-build", "--platform", RuntimeInformation.RuntimeIdentifier);
         await UsePackagesAsync();
     }
 
@@ -61,7 +62,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
     [Trait("Category", "Campaign")]
     public async Task The_packages_of_a_fresh_clone_work_without_it()
     {
-        await _user.RunAsync("git", "clone", "--quiet", new Uri(Repository.Root).AbsoluteUri, "clone");
+        await _user.CloneAsync();
         await _user.PackAsync(_user["clone"]);
         Directory.Delete(_user["clone"], recursive: true);
         await UsePackagesAsync();
@@ -90,17 +91,22 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
     {
         using ZipArchive package = ZipFile.OpenRead(file);
         string[] names = [.. package.Entries.Select(entry => entry.FullName)];
-        Assert.All(["icon.png", "LICENSE", ".md", ".pdb"], end => Assert.Contains(names, name => name.EndsWith(end, StringComparison.Ordinal)));
+        bool hasCode = names.Any(name => name.EndsWith(".dll", StringComparison.Ordinal));
+        string[] expected = ["icon.png", "LICENSE", ".md", hasCode ? ".pdb" : "DotnetToolSettings.xml"];
+        Assert.All(expected, end => Assert.Contains(names, name => name.EndsWith(end, StringComparison.Ordinal)));
         using StreamReader readme = new(package.Entries.First(entry => entry.Name.EndsWith(".md", StringComparison.Ordinal)).Open());
         Assert.DoesNotMatch(@"\]\((?!https://|#)", readme.ReadToEnd());
         Assert.Equal(names.Contains("tools/server/Walrus.Server.dll"), names.Contains("tools/server/Dockerfile"));
-        bool hasServer = names.Any(name => name.EndsWith("/Walrus.Server.dll", StringComparison.Ordinal));
-        Assert.InRange(new FileInfo(file).Length, 0, hasServer ? 64 << 20 : 2 << 20);
+        bool hasProgram = names.Any(name => name.EndsWith(".runtimeconfig.json", StringComparison.Ordinal));
+        Assert.InRange(new FileInfo(file).Length, 0, hasProgram ? 64 << 20 : 2 << 20);
     }
 
     private async Task UseToolAsync()
     {
         await _user.RunAsync("dotnet", "tool", "install", "Walrus.Tool", "--prerelease", "--tool-path", "tools", "--source", _user["feed"]);
+        long installed = new DirectoryInfo(_user["tools"]).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+        output.WriteLine($"The installed tool takes {installed / 1e6:F0} MB.");
+        Assert.InRange(installed, 0, 150_000_000);
         string walrus = _user["tools/walrus"];
         Process up = _user.Start(walrus, ["up", "--json", "--", .. ServerProcessHandle.Arguments(_ports, "data", "--dashboard-port", $"{ServerPorts.FindRow(1)}")]);
         Task<string> errors = up.StandardError.ReadToEndAsync();

@@ -10,7 +10,7 @@ namespace Walrus.Packages.Tests;
 /// A folder outside the checkout with its own NuGet cache, so that no package of ours outlives the test. The machine's cache is a read-only
 /// fallback for third-party packages.
 /// </summary>
-internal sealed partial class UserFolder(ITestOutputHelper output) : IDisposable
+internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposable
 {
     private const string ListInputs = """
         <Target Name="ListInputs" AfterTargets="CoreCompile"><WriteLinesToFile File="inputs.txt" Lines="@(Analyzer->'%(Filename)');@(ReferencePath->'%(Filename)')" /></Target>
@@ -38,6 +38,10 @@ internal sealed partial class UserFolder(ITestOutputHelper output) : IDisposable
         string version = (string)versions.Descendants("PackageVersion").Single(item => (string?)item.Attribute("Include") == package).Attribute("Version")!;
         return version.StartsWith('$') ? versions.Descendants(version[2..^1]).Single().Value : version;
     }
+
+    /// <summary>Clones the repository into the folder <c>clone</c>, as Git for Windows does by default.</summary>
+    public Task CloneAsync() =>
+        RunAsync("git", "clone", "--quiet", "--config", "core.autocrlf=true", new Uri(Repository.Root).AbsoluteUri, "clone");
 
     public async Task PackAsync(string checkout, params string[] options)
     {
@@ -97,7 +101,7 @@ internal sealed partial class UserFolder(ITestOutputHelper output) : IDisposable
         string[] text = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         await process.WaitForExitAsync();
         string command = $"{Path.GetFileName(program)} {string.Join(' ', arguments)}";
-        output.WriteLine($"{Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s: {command}");
+        output?.WriteLine($"{Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s: {command}");
         Assert.True(process.ExitCode == 0, $"{command} ended with {process.ExitCode}:\n{text[1]}\n{text[0]}");
         return text[0].Trim();
     }

@@ -1,0 +1,72 @@
+using System.Formats.Tar;
+using System.Xml.Linq;
+
+namespace Walrus.Pack;
+
+/// <summary>The NuGet packages of a checkout. Directory.Build.targets decides which projects become packages.</summary>
+internal sealed class Packages(Checkout checkout)
+{
+    /// <summary>Programs that were written against this commit must keep working.</summary>
+    private const string BaselineCommit = "3e60afb";
+
+    /// <summary>The platforms that the server runs on: RocksDB comes for no others.</summary>
+    public static readonly string[] Platforms = ["linux-x64", "linux-arm64", "osx-x64", "osx-arm64", "win-x64"];
+
+    private readonly string _solution = WriteSolution(checkout);
+
+    /// <summary>Packs the baseline commit once, and returns the folder of its packages.</summary>
+    public static string PackBaseline(Checkout checkout)
+    {
+        string feed = checkout.PathOf("artifacts", "baseline", BaselineCommit);
+        if (Directory.Exists(feed))
+            return feed;
+
+        Console.WriteLine($"Packing commit {BaselineCommit}, to validate the public API against it");
+        Checkout old = new(feed + "-source");
+        Export(checkout, old.PathOf());
+        Packages packages = new(old);
+        packages.Build();
+        old.Dotnet("pack", packages._solution, "--no-build", "--output", old.PathOf("feed"), "-p:PackageVersion=0.0.0-0");
+        Directory.Move(old.PathOf("feed"), feed);
+        return feed;
+    }
+
+    public void Build() => checkout.Dotnet("build", _solution);
+
+    /// <summary>With no platforms named, the tool is packed for all, and without its server for the rest.</summary>
+    public void Pack(string folder, string version, string[] platforms, string? baseline)
+    {
+        string toolPlatforms = string.Join(' ', platforms.Length > 0 ? platforms : [.. Platforms, "any"]);
+        checkout.Dotnet(
+            "pack", _solution, "--no-build", $"-p:PackageOutputPath={Checkout.Escape(folder)}", $"-p:PackageVersion={version}",
+            $"-p:ToolPlatforms={toolPlatforms}", $"-p:BaselineFeed={Checkout.Escape(baseline ?? "")}");
+    }
+
+    private static void Export(Checkout checkout, string folder)
+    {
+        string archive = Path.Combine(Directory.CreateDirectory(folder).FullName, "source.tar");
+        try
+        {
+            checkout.Git("-c", "core.autocrlf=false", "archive", "--output", archive, BaselineCommit);
+        }
+        catch (PackException failure)
+        {
+            throw new PackException($"{failure.Message} A release needs the whole history: git fetch --unshallow");
+        }
+
+        TarFile.ExtractToDirectory(archive, folder, overwriteFiles: true);
+    }
+
+    /// <summary>Writes a solution of the product without its tests.</summary>
+    private static string WriteSolution(Checkout checkout)
+    {
+        string folder = Directory.CreateDirectory(checkout.PathOf("artifacts")).FullName;
+        IEnumerable<XElement> projects =
+            from parent in Directory.GetDirectories(checkout.PathOf("src")).Append(checkout.PathOf("ServiceDefaults")).Order()
+            from project in Directory.GetFiles(parent, "*.csproj")
+            select new XElement("Project", new XAttribute("Path", Path.GetRelativePath(folder, project)));
+        string file = Path.Combine(folder, "packages.slnx");
+        new XElement("Solution", projects).Save(file);
+        return file;
+    }
+}

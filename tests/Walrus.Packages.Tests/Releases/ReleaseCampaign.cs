@@ -1,0 +1,200 @@
+using System.Diagnostics;
+using System.Reflection.PortableExecutable;
+using Walrus.Architecture.Tests;
+using Walrus.Server.Tests;
+
+namespace Walrus.Packages.Tests;
+
+/// <summary>The files of a release, used as they would be after a download. Wine and qemu stand in for Windows and ARM64.</summary>
+[Trait("Category", "Campaign")]
+[Collection("One at a time")]
+public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper output) : IClassFixture<ReleaseFolder>, IDisposable
+{
+    private const string Wine = "/usr/lib/wine/wine64", WineServer = "/usr/lib/wine/wineserver64";
+
+    // Neither Wine nor qemu can run code that the runtime maps twice.
+    private const string SingleMapping = "DOTNET_EnableWriteXorExecute=0";
+
+    // Not ASCII, to show that paths and messages survive a Windows code page.
+    private const string Data = "données 海象";
+
+    private readonly UserFolder _user = new(output);
+    private readonly ServerPorts _ports = ServerPorts.Find();
+    private readonly int _dashboard = ServerPorts.FindRow(1);
+
+    private string Gateway => $"http://127.0.0.1:{_ports.Gateway}";
+
+    public void Dispose() => _user.Dispose();
+
+    [Fact]
+    public async Task The_checksums_cover_every_file_and_all_have_one_version()
+    {
+        string checkedFiles = await _user.RunAsync("env", "-C", release.Path, "sha256sum", "--check", "--strict", "SHA256SUMS");
+        string[] files = [.. Directory.GetFiles(release.Path).Select(file => Path.GetFileName(file)).Except(["SHA256SUMS", "version"])];
+        Assert.Equal(files.Select(file => $"{file}: OK").Order(), checkedFiles.Split('\n').Order());
+        Assert.All(files, file => Assert.Matches($@"[.-]{ReleaseFolder.Version}(\.nupkg|\.tgz|-\w+-\w+\.(zip|tar\.gz))$", file));
+
+        string chart = await _user.RunAsync("tar", "-xzOf", release[$"walrus-{ReleaseFolder.Version}.tgz"], "walrus/Chart.yaml");
+        Assert.Contains($"\nversion: {ReleaseFolder.Version}\nappVersion: {ReleaseFolder.Version}\n", chart, StringComparison.Ordinal);
+        await _user.RunAsync("dotnet", "tool", "install", "Walrus.Tool", "--tool-path", "tools", "--source", release.Path);
+        Assert.StartsWith($"{ReleaseFolder.Version}+", await _user.RunAsync(_user["tools/walrus"], "--version"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("linux-x64", "walrus", "librocksdb.so", "libcoreclr.so")]
+    [InlineData("linux-arm64", "walrus", "librocksdb.so", "libcoreclr.so")]
+    [InlineData("osx-arm64", "walrus", "librocksdb.dylib", "libcoreclr.dylib")]
+    [InlineData("win-x64", "walrus.exe", "rocksdb.dll", "coreclr.dll")]
+    public async Task An_archive_is_precompiled_and_has_its_runtime_and_notices(string platform, params string[] files)
+    {
+        string folder = await release.UnpackAsync(platform, _user);
+        Assert.All([.. files, "LICENSE"], file => Assert.True(File.Exists(Path.Combine(folder, file)), file));
+        Assert.All(["walrus.dll", "Walrus.Core.dll", "Walrus.Hosting.dll", "Orleans.Runtime.dll"], file =>
+        {
+            using PEReader assembly = new(File.OpenRead(Path.Combine(folder, file)));
+            Assert.NotEqual(0, assembly.PEHeaders.CorHeader!.ManagedNativeHeaderDirectory.Size);
+        });
+        string notices = await File.ReadAllTextAsync(Path.Combine(folder, "THIRD-PARTY-NOTICES.txt"));
+        string[] packages = [$"Microsoft.NETCore.App.Runtime.{platform}", "Microsoft.Orleans.Runtime", "RocksDB", "libsodium", "YamlDotNet"];
+        Assert.All(packages, package => Assert.Contains($"\n{package} ", notices, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_archive_is_ready_sooner_than_the_plain_build()
+    {
+        string archive = await release.UnpackAsync("linux-x64", _user);
+        string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release", "net10.0");
+        string runtime = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "..", "..", ".."));
+        List<double> ratios = [];
+        for (int round = 0; round < 5; round++)
+        {
+            double plainSeconds = await TimeUpAsync(plain, dotnet: runtime), archiveSeconds = await TimeUpAsync(archive, dotnet: archive);
+            output.WriteLine($"ready in {archiveSeconds:F2} s from the archive, and in {plainSeconds:F2} s from the plain build");
+            ratios.Add(archiveSeconds / plainSeconds);
+        }
+
+        double median = ratios.Order().ElementAt(ratios.Count / 2);
+        output.WriteLine($"median ratio {median:F2}");
+        Assert.InRange(median, 0, 1);
+    }
+
+    [Fact]
+    public async Task The_Windows_archive_works_under_Wine()
+    {
+        string folder = await release.UnpackAsync("win-x64", _user);
+        string[] prefix = [$"WINEPREFIX={_user["wine"]}", "WINEDEBUG=-all", "LC_ALL=C.UTF-8", SingleMapping];
+        string[] wine = [.. prefix, "WINEDLLOVERRIDES=mshtml=;winedbg.exe=d", Wine];
+
+        // Wine's own services outlive the program that starts them, and would hold its output open.
+        Directory.CreateDirectory(_user["wine"]);
+        await _user.RunAsync(
+            "env", [.. prefix, "WINEDLLOVERRIDES=mscoree=;mshtml=", "sh", "-c", $"exec >wine.log 2>&1; {WineServer} -p; {Wine} wineboot -i"]);
+        try
+        {
+            await PassVectorsAsync("win-x64", folder, wine, "*.Files.*", "*.Hashing.*");
+            await StoreKillAndReadAsync(folder, wine, ".exe");
+            await AssertServerEndsWithCommandAsync([.. wine, $"{folder}/walrus.exe"]);
+
+            Process server = _user.Start("env", [.. prefix, "WINEDLLOVERRIDES=vcruntime140=d", Wine, $"{folder}/Walrus.Server.exe", "--help"]);
+            Assert.Contains("Visual C++ Redistributable", await server.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+        }
+        finally
+        {
+            await _user.RunAsync("env", [.. prefix, WineServer, "-k"]);
+        }
+    }
+
+    [Fact]
+    public async Task The_ARM64_archive_works_under_qemu()
+    {
+        string folder = await release.UnpackAsync("linux-arm64", _user);
+        string[] qemu = [SingleMapping, "qemu-aarch64", "-cpu", "cortex-a72", "-L", Path.Combine(Repository.Root, "artifacts", "arm64")];
+        await PassVectorsAsync("linux-arm64", folder, qemu);
+        await StoreKillAndReadAsync(folder, qemu, "");
+    }
+
+    /// <summary>Runs the protocol's vectors against the archive's own precompiled code.</summary>
+    private async Task PassVectorsAsync(string platform, string folder, string[] machine, params string[] moreClasses)
+    {
+        string project = Path.Combine(Repository.Root, "tests", "Walrus.Core.Tests");
+        await _user.RunAsync(
+            "dotnet", "publish", project, "-c", "Release", "-r", platform, "--self-contained", "-o", "vectors", "--artifacts-path", "built");
+        File.Copy(Path.Combine(folder, "Walrus.Core.dll"), _user["vectors/Walrus.Core.dll"], overwrite: true);
+        string tests = _user[platform == "win-x64" ? "vectors/Walrus.Core.Tests.exe" : "vectors/Walrus.Core.Tests"];
+        string[] filter = ["--filter-class", "*VectorTests", .. moreClasses, "--filter-not-trait", "Category=Campaign"];
+        string vectors = $"WALRUS_VECTORS={Path.Combine(Repository.Root, "tests", "vectors")}";
+        output.WriteLine(await _user.RunAsync("env", [vectors, .. machine, tests, .. filter, "--no-progress", "--no-ansi"]));
+    }
+
+    private async Task StoreKillAndReadAsync(string folder, string[] machine, string extension)
+    {
+        string[] server = [.. machine, $"{folder}/Walrus.Server{extension}", .. ServerOptions(Data, "--nodes", "4", "--shards", "10")];
+        string[] walrus = [.. machine, $"{folder}/walrus{extension}"];
+        byte[] content = new byte[300_000];
+        new Random(1).NextBytes(content);
+        await File.WriteAllBytesAsync(_user["stored"], content);
+
+        Process first = _user.Start("env", server);
+        Assert.Contains(Data, await ReadUntilAsync(first, "ready"), StringComparison.Ordinal);
+        await _user.RunAsync("env", [.. walrus, "store", "stored", "--url", Gateway]);
+        first.Kill();
+        await first.WaitForExitAsync();
+
+        Process second = _user.Start("env", server);
+        await ReadUntilAsync(second, "ready");
+
+        // This machine computes the id, so the two must agree on it.
+        string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release", "net10.0", "walrus.dll");
+        string id = await _user.RunAsync("dotnet", plain, "blob-id", "stored", "--n-shards", "10");
+        await _user.RunAsync("env", [.. walrus, "read", id, "--out", "read", "--url", Gateway]);
+        Assert.Equal(content, await File.ReadAllBytesAsync(_user["read"]));
+        second.Kill();
+        await second.WaitForExitAsync();
+    }
+
+    private async Task AssertServerEndsWithCommandAsync(string[] walrus)
+    {
+        Process up = _user.Start("env", [.. walrus, "up", "--", .. ServerOptions(Data)]);
+        Assert.Contains(Data, await ReadUntilAsync(up, "ready"), StringComparison.Ordinal);
+        Assert.Contains($"$env:WALRUS_URL = '{Gateway}'", await ReadUntilAsync(up, "  walrus store FILE"), StringComparison.Ordinal);
+        up.Kill();
+
+        // The server shares this stream, which therefore ends only when both have.
+        await up.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        using HttpClient http = new();
+        await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync($"{Gateway}/health"));
+    }
+
+    /// <summary>Times a default network in an empty environment, and checks which runtime it used.</summary>
+    private async Task<double> TimeUpAsync(string folder, string dotnet)
+    {
+        string[] command = ["-i", $"DOTNET_ROOT={dotnet}", $"{folder}/walrus", "up", "--", .. ServerOptions(Path.GetRandomFileName())];
+        long started = Stopwatch.GetTimestamp();
+        Process up = _user.Start("env", command);
+        await ReadUntilAsync(up, "ready");
+        double seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
+
+        string server = Directory.GetDirectories($"/proc/{up.Id}/task").Select(task => File.ReadAllText($"{task}/children")).Max()!.Trim();
+        string coreclr = File.ReadLines($"/proc/{server}/maps").First(line => line.EndsWith("libcoreclr.so", StringComparison.Ordinal));
+        Assert.Contains(dotnet, coreclr, StringComparison.Ordinal);
+        await _user.RunAsync("kill", $"{up.Id}");
+        await up.WaitForExitAsync();
+        return seconds;
+    }
+
+    private string[] ServerOptions(string data, params string[] more) =>
+        [.. ServerProcessHandle.Arguments(_ports, data, ["--dashboard-port", $"{_dashboard}", .. more])];
+
+    private static async Task<string> ReadUntilAsync(Process process, string last)
+    {
+        List<string> lines = [];
+        while (await process.StandardOutput.ReadLineAsync() is { } line)
+        {
+            lines.Add(line);
+            if (line == last)
+                return string.Join('\n', lines);
+        }
+
+        throw new InvalidOperationException($"It ended before '{last}':\n{string.Join('\n', lines)}\n{process.StandardError.ReadToEnd()}");
+    }
+}

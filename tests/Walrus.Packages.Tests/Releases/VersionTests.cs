@@ -1,0 +1,33 @@
+using Walrus.Architecture.Tests;
+using Walrus.Pack;
+using Walrus.Server.Tests;
+
+namespace Walrus.Packages.Tests;
+
+public sealed class VersionTests
+{
+    private static readonly string[] Files =
+        ["CHANGELOG.md", "aspire-manifest.json", "deploy/helm/walrus/Chart.yaml", "deploy/kubernetes/kustomization.yaml"];
+
+    [Fact]
+    public void The_changelog_the_chart_and_the_manifests_have_the_version_of_the_build()
+    {
+        Assert.Equal(ReleaseFolder.Version, Versions.Release);
+        Assert.Empty(Versions.FindStaleCopies(new Checkout(Repository.Root)));
+    }
+
+    [Fact]
+    public void A_release_is_refused_while_files_have_another_version()
+    {
+        using DataFolder folder = new();
+        Checkout checkout = new(folder.Path);
+        foreach (string file in Files)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(checkout.PathOf(file))!);
+            File.WriteAllText(checkout.PathOf(file), Repository.Read(file).Replace(Versions.Release, "0.0.7", StringComparison.Ordinal));
+        }
+
+        string refusal = Assert.Throws<PackException>(() => Versions.CheckRelease(checkout)).Message;
+        Assert.All(Files, file => Assert.Contains($"{file} (0.0.7)", refusal, StringComparison.Ordinal));
+    }
+}
