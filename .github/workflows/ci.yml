@@ -1,0 +1,94 @@
+name: CI
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+    tags: ['v*']
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+env:
+  DOTNET_NOLOGO: 1
+  DOTNET_CLI_TELEMETRY_OPTOUT: 1
+
+jobs:
+  sdk:
+    name: Quick tests and the tool (${{ matrix.os }})
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: pwsh
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - run: dotnet test --solution tests/Quick.slnf -c Release --filter-not-trait Category=Campaign Needs=Unix
+      - run: ./pack
+      - run: dotnet tool install Walrus.Tool --prerelease --tool-path artifacts/tool --source "$PWD/artifacts/packages"
+      - name: Store and read
+        run: |
+          $PSNativeCommandUseErrorActionPreference = $true
+          $walrus = (Get-Item artifacts/tool/walrus*).FullName
+          $up = Start-Process $walrus up -NoNewWindow -PassThru
+          curl -fsS --retry 90 --retry-delay 1 --retry-all-errors http://127.0.0.1:31415/health
+          & $walrus store LICENSE
+          & $walrus read (& $walrus blob-id LICENSE) --out artifacts/read
+          $up.Kill($true)
+          if ((Get-FileHash LICENSE).Hash -ne (Get-FileHash artifacts/read).Hash) { throw 'The blob differs from the file.' }
+
+  gate:
+    name: All tests
+    runs-on: ubuntu-latest
+    # The tests use Debian's packages. The option reaps the processes that they kill.
+    container:
+      image: debian:12
+      options: --init --shm-size 2g
+    timeout-minutes: 60
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 procps
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run
+
+  release:
+    if: github.ref_type == 'tag'
+    needs: [sdk, gate]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - run: ./pack --release
+      - name: Draft the release
+        working-directory: artifacts/release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          version=$(cat version)
+          [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "The tag is $GITHUB_REF_NAME, but the version is $version." >&2; exit 1; }
+          gh release create "$GITHUB_REF_NAME" --draft --title "Walrus.Cloud $version" --notes 'See CHANGELOG.md.' \
+            SHA256SUMS ./*.nupkg walrus-*
