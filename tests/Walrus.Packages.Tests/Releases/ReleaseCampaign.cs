@@ -55,7 +55,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
             Assert.NotEqual(0, assembly.PEHeaders.CorHeader!.ManagedNativeHeaderDirectory.Size);
         });
         string notices = await File.ReadAllTextAsync(Path.Combine(folder, "THIRD-PARTY-NOTICES.txt"));
-        string[] packages = [$"Microsoft.NETCore.App.Runtime.{platform}", "Microsoft.Orleans.Runtime", "RocksDB", "libsodium", "YamlDotNet"];
+        string[] packages = [$"Microsoft.NETCore.App.Runtime.{platform}", "Microsoft.Orleans.Core", "RocksDB", "libsodium", "YamlDotNet"];
         Assert.All(packages, package => Assert.Contains($"\n{package} ", notices, StringComparison.Ordinal));
     }
 
@@ -87,15 +87,16 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
 
         // Wine's own services outlive the program that starts them, and would hold its output open.
         Directory.CreateDirectory(_user["wine"]);
-        await _user.RunAsync(
-            "env", [.. prefix, "WINEDLLOVERRIDES=mscoree=;mshtml=", "sh", "-c", $"exec >wine.log 2>&1; {WineServer} -p; {Wine} wineboot -i"]);
+        string boot = $"exec >wine.log 2>&1; {WineServer} -p; {Wine} wineboot -i";
+        await _user.RunAsync("env", [.. prefix, "WINEDLLOVERRIDES=mscoree=;mshtml=", "sh", "-c", boot]);
         try
         {
             await PassVectorsAsync("win-x64", folder, wine, "*.Files.*", "*.Hashing.*");
             await StoreKillAndReadAsync(folder, wine, ".exe");
             await AssertServerEndsWithCommandAsync([.. wine, $"{folder}/walrus.exe"]);
 
-            Process server = _user.Start("env", [.. prefix, "WINEDLLOVERRIDES=vcruntime140=d", Wine, $"{folder}/Walrus.Server.exe", "--help"]);
+            string[] withoutRuntime = [.. prefix, "WINEDLLOVERRIDES=vcruntime140=d", Wine];
+            Process server = _user.Start("env", [.. withoutRuntime, $"{folder}/Walrus.Server.exe", "--help"]);
             Assert.Contains("Visual C++ Redistributable", await server.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
         }
         finally
@@ -118,7 +119,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     {
         string project = Path.Combine(Repository.Root, "tests", "Walrus.Core.Tests");
         await _user.RunAsync(
-            "dotnet", "publish", project, "-c", "Release", "-r", platform, "--self-contained", "-o", "vectors", "--artifacts-path", "built");
+            "dotnet", "publish", project, "-c", "Release", "-r", platform, "--sc", "-o", "vectors", "--artifacts-path", "built");
         File.Copy(Path.Combine(folder, "Walrus.Core.dll"), _user["vectors/Walrus.Core.dll"], overwrite: true);
         string tests = _user[platform == "win-x64" ? "vectors/Walrus.Core.Tests.exe" : "vectors/Walrus.Core.Tests"];
         string[] filter = ["--filter-class", "*VectorTests", .. moreClasses, "--filter-not-trait", "Category=Campaign"];

@@ -3,7 +3,7 @@ using Walrus.Architecture.Tests;
 
 namespace Walrus.Packages.Tests;
 
-/// <summary>The release in the folder that WALRUS_RELEASE names, or else one that is built from a clone with Windows line endings.</summary>
+/// <summary>The release in the folder that WALRUS_RELEASE names, or else a new one from a clone with core.autocrlf.</summary>
 public sealed class ReleaseFolder : IAsyncLifetime
 {
     private readonly UserFolder _builder = new(output: null);
