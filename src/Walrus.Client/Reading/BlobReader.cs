@@ -80,7 +80,7 @@ public sealed class BlobReader
     /// <param name="committee">The nodes that hold the blob.</param>
     /// <param name="range">The part wanted; the whole blob when null.</param>
     /// <param name="check">What a whole blob has to pass; parts are not checked (data plane 10.2).</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time, or the blob needs more than there is.</exception>

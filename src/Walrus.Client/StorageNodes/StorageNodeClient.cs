@@ -95,7 +95,7 @@ public sealed class StorageNodeClient
     /// <param name="blob">The blob.</param>
     /// <param name="persistence">Permanent, or the deletable blob object.</param>
     /// <param name="wait">How long the node may wait for the registration; zero: not at all.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">NotRegistered, MissingSlivers.</exception>
     public Task<SignedMessage> GetConfirmationAsync(
         BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation)
@@ -122,7 +122,7 @@ public sealed class StorageNodeClient
 
     /// <summary>The node's report on its own health.</summary>
     /// <param name="detailed">Whether to list its shards one by one.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     public Task<NodeHealth> GetHealthAsync(bool detailed, CancellationToken cancellation) =>
         _channel.GetJsonAsync(detailed ? "v1/health?detailed=true" : "v1/health", _options.RequestTimeout, NodeHealthJson.Read, cancellation);
 
@@ -134,7 +134,7 @@ public sealed class StorageNodeClient
     /// <param name="blob">The blob.</param>
     /// <param name="filter">Which symbols.</param>
     /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, SymbolNotPresentAtShards, Unavailable, ….</exception>
     public Task<PooledBytes> GetRecoverySymbolsAsync(BlobId blob, SymbolFilter filter, int symbolSize, CancellationToken cancellation)
     {
@@ -152,7 +152,7 @@ public sealed class StorageNodeClient
     /// <param name="axis">Axis of the slivers to recover.</param>
     /// <param name="targets">The slivers to recover.</param>
     /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, RecoverySymbolOutOfRange, Unavailable, ….</exception>
     public Task<PooledBytes> GetDecodingSymbolsAsync(
         BlobId blob, Axis axis, IReadOnlyCollection<SliverIndex> targets, int symbolSize, CancellationToken cancellation)
@@ -178,7 +178,7 @@ public sealed class StorageNodeClient
     /// <param name="request">The signed <see cref="SyncShardRequest"/>.</param>
     /// <param name="sender">Key of the node that signed it.</param>
     /// <param name="take">Is given each sliver, unverified and in ascending order of the blobs; it owns and disposes it.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <returns>How many slivers came. Continue after the last blob; only 0 is the end.</returns>
     /// <exception cref="StorageNodeRefusedException">RequestUnauthorized, InvalidEpoch, ShardNotAssigned, Unavailable, ….</exception>
     public Task<int> SyncShardAsync(
@@ -241,7 +241,7 @@ public sealed class StorageNodeClient
     /// <param name="shard">The node's shard.</param>
     /// <param name="other">The other.</param>
     /// <param name="length">Bytes of the values of two shards.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not answer.</exception>
     public async Task<byte[]> GetChallengeValuesAsync(Epoch epoch, ShardIndex shard, ShardIndex other, int length, CancellationToken cancellation)
     {
