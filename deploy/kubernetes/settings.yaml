@@ -16,6 +16,3 @@ data:
   Orleans__GrainStorage__Default__ProviderType: AdoNet
   Orleans__GrainStorage__Default__Invariant: Npgsql
   Orleans__GrainStorage__Default__ConnectionName: walrusdb
-  Orleans__Reminders__ProviderType: AdoNet
-  Orleans__Reminders__Invariant: Npgsql
-  Orleans__Reminders__ConnectionName: walrusdb
