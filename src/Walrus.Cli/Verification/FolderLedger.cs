@@ -42,10 +42,22 @@ internal static class FolderLedger
 
     private static async IAsyncEnumerable<Block> ReadBlocksAsync(ILedgerJournal journal, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        bool isFirst = true;
         await foreach (JournalRecord record in journal.ReadAsync(0, cancellationToken))
         {
-            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended appended)
-                yield return appended.Block;
+            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Block: var block })
+            {
+                if (isFirst && block.Header.Height > 1)
+                {
+                    throw new CommandFailedException(
+                        $"Cannot verify this journal: it starts at block {block.Header.Height}, as after a join from a snapshot.",
+                        "Pass the data folder or the gateway URL of a process that has all blocks.");
+                }
+
+                isFirst = false;
+                yield return block;
+            }
+
             progress?.Report(record.Position);
         }
     }

@@ -59,6 +59,13 @@ public sealed class VerifyLedgerCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_journal_that_starts_at_a_snapshot_is_not_called_invalid()
+    {
+        await WriteAsync(_network.Blocks[4..], [], null);
+        CliRun.Of("verify", "ledger", _folder.Path).AssertFails(1, "starts at block 5", "snapshot");
+    }
+
+    [Fact]
     public async Task A_ledger_that_lacks_what_was_signed_does_not_hold()
     {
         await WriteAsync(_network.Blocks[..^2], [], _proof.Checkpoint);
