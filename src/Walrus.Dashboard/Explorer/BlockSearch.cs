@@ -46,12 +46,14 @@ internal sealed class BlockSearch(LedgerArchive archive, LedgerBook book)
     /// <param name="matches">The condition.</param>
     /// <param name="known">An earlier result for the same condition; its blocks are not read again.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
-    public async Task<FoundBlocks> FindAsync(ulong newest, Func<Block, bool> matches, FoundBlocks? known, CancellationToken cancellationToken)
+    public async Task<FoundBlocks> FindAsync(
+        ulong newest, Func<Block, bool> matches, FoundBlocks? known, CancellationToken cancellationToken)
     {
         known = known?.Newest <= newest ? known : null;
         ulong floor = known?.Newest + 1 ?? 0, oldest = newest + 1;
         List<Block> found = [];
-        for (int spent = 0, size = PageSize; oldest > floor && found.Count < PageSize && spent < Budget; size = Math.Min(2 * size, MaxBatch))
+        int spent = 0;
+        for (int size = PageSize; oldest > floor && found.Count < PageSize && spent < Budget; size = Math.Min(2 * size, MaxBatch))
         {
             int count = (int)Math.Min((ulong)size, oldest - floor);
             Block[] batch = await ReadAsync(oldest - 1, count, cancellationToken);

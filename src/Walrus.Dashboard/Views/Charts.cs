@@ -29,7 +29,10 @@ internal sealed class Charts(NetworkMoment moment, TimeRange range)
     public Chart[] OfNetwork() =>
     [
         .. moment.HasTraffic ? OfTraffic() : [],
-        Bytes("Stored data", Line("user data", "green", static point => point.UserBytes), Line("encoded", "blue", static point => point.Stored)),
+        Bytes(
+            "Stored data",
+            Line("user data", "green", static point => point.UserBytes),
+            Line("encoded", "blue", static point => point.Stored)),
         new("Nodes", Times, Count, moment.Ledger.Current.Members.Count, Line("up", "green", static point => point.NodesUp)),
         OfChallenges(),
     ];

@@ -49,7 +49,8 @@ public sealed record NetworkHealth(Level Level, string Headline, string Sentence
         // As the ledger's predicate has it, which is never less than n - f.
         int toWrite = Enumerable.Range(0, shards + 1).First(weight => ShardWeights.IsQuorum(weight, shards));
         int toRead = new RedStuffParameters(shards).PrimarySymbols;
-        NetworkHealth health = new(Level.Unknown, "Checking the nodes", "This takes a few seconds.", shards, shards, toRead, toWrite, members.Count);
+        NetworkHealth health =
+            new(Level.Unknown, "Checking the nodes", "This takes a few seconds.", shards, shards, toRead, toWrite, members.Count);
         if (moment.Nodes is null)
             return health;
         CommitteeMember[] away = [.. members.Where(member => moment.SignOf(member.Node) is { Answers: false })];
@@ -61,7 +62,8 @@ public sealed record NetworkHealth(Level Level, string Headline, string Sentence
         return (health.ReadsAreSafe, health.WritesAreSafe) switch
         {
             (true, true) => health with { Level = Level.Good, Headline = "Your data is safe", Sentence = sentence },
-            (true, false) => health with { Level = Level.Warning, Headline = "Your data is safe, but writes are unavailable", Sentence = sentence },
+            (true, false) =>
+                health with { Level = Level.Warning, Headline = "Your data is safe, but writes are unavailable", Sentence = sentence },
             _ => health with { Level = Level.Alarm, Headline = "Data is unavailable until more nodes are up", Sentence = sentence },
         };
     }

@@ -34,7 +34,8 @@ public sealed record ChartAxis(IReadOnlyList<(double Place, string Label)> Point
     /// <summary>A bar for each epoch.</summary>
     internal static ChartAxis OfEpochs(IReadOnlyList<uint> epochs)
     {
-        int slots = Math.Max(MinBars, epochs.Count), every = (slots + MaxTicks - 1) / MaxTicks * (epochs.Any(static epoch => epoch > 99) ? 2 : 1);
+        int slots = Math.Max(MinBars, epochs.Count);
+        int labels = epochs.Any(static epoch => epoch > 99) ? MaxTicks / 2 : MaxTicks, every = (slots + labels - 1) / labels;
         (double Place, string Label)[] bars = [.. epochs.Select((epoch, i) => ((i + 0.5) / slots, $"{epoch}"))];
         return new ChartAxis([.. bars.Select(static bar => (bar.Place, $"Epoch {bar.Label}"))], [.. bars.Where((_, i) => i % every == 0)]);
     }

@@ -53,7 +53,8 @@ internal sealed class AccountNames(ProcessIdentity self, NetworkSurvey? survey, 
     private ImmutableDictionary<Address, string> Name(Genesis genesis)
     {
         Dictionary<Address, string> names = [];
-        if (isDevelopment && genesis.Accounts.FirstOrDefault(static account => account.Balance == GenesisDefaults.DevelopmentBalance) is { } faucet)
+        GenesisAccount? faucet = genesis.Accounts.FirstOrDefault(static account => account.Balance == GenesisDefaults.DevelopmentBalance);
+        if (isDevelopment && faucet is not null)
             names[faucet.Address] = "Faucet";
         foreach ((Address address, (string role, string process)) in _roles)
         {

@@ -18,6 +18,7 @@ public sealed partial class NetworkWatch(
     LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger, NetworkTrends? trends)
     : IAsyncDisposable
 {
+    private const string Stale = "The dashboard cannot refresh its data. See the server log.";
     private static readonly Problem Failing = new("dashboard_failing");
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
@@ -135,7 +136,7 @@ public sealed partial class NetworkWatch(
                 LogFailure(logger, failure);
                 Board?.Report(Failing, $"The dashboard cannot look at the network, and shows old figures: {failure.Message}");
                 if (_current is { } last)
-                    _current = new NetworkView(last.Moment with { Nodes = null, Trouble = "The dashboard cannot refresh its data. See the server log." });
+                    _current = new NetworkView(last.Moment with { Nodes = null, Trouble = Stale });
             }
 
             foreach (Action seen in _viewers)

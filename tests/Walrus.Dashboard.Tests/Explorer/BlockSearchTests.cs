@@ -12,7 +12,8 @@ public sealed class BlockSearchTests(LiveNetwork live) : PageContext(live)
     [Fact]
     public async Task Blocks_that_do_not_match_are_folded_into_runs()
     {
-        FoundBlocks found = await Search.FindAsync(9, static block => block.Header.Height is 2 or 4 or 5, known: null, CancellationToken.None);
+        FoundBlocks found =
+            await Search.FindAsync(9, static block => block.Header.Height is 2 or 4 or 5, known: null, CancellationToken.None);
         Assert.Equal(
             ["9-6", "5", "4", "3-3", "2", "1-0"],
             found.Fold().Select(static row => row.Block is { } block ? $"{block.Header.Height}" : $"{row.Newest}-{row.Oldest}"));

@@ -27,7 +27,8 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     {
         Address owner = Live.Network.Holder.Address;
         StoredBlob blob = await Live.Network.Client.StoreAsync("whose am I?"u8.ToArray(), epochs: 3, owner: owner);
-        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, $"{blob.BlobId}"));
+        IRenderedComponent<BlobPage> page =
+            await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, $"{blob.BlobId}"));
         Assert.Equal($"ledger/accounts/{owner}", page.Find(".owners a").GetAttribute("href"));
         Assert.Equal(
             [$"{blob.BlobId}", $"{owner}", $"{blob.Object}"],

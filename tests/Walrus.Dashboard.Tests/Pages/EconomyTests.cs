@@ -18,7 +18,9 @@ public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
         Assert.Equal(Enumerable.Repeat(" WAL", 5), page.FindAll(".figures b small").Select(static unit => unit.TextContent));
-        Assert.Equal(3, page.FindAll("[aria-labelledby=prices] thead th").Count(static heading => heading.TextContent.EndsWith("(FROST)", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["Storage (FROST)", "Write (FROST)", "Read (FROST)"],
+            page.FindAll("[aria-labelledby=prices] thead th").Skip(2).Take(3).Select(static heading => heading.TextContent));
     }
 
     [Fact]

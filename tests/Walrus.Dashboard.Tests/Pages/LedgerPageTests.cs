@@ -86,8 +86,9 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
         Block block = await FindAsync<CertifyBlob>();
         SignedTransaction sent = block.Transactions.First(static signed => signed.Transaction.Commands.OfType<CertifyBlob>().Any());
         Services.GetRequiredService<NavigationManager>().NavigateTo($"ledger?before={block.Header.Height + 1}");
-        page = await ShowAsync<AccountPage>(parameters => parameters.Add(static page => page.Id, $"{sent.Transaction.Sender}"), until: ".history");
-        Assert.Equal($"ledger/transactions/{sent.Digest}?block={block.Header.Height}", page.Find(".history th a").GetAttribute("href"));
+        page = await ShowAsync<AccountPage>(
+            parameters => parameters.Add(static page => page.Id, $"{sent.Transaction.Sender}"), until: ".history");
+        Assert.Single(page.FindAll($".history th a[href='ledger/transactions/{sent.Digest}?block={block.Header.Height}']"));
     }
 
     [Fact]
@@ -97,7 +98,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
         IRenderedComponent<LedgerSearch> search = await ShowAsync<LedgerSearch>();
         NavigationManager navigation = Services.GetRequiredService<NavigationManager>();
         foreach (string name in (string[])["Gateway", "Treasury"])
-            Assert.Equal(page.FindAll(".accounts th a").Single(link => link.TextContent == name).GetAttribute("href"), await SearchAsync(name));
+            Assert.Equal(name, page.Find($".accounts th a[href='{await SearchAsync(name)}']").TextContent);
         Assert.Equal("ledger/blocks/1", await SearchAsync(" 1 "));
         Assert.Equal("blobs?find=a%26b.txt", await SearchAsync("a&b.txt"));
 

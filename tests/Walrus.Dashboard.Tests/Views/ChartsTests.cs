@@ -36,7 +36,8 @@ public sealed class ChartsTests : BunitContext
         AngleSharp.Dom.IElement requests = card.Find("figure");
         Assert.Equal(["4/s", "2/s", "0/s"], requests.QuerySelectorAll(".y-axis span").Select(static label => label.TextContent));
         Assert.Equal(
-            ["11:55", "11:56", "11:57", "11:58", "11:59", "12:00"], requests.QuerySelectorAll(".x-axis span").Select(static label => label.TextContent));
+            ["11:55", "11:56", "11:57", "11:58", "11:59", "12:00"],
+            requests.QuerySelectorAll(".x-axis span").Select(static label => label.TextContent));
         Assert.Equal(
             """[[0.983,"1 Jan 11:59:55 UTC","3/s","0/s","1/s"],[1,"1 Jan 12:00:00 UTC","3/s","0/s","1/s"]]""",
             requests.QuerySelector(".plot")!.GetAttribute("data-values"));
@@ -59,7 +60,9 @@ public sealed class ChartsTests : BunitContext
     public void A_node_that_was_down_has_a_gap_in_its_latency()
     {
         IRenderedComponent<TrendCard> card = Show(After(samples: 3), _ledger.IdOf(0));
-        Assert.Equal(["M580 0h0L590 120L600 0", "M580 0h0M600 0h0"], card.FindAll(".line").Take(2).Select(static line => line.GetAttribute("d")));
+        Assert.Equal(
+            ["M580 0h0L590 120L600 0", "M580 0h0M600 0h0"],
+            card.FindAll(".line").Take(2).Select(static line => line.GetAttribute("d")));
     }
 
     [Fact]
@@ -70,7 +73,8 @@ public sealed class ChartsTests : BunitContext
         Assert.Equal("7", Figures.Of(WithErrors(at: 0)).Single(static figure => figure.Name == "Errors").Value);
         Assert.StartsWith("7 requests failed", Assert.Single(Notices.Of(WithErrors(at: 90))).Text, StringComparison.Ordinal);
 
-        NetworkMoment WithErrors(int at) => moment with { Recent = moment.Recent.SetItem(at, moment.Recent[at] with { Counts = new(0, 0, 7) }) };
+        NetworkMoment WithErrors(int at) =>
+            moment with { Recent = moment.Recent.SetItem(at, moment.Recent[at] with { Counts = new(0, 0, 7) }) };
     }
 
     [Fact]
