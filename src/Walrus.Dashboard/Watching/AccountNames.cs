@@ -53,8 +53,8 @@ internal sealed class AccountNames(ProcessIdentity self, NetworkSurvey? survey, 
     private ImmutableDictionary<Address, string> Name(Genesis genesis)
     {
         Dictionary<Address, string> names = [];
-        GenesisAccount? faucet = genesis.Accounts.FirstOrDefault(static account => account.Balance == GenesisDefaults.DevelopmentBalance);
-        if (isDevelopment && faucet is not null)
+        GenesisAccount[] funded = [.. genesis.Accounts.Where(static account => account.Balance == GenesisDefaults.DevelopmentBalance)];
+        if (isDevelopment && funded is [var faucet])
             names[faucet.Address] = "Faucet";
         foreach ((Address address, (string role, string process)) in _roles)
         {
