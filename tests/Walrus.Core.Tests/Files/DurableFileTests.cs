@@ -30,6 +30,7 @@ public sealed class DurableFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "Unix")]
     public void A_folder_that_is_not_there_cannot_be_synced()
     {
         Assert.Contains("missing", Assert.Throws<IOException>(() => DurableFile.SyncFolder(Path.Combine(_folder, "missing"))).Message, StringComparison.Ordinal);

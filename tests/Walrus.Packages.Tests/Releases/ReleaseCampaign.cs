@@ -91,13 +91,13 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
         await _user.RunAsync("env", [.. prefix, "WINEDLLOVERRIDES=mscoree=;mshtml=", "sh", "-c", boot]);
         try
         {
-            await PassVectorsAsync("win-x64", folder, wine, "*.Files.*", "*.Hashing.*");
             await StoreKillAndReadAsync(folder, wine, ".exe");
             await AssertServerEndsWithCommandAsync([.. wine, $"{folder}/walrus.exe"]);
 
             string[] withoutRuntime = [.. prefix, "WINEDLLOVERRIDES=vcruntime140=d", Wine];
             Process server = _user.Start("env", [.. withoutRuntime, $"{folder}/Walrus.Server.exe", "--help"]);
             Assert.Contains("Visual C++ Redistributable", await server.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+            await PassVectorsAsync("win-x64", folder, wine, "*.Files.*", "*.Hashing.*");
         }
         finally
         {
@@ -122,9 +122,12 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
             "dotnet", "publish", project, "-c", "Release", "-r", platform, "--sc", "-o", "vectors", "--artifacts-path", "built");
         File.Copy(Path.Combine(folder, "Walrus.Core.dll"), _user["vectors/Walrus.Core.dll"], overwrite: true);
         string tests = _user[platform == "win-x64" ? "vectors/Walrus.Core.Tests.exe" : "vectors/Walrus.Core.Tests"];
-        string[] filter = ["--filter-class", "*VectorTests", .. moreClasses, "--filter-not-trait", "Category=Campaign"];
+        string[] filter = ["--filter-class", "*VectorTests", .. moreClasses, "--filter-not-trait", "Category=Campaign", "Needs=Unix"];
         string vectors = $"WALRUS_VECTORS={Path.Combine(Repository.Root, "tests", "vectors")}";
-        output.WriteLine(await _user.RunAsync("env", [vectors, .. machine, tests, .. filter, "--no-progress", "--no-ansi"]));
+
+        // The archive's programs run without profile-guided compilation. With it, these tests often overflow a stack under Wine.
+        string[] command = ["env", vectors, "DOTNET_TieredPGO=0", .. machine, tests, .. filter, "--progress", "off"];
+        output.WriteLine(await _user.RunAsync("timeout", ["30m", .. command]));
     }
 
     private async Task StoreKillAndReadAsync(string folder, string[] machine, string extension)
