@@ -103,11 +103,11 @@ internal static class OtherServer
         public string Bucket => bucket;
 
         /// <summary>The runtime optimises a method after 400 calls, and a server runs for much longer than that.</summary>
-        public Task WarmUpAsync()
+        public async Task WarmUpAsync()
         {
             Load load = new("warm-up", 200 * Kilobyte, Count: 500, InFlight: 2, Goal: 0);
             (string[] paths, byte[] content) = (NewPaths(load), RandomNumberGenerator.GetBytes(load.Bytes));
-            return MeasureAsync(() => Ratios.RepeatAsync(load.Count, load.InFlight, async index =>
+            await MeasureAsync(() => Ratios.RepeatAsync(load.Count, load.InFlight, async index =>
             {
                 await PutAsync(paths[index], content);
                 await client.ReadAsync(paths[index], content);
