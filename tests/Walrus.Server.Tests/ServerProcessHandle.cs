@@ -150,14 +150,19 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     }
 }
 
-/// <summary>Ports that were free a moment ago.</summary>
+/// <summary>
+/// Ports that no other test gets. Test programs run side by side, so each reserves blocks of ports by listening on their first one.
+/// </summary>
 internal sealed record ServerPorts(int Gateway, int NodeBase)
 {
-    private const int NodePorts = 10;
+    private const int NodePorts = 10, BlockPorts = 200;
 
-    // Below the range that the system hands out by itself, so that no outgoing connection takes one meanwhile.
-    // Somebody who runs tests beside others can say where theirs begin.
-    private static int _next = int.TryParse(Environment.GetEnvironmentVariable("WALRUS_TEST_PORTS"), out int first) ? first : 20_000 + Environment.ProcessId % 500 * 20;
+    // Below the range of outgoing connections, and below the server's default ports.
+    private const int FirstPort = 20_000, EndPort = 31_400;
+
+    private static readonly Lock Gate = new();
+    private static readonly List<TcpListener> Reservations = [];
+    private static int s_next = FirstPort, s_blockEnd = FirstPort;
 
     public static ServerPorts Find()
     {
@@ -168,27 +173,52 @@ internal sealed record ServerPorts(int Gateway, int NodeBase)
     /// <summary>The first of so many free ports in a row.</summary>
     public static int FindRow(int count)
     {
-        while (true)
+        lock (Gate)
         {
-            int first = Interlocked.Add(ref _next, count) - count;
-            if (first + count > 32_000)
-                throw new InvalidOperationException($"No {count} free ports in a row.");
-            if (Enumerable.Range(first, count).All(IsFree))
-                return first;
+            while (true)
+            {
+                if (s_next + count > s_blockEnd)
+                    ReserveNextBlock();
+                int first = s_next;
+                s_next += count;
+                if (s_next <= s_blockEnd && Enumerable.Range(first, count).All(IsFree))
+                    return first;
+            }
         }
+    }
+
+    private static void ReserveNextBlock()
+    {
+        for (int start = s_blockEnd; start < EndPort; start += BlockPorts)
+        {
+            if (TryListen(start) is not { } reservation)
+                continue;
+            Reservations.Add(reservation);
+            (s_next, s_blockEnd) = (start + 1, start + BlockPorts);
+            return;
+        }
+
+        throw new InvalidOperationException($"No ports are left between {FirstPort} and {EndPort}.");
     }
 
     private static bool IsFree(int port)
     {
+        using TcpListener? probe = TryListen(port);
+        return probe is not null;
+    }
+
+    private static TcpListener? TryListen(int port)
+    {
+        TcpListener listener = new(IPAddress.Loopback, port);
         try
         {
-            using TcpListener probe = new(IPAddress.Loopback, port);
-            probe.Start();
-            return true;
+            listener.Start();
+            return listener;
         }
         catch (SocketException)
         {
-            return false;
+            listener.Dispose();
+            return null;
         }
     }
 }
