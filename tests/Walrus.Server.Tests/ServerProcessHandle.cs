@@ -161,7 +161,7 @@ internal sealed record ServerPorts(int Gateway, int NodeBase)
     private const int FirstPort = 20_000, EndPort = 31_400;
 
     private static readonly Lock Gate = new();
-    private static readonly List<TcpListener> Reservations = [];
+    private static readonly List<Socket> Reservations = [];
     private static int s_next = FirstPort, s_blockEnd = FirstPort;
 
     public static ServerPorts Find()
@@ -191,7 +191,7 @@ internal sealed record ServerPorts(int Gateway, int NodeBase)
     {
         for (int start = s_blockEnd; start < EndPort; start += BlockPorts)
         {
-            if (TryListen(start) is not { } reservation)
+            if (TryOpen(start, listens: true) is not { } reservation)
                 continue;
             Reservations.Add(reservation);
             (s_next, s_blockEnd) = (start + 1, start + BlockPorts);
@@ -201,23 +201,26 @@ internal sealed record ServerPorts(int Gateway, int NodeBase)
         throw new InvalidOperationException($"No ports are left between {FirstPort} and {EndPort}.");
     }
 
+    /// <summary>Only binds: a new child process inherits the socket for a moment, and a listener would block the port.</summary>
     private static bool IsFree(int port)
     {
-        using TcpListener? probe = TryListen(port);
+        using Socket? probe = TryOpen(port, listens: false);
         return probe is not null;
     }
 
-    private static TcpListener? TryListen(int port)
+    private static Socket? TryOpen(int port, bool listens)
     {
-        TcpListener listener = new(IPAddress.Loopback, port);
+        Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            listener.Start();
-            return listener;
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            if (listens)
+                socket.Listen();
+            return socket;
         }
         catch (SocketException)
         {
-            listener.Dispose();
+            socket.Dispose();
             return null;
         }
     }
