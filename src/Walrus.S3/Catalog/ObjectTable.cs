@@ -9,7 +9,7 @@ namespace Walrus.S3.Catalog;
 /// <param name="Key">The caller's access key.</param>
 /// <param name="Bucket">The bucket.</param>
 /// <param name="Object">The latest version of the object, which may be a delete marker.</param>
-/// <param name="FirstExtent">All that a small object has.</param>
+/// <param name="FirstExtent">All the content of a small object. Only reads ask for it.</param>
 internal sealed record Lookup(StoredKey? Key, Bucket? Bucket, StoredObject? Object, Extent? FirstExtent)
 {
     public static readonly Lookup Nothing = new(null, null, null, null);
@@ -40,22 +40,26 @@ internal static class ObjectTable
         "id, bucket, key, modified, size, etag, algorithm, checksum, attributes, version_id, headers, parts, upload, first_extent";
 
     /// <summary>Finds an access key, a bucket and an object in one round trip. An empty name finds nothing.</summary>
-    public static async Task<Lookup> LookUpAsync(this SqlSession db, string accessKey, string bucket, string key) => (await db.FindAsync(
-        $"""
-        SELECT {AccessKeyTable.Columns}, {BucketTable.Columns}, {OfCurrent}, {ExtentTable.Columns}, m.modified, m.version_id
-        FROM (SELECT 1) one
-        LEFT JOIN access_key k ON k.name = $1
-        LEFT JOIN bucket b ON b.name = $2 {BucketTable.JoinSettings}
-        LEFT JOIN object o ON o.bucket = b.id AND o.key = $3
-        LEFT JOIN extent e ON e.id = o.first_extent {ExtentTable.JoinBlob}
-        LEFT JOIN object_version m ON m.bucket = b.id AND m.key = $3 AND m.superseded IS NULL
-        """,
-        row => new Lookup(
+    public static async Task<Lookup> LookUpAsync(this SqlSession db, string accessKey, string bucket, string key, bool withExtent = false)
+    {
+        // A join on NULL reads no page, and after a commit every page has to be read again.
+        const string Query = $"""
+            SELECT {AccessKeyTable.Columns}, {BucketTable.Columns}, {OfCurrent}, {ExtentTable.Columns}, m.modified, m.version_id
+            FROM (SELECT 1) one
+            LEFT JOIN access_key k ON k.name = $1
+            LEFT JOIN bucket b ON b.name = $2 {BucketTable.JoinSettings}
+            LEFT JOIN object o ON o.bucket = b.id AND o.key = $3
+            LEFT JOIN extent e ON e.id = CASE WHEN $4 = 1 THEN o.first_extent END {ExtentTable.JoinBlob}
+            LEFT JOIN object_version m ON m.bucket = CASE WHEN o.id IS NULL THEN b.id END AND m.key = $3 AND m.superseded IS NULL
+            """;
+        return (await db.FindAsync(Query, ReadAll, accessKey, bucket, key.ToUtf8(), withExtent))!;
+
+        Lookup ReadAll(DbDataReader row) => new(
             row.IsDBNull(0) ? null : AccessKeyTable.Read(row, 0),
             row.IsDBNull(6) ? null : BucketTable.Read(row, 6),
             Read(row, 13) ?? (row.IsDBNull(35) ? null : StoredObject.Marker(key, row.GetTime(35), row[36] as string)),
-            row.IsDBNull(26) ? null : ExtentTable.Read(row, 26)),
-        accessKey, bucket, key.ToUtf8()))!;
+            row.IsDBNull(26) ? null : ExtentTable.Read(row, 26));
+    }
 
     /// <exception cref="S3Exception">The bucket has been deleted.</exception>
     public static async Task<KeyState> FindKeyAsync(this SqlSession db, Bucket bucket, string key) => await db.FindAsync(

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using System.Globalization;
 using Microsoft.Data.Sqlite;
+using SQLitePCL;
 using Walrus.Core.Files;
 
 namespace Walrus.S3.Catalog;
@@ -63,6 +65,8 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
             session.Close();
     }
 
+    private static string ToJson(long[] ids) => $"[{string.Join(',', ids)}]";
+
     private SqliteConnection Connect()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -83,6 +87,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     private sealed class Session(SqliteConnection connection, SqliteEngine engine, ConcurrentStack<Session> pool) : SqlSession
     {
         private readonly Dictionary<string, SqliteCommand> _commands = [];
+        private readonly Dictionary<string, Change> _changes = [];
 
         public override string InList => "IN (SELECT value FROM json_each($1))";
 
@@ -119,7 +124,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
         public override ValueTask DisposeAsync()
         {
             // Some errors, such as a full disk, end the transaction by themselves.
-            if (SQLitePCL.raw.sqlite3_get_autocommit(connection.Handle) == 0)
+            if (raw.sqlite3_get_autocommit(connection.Handle) == 0)
                 Execute("ROLLBACK");
             LastId = null;
             pool.Push(this);
@@ -128,10 +133,23 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
             return ValueTask.CompletedTask;
         }
 
-        public void Close() => connection.Dispose();
+        public void Close()
+        {
+            foreach (Change change in _changes.Values)
+                change.Dispose();
+            connection.Dispose();
+        }
 
         protected override void Enqueue(string sql, object[] values, Action<DbDataReader>? read)
         {
+            if (values.Length > 0)
+            {
+                if (!_changes.TryGetValue(sql, out Change? change))
+                    _changes[sql] = change = new Change(connection.Handle!, sql, values.Length);
+                change.Run(values);
+                return;
+            }
+
             using SqliteDataReader rows = Prepare(sql, values).ExecuteReader();
             while (read is not null && rows.Read())
                 read(rows);
@@ -149,8 +167,57 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
             }
 
             foreach ((int index, object value) in values.Index())
-                command.Parameters[index].Value = value is long[] ids ? $"[{string.Join(',', ids)}]" : value;
+                command.Parameters[index].Value = value is long[] ids ? ToJson(ids) : value;
             return command;
         }
+    }
+
+    /// <summary>
+    /// One statement inside a write, bound by position. A <see cref="SqliteCommand"/> looks every parameter up by name on each run, and all
+    /// other writes wait for that.
+    /// </summary>
+    private sealed class Change : IDisposable
+    {
+        private readonly sqlite3 _database;
+        private readonly sqlite3_stmt _statement;
+        private readonly int[] _positions;
+
+        public Change(sqlite3 database, string sql, int parameters)
+        {
+            _database = database;
+            SqliteException.ThrowExceptionForRC(raw.sqlite3_prepare_v2(database, sql, out _statement, out string rest), database);
+            if (!string.IsNullOrWhiteSpace(rest))
+                throw new ArgumentException("Only a single statement may have parameters.", nameof(sql));
+            _positions = [.. Enumerable.Range(1, parameters).Select(number => raw.sqlite3_bind_parameter_index(_statement, $"${number}"))];
+        }
+
+        public void Run(object[] values)
+        {
+            try
+            {
+                for (int index = 0; index < values.Length; index++)
+                {
+                    if (_positions[index] > 0)
+                        SqliteException.ThrowExceptionForRC(Bind(_positions[index], values[index]), _database);
+                }
+
+                SqliteException.ThrowExceptionForRC(raw.sqlite3_step(_statement), _database);
+            }
+            finally
+            {
+                raw.sqlite3_reset(_statement);
+            }
+        }
+
+        public void Dispose() => _statement.Dispose();
+
+        private int Bind(int position, object value) => value switch
+        {
+            DBNull => raw.sqlite3_bind_null(_statement, position),
+            string text => raw.sqlite3_bind_text(_statement, position, text),
+            byte[] bytes => raw.sqlite3_bind_blob(_statement, position, bytes),
+            long[] ids => raw.sqlite3_bind_text(_statement, position, ToJson(ids)),
+            _ => raw.sqlite3_bind_int64(_statement, position, Convert.ToInt64(value, CultureInfo.InvariantCulture)),
+        };
     }
 }

@@ -76,8 +76,9 @@ internal sealed partial class S3Api(
     private async Task AdmitAsync(S3Request request, S3Operation operation, S3Action action)
     {
         Authenticator.Claim? claim = authenticator.ReadClaim(request);
+        bool reads = action == S3Action.GetObject;
         if (action.NeedsBucket() || claim?.AccessKey != options.RootKey.AccessKey)
-            request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.AccessKey ?? "", request.BucketName, request.Key));
+            request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.AccessKey ?? "", request.BucketName, request.Key, reads));
 
         SignatureChain? signatures = null;
         if (claim is not null)

@@ -104,7 +104,8 @@ public sealed class ObjectMaintenanceTests(Networks networks)
         (await bucket.SendAsync("PUT loot", headers: "x-amz-copy-source: bucket/key")).Is("400 InvalidRequest");
 
         // The server's own key does not open the extent.
-        Extent extent = (await bucket.Service<CatalogDatabase>().QueryAsync(static db => db.LookUpAsync("", "bucket", "key"))).FirstExtent!;
+        Extent extent = (await bucket.Service<CatalogDatabase>().QueryAsync(
+            static db => db.LookUpAsync("", "bucket", "key", withExtent: true))).FirstExtent!;
         Assert.ThrowsAny<CryptographicException>(() => bucket.Service<S3Options>().Key.Open("extent", extent.SealedKey));
 
         static string KeyHeaders(int seed, string prefix = "x-amz")
