@@ -25,12 +25,6 @@ public interface ILedgerGrain : IGrainWithIntegerKey
     /// <summary>Moves the network's clock forward, durably (development only). Returns the journal head afterwards.</summary>
     [Alias("advance-clock"), AlwaysInterleave]
     Task<long> AdvanceClockAsync(TimeSpan by);
-
-    /// <summary>
-    /// Appends the journal entry of a block that the committee has decided, unless it is there. Returns the journal head.
-    /// </summary>
-    [Alias("append-decided"), AlwaysInterleave, ResponseTimeout("00:00:04")]
-    Task<long> AppendDecidedAsync(ulong height, byte[] entry);
 }
 
 /// <summary>A signed transaction in the bytes of the ledger format.</summary>
@@ -43,7 +37,9 @@ public sealed record LedgerSubmission([property: Id(0)] byte[] SignedTransaction
     public PaymentFence? Fence { get; init; }
 }
 
-/// <summary>Has a payment for a blob refused if the sender has made another fenced payment for that blob since this one was planned.</summary>
+/// <summary>
+/// Has a payment for a blob refused if the sender has made another fenced payment for that blob since this one was planned.
+/// </summary>
 /// <param name="Blob">The blob.</param>
 /// <param name="PlannedAt">Journal entries that the sender had applied when it decided to pay.</param>
 [GenerateSerializer, Immutable, Alias("walrus.payment-fence")]

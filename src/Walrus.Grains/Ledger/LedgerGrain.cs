@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Orleans.Concurrency;
 using Orleans.Placement;
 using Walrus.Client.Watching;
 using Walrus.Grains.Consensus;
@@ -9,6 +10,15 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;
 
+/// <summary>The ledger grain's calls for consensus. Programs may implement <see cref="ILedgerGrain"/>, so it cannot grow.</summary>
+[Alias("walrus.decided-blocks")]
+internal interface IDecidedBlocks : IGrainWithIntegerKey
+{
+    /// <summary>Appends the journal entry of a decided block, unless it is there. Returns the journal head.</summary>
+    [Alias("append-decided"), AlwaysInterleave, ResponseTimeout("00:00:04")]
+    Task<long> AppendDecidedAsync(ulong height, byte[] entry);
+}
+
 /// <summary>
 /// The ledger's orderer as an actor. That there is one of it is a habit of the runtime, not a promise: a second activation is
 /// fenced off by the journal's position, and the one that loses deactivates itself.
@@ -16,7 +26,8 @@ namespace Walrus.Grains.Ledger;
 [KeepAlive, Immovable]
 internal sealed class LedgerGrain(
     ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options,
-    TransactionPool pool, ILocalSiloDetails self, ILogger<LedgerGrain> logger, JournalProbe? probe = null) : Grain, ILedgerGrain
+    TransactionPool pool, ILocalSiloDetails self, ILogger<LedgerGrain> logger, JournalProbe? probe = null)
+    : Grain, ILedgerGrain, IDecidedBlocks
 {
     private readonly string _host = $"{self.DnsHostName} ({self.SiloAddress.Endpoint})";
     private LedgerOrdering _ordering = null!;

@@ -36,7 +36,9 @@ internal sealed class ObjectSurvey(S3Session session, SliverSurvey slivers) : ID
     private readonly Dictionary<BlobId, Task<ImmutableArray<NodeSlivers>>> _answers = [];
     private string? _moment;
 
-    /// <summary>The object is as safe as its weakest blob. Answers of the nodes are reused while <paramref name="moment"/> stays the same.</summary>
+    /// <summary>
+    /// The object is as safe as its weakest blob. Answers of the nodes are reused while <paramref name="moment"/> stays the same.
+    /// </summary>
     public async Task<ObjectSafety> AskAsync(
         string bucket, string key, string? version, int shardsToRead, string moment, CancellationToken cancellationToken)
     {

@@ -1,5 +1,4 @@
 using Walrus.Consensus;
-using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -59,11 +58,12 @@ internal sealed class HeightKeeper(
     public async Task AppendAsync(HeightBlocks height, Decision decision, CancellationToken cancellationToken)
     {
         (_appended, byte[] entry) = height.Record(decision);
+        IDecidedBlocks journal = grains.GetGrain<IDecidedBlocks>(0);
         while (!height.IsOver)
         {
             try
             {
-                long head = await grains.GetGrain<ILedgerGrain>(0).AppendDecidedAsync(decision.Height, entry).WaitAsync(cancellationToken);
+                long head = await journal.AppendDecidedAsync(decision.Height, entry).WaitAsync(cancellationToken);
                 await replica.WaitForPositionAsync(head, cancellationToken);
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested && !replica.HasFailed)
