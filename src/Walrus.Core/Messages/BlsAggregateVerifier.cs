@@ -11,7 +11,8 @@ public sealed class BlsAggregateVerifier : IAggregateVerifier
         CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
         ArgumentNullException.ThrowIfNull(committee);
-        return BlsSignature.TryParse(signature, out BlsSignature? aggregate)
+        BlsSignature? aggregate = RecentSignatures.Find(signature);
+        return (aggregate is not null || BlsSignature.TryParse(signature, out aggregate))
             && BlsVerifier.VerifySum(committee.SumOfKeys(signers), message, aggregate);
     }
 }

@@ -6,7 +6,7 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// A public key: a point of G1 other than infinity (data plane 8.2). What exists has been checked to be on the curve and in the
+/// A public key: a point of G1 other than infinity. What exists has been checked to be on the curve and in the
 /// subgroup. BCS: 48 bytes without length.
 /// </summary>
 public sealed class BlsPublicKey : IEquatable<BlsPublicKey>, IBcs<BlsPublicKey>

@@ -5,7 +5,7 @@ using Walrus.Core.Signatures.Hashing;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// A storage node's protocol key (data plane 8.2). Signing takes the same steps for every key, as far as the
+/// A storage node's protocol key. Signing takes the same steps for every key, as far as the
 /// runtime lets a program say; the implementation is not audited.
 /// </summary>
 public sealed class BlsSecretKey
@@ -56,7 +56,7 @@ public sealed class BlsSecretKey
         return new BlsSecretKey(SecretScalar.FromSeed(seed));
     }
 
-    /// <summary>The key in the text of a key file: base64 of 0x04 and the 32 bytes (data plane 8.2).</summary>
+    /// <summary>The key in the text of a key file: base64 of 0x04 and the 32 bytes.</summary>
     /// <exception cref="InvalidKeyException">The text has another form or names no key.</exception>
     public static BlsSecretKey FromKeyText(string text)
     {
@@ -85,7 +85,7 @@ public sealed class BlsSecretKey
     {
         // The point is of order r and the scalar below r, hence the multiple is not infinity.
         Point<Fields.Fp2, G2> point = new(RecentHashes.Of(message));
-        return new BlsSignature(SecretMultiple.OfG2(point, _scalar).ToAffine());
+        return RecentSignatures.Add(new BlsSignature(SecretMultiple.OfG2(point, _scalar).ToAffine()));
     }
 
     /// <summary>Names the public key; the secret one stays out of logs.</summary>

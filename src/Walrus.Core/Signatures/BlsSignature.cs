@@ -6,7 +6,7 @@ using Walrus.Core.Signatures.Fields;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// A signature, or the aggregate of several: a point of G2 other than infinity (data plane 8.2). What exists has been checked
+/// A signature, or the aggregate of several: a point of G2 other than infinity. What exists has been checked
 /// to be on the curve and in the subgroup. BCS: 96 bytes without length.
 /// </summary>
 public sealed class BlsSignature : IEquatable<BlsSignature>, IBcs<BlsSignature>

@@ -6,7 +6,7 @@ using Walrus.Core.Signatures.Pairings;
 namespace Walrus.Core.Signatures;
 
 /// <summary>
-/// Verification of the suite BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_NUL_ (data plane 8.2): a signature S of message m by key K is
+/// Verification of the suite BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_NUL_: a signature S of message m by key K is
 /// valid if e(K, H(m)) = e(generator, S). Not audited.
 /// </summary>
 public static partial class BlsVerifier

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using Walrus.Core.Signatures.Curves;
 using Walrus.Core.Signatures.Fields;
 
@@ -61,13 +63,18 @@ internal static class SecretMultiple
         return result;
     }
 
-    private static Point<TField, TCurve> Choose<TField, TCurve>(ReadOnlySpan<Point<TField, TCurve>> table, ulong index)
-        where TField : struct, IField<TField>
-        where TCurve : struct, ICurve<TField>
+    private static TPoint Choose<TPoint>(ReadOnlySpan<TPoint> table, ulong index) where TPoint : struct
     {
-        Point<TField, TCurve> chosen = table[0];
-        for (int i = 1; i < table.Length; i++)
-            chosen = Point<TField, TCurve>.Select(Limbs.EqualMask((ulong)i, index), table[i], chosen);
+        TPoint chosen = default;
+        Span<Vector128<ulong>> target = MemoryMarshal.Cast<TPoint, Vector128<ulong>>(new Span<TPoint>(ref chosen));
+        for (int i = 0; i < table.Length; i++)
+        {
+            ReadOnlySpan<Vector128<ulong>> entry = MemoryMarshal.Cast<TPoint, Vector128<ulong>>(table.Slice(i, 1));
+            Vector128<ulong> mask = Vector128.Create(Limbs.EqualMask((ulong)i, index));
+            for (int part = 0; part < target.Length; part++)
+                target[part] |= entry[part] & mask;
+        }
+
         return chosen;
     }
 }

@@ -66,9 +66,6 @@ internal readonly partial struct Point<TField, TCurve>(in TField x, in TField y,
         return new AffinePoint<TField>(X * scale, Y * scale);
     }
 
-    public static Point<TField, TCurve> Select(ulong mask, in Point<TField, TCurve> left, in Point<TField, TCurve> right) =>
-        new(TField.Select(mask, left.X, right.X), TField.Select(mask, left.Y, right.Y), TField.Select(mask, left.Z, right.Z));
-
     /// <summary>Whether both are the same point, whatever their Z.</summary>
     public bool IsSameAs(in Point<TField, TCurve> other) =>
         (X * other.Z - other.X * Z).IsZero && (Y * other.Z - other.Y * Z).IsZero && IsInfinity == other.IsInfinity;

@@ -96,10 +96,6 @@ internal readonly partial struct Fp : IField<Fp>, IEquatable<Fp>
             Limbs.Select(keep, t3, r3), Limbs.Select(keep, t4, r4), Limbs.Select(keep, t5, r5));
     }
 
-    public static Fp Select(ulong mask, in Fp left, in Fp right) => new(
-        Limbs.Select(mask, left.L0, right.L0), Limbs.Select(mask, left.L1, right.L1), Limbs.Select(mask, left.L2, right.L2),
-        Limbs.Select(mask, left.L3, right.L3), Limbs.Select(mask, left.L4, right.L4), Limbs.Select(mask, left.L5, right.L5));
-
     public bool Equals(Fp other) =>
         ((L0 ^ other.L0) | (L1 ^ other.L1) | (L2 ^ other.L2) | (L3 ^ other.L3) | (L4 ^ other.L4) | (L5 ^ other.L5)) == 0;
 

@@ -13,9 +13,11 @@ internal readonly struct Fp2(in Fp c0, in Fp c1) : IField<Fp2>, IEquatable<Fp2>
 
     public bool IsZero => C0.IsZero && C1.IsZero;
 
-    public static Fp2 operator +(in Fp2 left, in Fp2 right) => new(left.C0 + right.C0, left.C1 + right.C1);
+    public static Fp2 operator +(in Fp2 left, in Fp2 right) =>
+        Avx2.IsSupported ? SumLanes.Add(left, right) : new(left.C0 + right.C0, left.C1 + right.C1);
 
-    public static Fp2 operator -(in Fp2 left, in Fp2 right) => new(left.C0 - right.C0, left.C1 - right.C1);
+    public static Fp2 operator -(in Fp2 left, in Fp2 right) =>
+        Avx2.IsSupported ? SumLanes.Subtract(left, right) : new(left.C0 - right.C0, left.C1 - right.C1);
 
     public static Fp2 operator -(in Fp2 value) => new(-value.C0, -value.C1);
 
@@ -46,7 +48,7 @@ internal readonly struct Fp2(in Fp c0, in Fp c1) : IField<Fp2>, IEquatable<Fp2>
         return new Fp2((C0 + C1) * (C0 - C1), product.Double());
     }
 
-    public Fp2 Double() => new(C0.Double(), C1.Double());
+    public Fp2 Double() => this + this;
 
     /// <summary>Three times the value.</summary>
     public Fp2 Triple() => Double() + this;
@@ -71,9 +73,6 @@ internal readonly struct Fp2(in Fp c0, in Fp c1) : IField<Fp2>, IEquatable<Fp2>
 
     /// <summary>Whether the value comes after its negative, the imaginary part deciding first.</summary>
     public bool IsLarger => C1.IsZero ? C0.IsLarger : C1.IsLarger;
-
-    public static Fp2 Select(ulong mask, in Fp2 left, in Fp2 right) =>
-        new(Fp.Select(mask, left.C0, right.C0), Fp.Select(mask, left.C1, right.C1));
 
     public bool Equals(Fp2 other) => C0 == other.C0 && C1 == other.C1;
 

@@ -30,7 +30,4 @@ internal interface IField<TSelf> where TSelf : struct, IField<TSelf>
     TSelf Invert();
 
     bool IsZero { get; }
-
-    /// <summary>Without a branch, the left value where the mask is all ones, the right one where it is zero.</summary>
-    static abstract TSelf Select(ulong mask, in TSelf left, in TSelf right);
 }

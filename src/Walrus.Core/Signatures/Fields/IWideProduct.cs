@@ -6,7 +6,9 @@ namespace Walrus.Core.Signatures.Fields;
 /// <summary>The 128-bit product of two words, which processors offer in different ways.</summary>
 internal unsafe interface IWideProduct
 {
-    /// <summary>The upper word; the lower one goes to <paramref name="low"/>, memory that one computation can use for all its products.</summary>
+    /// <summary>
+    /// The upper word; the lower one goes to <paramref name="low"/>, memory that one computation can use for all its products.
+    /// </summary>
     static abstract ulong Multiply(ulong a, ulong b, ulong* low);
 }
 

@@ -42,7 +42,9 @@ internal static unsafe class Montgomery<TWide> where TWide : struct, IWideProduc
         LimbForm.Split(b, pair + LimbForm.Count);
     }
 
-    /// <summary>A sum of products; inlined with a constant number of them. The sums of limbs change their roles from step to step.</summary>
+    /// <summary>
+    /// A sum of products; inlined with a constant number of them. The sums of limbs change their roles from step to step.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Fp Sum(int products, ulong* pairs, ulong* low)
     {

@@ -161,7 +161,9 @@ internal static unsafe class ProductLanes
         Store(w4, w5, ref first, ref second, 4);
     }
 
-    /// <summary>Stores two neighbouring words of every coefficient. An element is the six words of its real part, then those of its imaginary part.</summary>
+    /// <summary>
+    /// Stores two neighbouring words of every coefficient. An element is the six words of its real part, then those of its imaginary part.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Store(Lanes low, Lanes high, ref ulong first, ref ulong second, nuint word)
     {

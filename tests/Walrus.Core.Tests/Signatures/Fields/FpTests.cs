@@ -83,13 +83,6 @@ public sealed class FpTests
         Assert.Equal(new BigInteger(bytes, isUnsigned: true, isBigEndian: true) % Numbers.P, Numbers.ToInteger(Fp.FromWideBytes(bytes))));
 
     [Fact]
-    public void Selection_takes_one_or_the_other() => Gen.Select(Numbers.Fp, Numbers.Fp).Sample((x, y) =>
-    {
-        Assert.Equal(x, Fp.Select(ulong.MaxValue, x, y));
-        Assert.Equal(y, Fp.Select(0, x, y));
-    });
-
-    [Fact]
     public void Limbs_join_to_the_number_they_were_split_from() => Numbers.Fp.Sample(Rejoins);
 
     private static unsafe void Rejoins(Fp x)

@@ -21,6 +21,21 @@ public class ProductLanesTests
         Assert.All(elements, a => Assert.All(elements, b => Check(a, b, b, a.Conjugate())));
     }
 
+    [Fact]
+    public void Sums_carry_through_any_run_of_words()
+    {
+        Gen<ulong> word = Gen.OneOf(0UL, 1UL, ulong.MaxValue, ulong.MaxValue - 1, 1UL << 63, Fp.P0, Fp.P1, Fp.P2, Fp.P3, Fp.P4);
+        Gen<Fp> runs = Gen.Select(word.Array[5], Gen.OneOf(0UL, 1UL, Fp.P5 / 2, Fp.P5 - 1), static (low, top) =>
+            new Fp(low[0], low[1], low[2], low[3], low[4], top));
+        Gen<Fp2> elements = Gen.OneOf(Elements, Gen.Select(runs, runs, static (c0, c1) => new Fp2(c0, c1)));
+        Gen.Select(elements, elements).Sample(static (a, b) =>
+        {
+            Fp2 sum = new(a.C0 + b.C0, a.C1 + b.C1), difference = new(a.C0 - b.C0, a.C1 - b.C1);
+            Assert.True((sum, difference, a, a) == (a + b, a - b, sum - b, difference + b));
+            Assert.True((a + -a).IsZero);
+        }, iter: 100_000);
+    }
+
     private static void Check(Fp2 a, Fp2 b, Fp2 c, Fp2 d)
     {
         Fp2.MultiplyTwo(a, b, c, d, out Fp2 ab, out Fp2 cd);
