@@ -5,7 +5,9 @@ namespace Walrus.Storage.Slivers;
 /// <summary>Settings of an <see cref="EmbeddedSliverStore"/>.</summary>
 public sealed record EmbeddedStoreOptions
 {
-    /// <summary>A new segment file is started before one would grow beyond this many bytes (256 MiB); a longer record gets its own.</summary>
+    /// <summary>
+    /// A new segment file is started before one would grow beyond this many bytes (256 MiB); a longer record gets its own.
+    /// </summary>
     public int SegmentBytes { get; init; } = 256 << 20;
 
     /// <summary>Writes that may wait for the store's writer; further ones wait for room.</summary>

@@ -5,8 +5,9 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Frees what erasing cannot: blocks that hold a few live records among erased ones, and segments of which nothing is left but deletions. Live
-/// records are appended once more, like a put; the old ones are then garbage like any other, so that at every moment one of both is durable.
+/// Frees what erasing cannot: blocks that hold a few live records among erased ones, and segments of which nothing is left but deletions.
+/// Live records are appended once more, like a put; the old ones are then garbage like any other, so that at every moment one of both is
+/// durable.
 /// </summary>
 internal sealed class StoreRewriter : IAsyncDisposable
 {
@@ -90,7 +91,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
         }
         catch (Exception error) when (error is StorageException or IOException or ObjectDisposedException)
         {
-            // A disk that is full or fails says so to those who write; a store that was wiped has other segments. The next erasure tries again.
+            // A disk that is full or fails says so to those who write; a store that was wiped has other segments. The next erasure tries
+            // again.
         }
     }
 
@@ -177,8 +179,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Removes segments that are only kept for their deletions. They may go once nothing that they delete can be read, not even after a power
-    /// failure.
+    /// Removes segments that are only kept for their deletions. They may go once nothing that they delete can be read, not even after a
+    /// power failure.
     /// </summary>
     private async Task ReleaseAsync(ReadPace pace, CancellationToken cancellationToken)
     {
@@ -249,7 +251,9 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
 /// <param name="MayGo">Whether it may be rewritten: nothing is appended to it any more, and all of it is durable.</param>
 internal readonly record struct SegmentCost(LogSegment Segment, long LiveBytes, long AllocatedBytes, bool MayGo);
 
-/// <summary>Decides which segment is worth being rewritten: its live records copied to the end of the log, so that it can be removed.</summary>
+/// <summary>
+/// Decides which segment is worth being rewritten: its live records copied to the end of the log, so that it can be removed.
+/// </summary>
 internal static class SegmentChoice
 {
     // Disk for every byte of live records. With their headers that makes 1.3 for what was stored, beside one segment.
@@ -262,8 +266,8 @@ internal static class SegmentChoice
     private const long WasteMin = 8 << 10;
 
     /// <summary>
-    /// The segment that frees most for every byte copied; null when none is worth it. Expensive ones are only taken while the store takes more of the
-    /// disk than it should.
+    /// The segment that frees most for every byte copied; null when none is worth it. Expensive ones are only taken while the store takes
+    /// more of the disk than it should.
     /// </summary>
     public static LogSegment? FindNext(IReadOnlyList<SegmentCost> segments, long segmentBytes)
     {

@@ -32,7 +32,9 @@ internal static class IndexManifest
         }
     }
 
-    /// <summary>Whether every record of a block has its checksum; a part that is missing at the end of the file was not written whole.</summary>
+    /// <summary>
+    /// Whether every record of a block has its checksum; a part that is missing at the end of the file was not written whole.
+    /// </summary>
     private static bool Holds(ReadOnlySpan<byte> block)
     {
         while (block.Length >= HeaderLength)

@@ -128,6 +128,9 @@ internal sealed class SliverBooks : IDisposable
             Remove(key, location);
     }
 
+    /// <summary>Whether any deleted record waits to be erased.</summary>
+    public bool HasGarbage => _uses.Values.Any(static use => use.PendingGarbage > 0);
+
     /// <summary>Notes whether deleted records may still be read in a segment.</summary>
     public void NoteUnerased(uint segment, bool hasUnerased) => Change(segment, UseOf(segment) with { HasUnerased = hasUnerased });
 

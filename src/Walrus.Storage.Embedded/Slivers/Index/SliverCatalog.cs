@@ -80,7 +80,9 @@ internal sealed class SliverCatalog(IndexDatabase database)
     /// <summary>The slivers held of a blob, by shard and axis.</summary>
     public List<SliverKey> ListSlivers(BlobId blob)
     {
-        List<IndexRow> rows = EntriesOf(blob);
+        // Usually all entries lie in bundles. Counting them is cheaper than a walk that finds no others.
+        IndexRow[] bundled = RowsOf(blob);
+        List<IndexRow> rows = bundled.Length == FindBlob(blob).Entries ? [.. bundled] : EntriesOf(blob);
         if (rows is [.., { Slot: EntryKey.MetadataSlot }])
             rows.RemoveAt(rows.Count - 1);
         return rows.ConvertAll(row => new EntryKey(blob, row.Slot).ToSliverKey());

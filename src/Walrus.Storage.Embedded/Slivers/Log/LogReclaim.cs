@@ -13,7 +13,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     public bool Run(LogPoint durable)
     {
         bool hasErased = false;
-        while (books.Catalog.ListGarbage(durable, AtATime) is { Count: > 0 } garbage)
+        while (books.HasGarbage && books.Catalog.ListGarbage(durable, AtATime) is { Count: > 0 } garbage)
         {
             foreach ((LogPoint deletion, LogRange range) in garbage)
                 books.SettleGarbage(deletion, range);
@@ -47,8 +47,8 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
     }
 
     /// <summary>
-    /// Segments that keep others from being removed in which nothing but deletions is left: what was deleted can be read in them, or could be
-    /// after a power failure.
+    /// Segments that keep others from being removed in which nothing but deletions is left: what was deleted can be read in them, or could
+    /// be after a power failure.
     /// </summary>
     public List<LogSegment> FindBlocking(LogPoint durable) => Judge(durable).Blocking;
 
