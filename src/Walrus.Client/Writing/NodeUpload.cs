@@ -31,10 +31,14 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
 
     private BlobId Blob => job.Metadata.BlobId;
 
-    /// <summary>Does the whole upload in one request and returns the confirmation; null when it is too large or the node cannot do that.</summary>
+    /// <summary>
+    /// Does the whole upload in one request and returns the confirmation; null when it is too large or the node cannot do that.
+    /// </summary>
     public async Task<SignedMessage?> TrySendAtOnceAsync(SliverBatch slivers, CancellationToken cancellationToken)
     {
-        if (job.MetadataEntry.Length + _share.Sum(slot => (long)slivers.EntryLength(slot)) > BundleBytes)
+        // A node in this process would have to copy the pieces together, which costs more than the requests that it saves.
+        int limit = client.FindInProcess() is null ? SliverBundle.MaxBytes : BundleBytes;
+        if (job.MetadataEntry.Length + _share.Sum(slot => (long)slivers.EntryLength(slot)) > limit)
             return null;
         ReadOnlyMemory<byte>[] body = [job.MetadataEntry, .. slivers.Entries(_share)];
         return await OnceRegisteredAsync(SendAsync, cancellationToken).ConfigureAwait(false);

@@ -8,7 +8,9 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Client.Tests.Writing;
 
-/// <summary>Uploads as a gateway makes them, to four nodes with four shards each: any three are a quorum. The clock moves only when told to.</summary>
+/// <summary>
+/// Uploads as a gateway makes them, to four nodes with four shards each: any three are a quorum. The clock moves only when told to.
+/// </summary>
 public sealed class BundledUploadTests : IAsyncLifetime
 {
     private const int SliversPerNode = 8;
@@ -28,10 +30,12 @@ public sealed class BundledUploadTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    [Fact]
-    public async Task A_small_blob_takes_one_request_a_node()
+    [Theory]
+    [InlineData(1000)]
+    [InlineData(3_000_000)]
+    public async Task A_share_of_up_to_4_MiB_takes_one_request(int length)
     {
-        Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader())));
+        Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader(), length: length)));
         Assert.All(_network.Ways, static way => Assert.Equal(1, way.Requests));
     }
 
@@ -39,7 +43,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
     public async Task A_large_blob_takes_several_bundles_or_single_slivers()
     {
         _network.Break(NodeFault.NoBundles, 3);
-        Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader(), length: 2_200_000)));
+        Assert.Equal([0, 1, 2, 3], Holders(await UploadAsync(Uploader(), length: 4_100_000)));
         Assert.InRange(_network.Ways[0].SliverRequests.Count, 2, SliversPerNode / 2);
         Assert.All(_network.Nodes, static node => Assert.Equal(SliversPerNode, node.SliversPut));
     }
