@@ -1,3 +1,5 @@
+using System.Text.Json;
+using Walrus.Client.Json;
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
@@ -33,7 +35,11 @@ internal static class OptionFiles
     {
         try
         {
-            return BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(file, cancellationToken));
+            byte[] bytes = await File.ReadAllBytesAsync(file, cancellationToken);
+            // A gateway serves the genesis inside JSON. Text has no zero byte, and the binary form always has one.
+            if (bytes is [(byte)'{', ..] && !bytes.Contains((byte)0))
+                bytes = JsonSerializer.Deserialize(bytes, ApiJsonContext.Default.GenesisBody)?.Genesis ?? [];
+            return BcsFormat.FromBytes<Genesis>(bytes);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -43,14 +49,15 @@ internal static class OptionFiles
         {
             throw new OptionException($"--genesis {file}: {unreadable.Message}");
         }
-        catch (ProtocolException invalid)
+        catch (Exception invalid) when (invalid is ProtocolException or JsonException)
         {
             throw new OptionException($"--genesis {file}: this is not a genesis file, or it is damaged: {invalid.Message}");
         }
     }
 
     /// <summary>Reads the token. White space around it does not count.</summary>
-    /// <exception cref="OptionException">The file cannot be read, or does not hold a valid token. The message never has the token.</exception>
+    /// <exception cref="OptionException">The file cannot be read, or does not hold a valid token. The message never has the
+    /// token.</exception>
     public static AdminToken ReadAdminToken(string file)
     {
         try

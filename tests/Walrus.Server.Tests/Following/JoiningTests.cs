@@ -17,6 +17,18 @@ namespace Walrus.Server.Tests.Following;
 public sealed class JoiningTests
 {
     [Fact]
+    public async Task The_genesis_may_be_saved_from_a_gateway()
+    {
+        await using TwoOperators operators = await TwoOperators.StartAsync();
+        string json = await operators.Founder.Gateway.GetStringAsync(new Uri("/v1/ledger/genesis", UriKind.Relative));
+        await File.WriteAllTextAsync(operators.GenesisFile, json);
+        BlobId blob = await operators.StoreAsync([1, 2]);
+        await using HostedServer follower = await operators.StartFollowerAsync(operators.NodeUrl(0));
+        await operators.ReachedAsync(follower);
+        Assert.Equal([1, 2], await follower.Gateway.GetByteArrayAsync(new Uri($"/v1/blobs/{blob}", UriKind.Relative)));
+    }
+
+    [Fact]
     public async Task A_new_operator_joins_from_a_signed_snapshot_and_refuses_an_altered_one()
     {
         await using TwoOperators operators = await TwoOperators.StartAsync();

@@ -26,8 +26,11 @@ public sealed class StartRefusalTests : IDisposable
     {
         string genesis = Path.Combine(_data.Path, "genesis");
         await AssertRefusedAsync($"--genesis {genesis}: there is no such file.", "--data", _data.Path, "--genesis", genesis);
-        await File.WriteAllTextAsync(genesis, "hello");
-        await AssertRefusedAsync($"--genesis {genesis}: this is not a genesis file", "--data", _data.Path, "--genesis", genesis);
+        foreach (string text in (string[])["hello", """{"error":"not found"}""", """{"genesis":"?"}"""])
+        {
+            await File.WriteAllTextAsync(genesis, text);
+            await AssertRefusedAsync($"--genesis {genesis}: this is not a genesis file", "--data", _data.Path, "--genesis", genesis);
+        }
     }
 
     [Fact]
