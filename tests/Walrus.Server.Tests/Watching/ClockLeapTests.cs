@@ -3,7 +3,9 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>The whole server on a machine whose wall clock leaps: Orleans reads that clock in places where no other can be given to it.</summary>
+/// <summary>
+/// The whole server on a machine whose wall clock leaps: Orleans reads that clock in places where no other can be given to it.
+/// </summary>
 public sealed class ClockLeapTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -30,7 +30,8 @@ public sealed class WatchedNetwork : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        await _server.DisposeAsync();
+        if (_server is not null)
+            await _server.DisposeAsync();
         await Collector.DisposeAsync();
         _data.Dispose();
     }
