@@ -12,7 +12,8 @@ internal static class NetworkFolder
     private static readonly TimeSpan UsualEpoch = TimeSpan.FromDays(1);
 
     /// <summary>Makes sure that there is a genesis file, and that it is that of these settings.</summary>
-    /// <exception cref="SettingException">The network that is there was founded with other settings, or the folder cannot be used.</exception>
+    /// <exception cref="SettingException">The network that is there was founded with other settings, or the folder cannot be
+    /// used.</exception>
     public static void Prepare(NetworkSettings network)
     {
         try

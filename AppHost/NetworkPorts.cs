@@ -4,7 +4,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace Walrus.AppHost;
 
-/// <summary>The ports that the application listens on. One that is taken would answer with another network's data, or end a process.</summary>
+/// <summary>
+/// The ports that the application listens on. One that is taken would answer with another network's data, or end a process.
+/// </summary>
 internal static class NetworkPorts
 {
     // Settings of Aspire: dashboard, telemetry and state of the resources.

@@ -2,7 +2,9 @@ using Aspire.Hosting.Orleans;
 
 namespace Walrus.AppHost;
 
-/// <summary>A provider of Orleans by the settings that its package reads. Aspire knows by itself only those that take a service key.</summary>
+/// <summary>
+/// A provider of Orleans by the settings that its package reads. Aspire knows by itself only those that take a service key.
+/// </summary>
 /// <param name="type">Name of the provider.</param>
 /// <param name="database">The connection string that the settings name.</param>
 internal sealed class OrleansProvider(string type, IResourceBuilder<IResourceWithConnectionString>? database = null) : IProviderConfiguration

@@ -14,7 +14,9 @@ public static class ServerOwner
 {
     private static readonly string[] ForwardingHeaders = ["Forwarded", "Via", "CDN-Loop"];
 
-    /// <summary>Whether the system names the user at the other end of a connection. Elsewhere a proxy that leaves no trace is taken for the owner.</summary>
+    /// <summary>
+    /// Whether the system names the user at the other end of a connection. Elsewhere a proxy that leaves no trace is taken for the owner.
+    /// </summary>
     public static bool IsKnown => SocketOwners.AreKnown;
 
     /// <summary>

@@ -81,7 +81,8 @@ public static class ServiceDefaultsExtensions
     /// Serves <c>/health</c> (all checks: ready for requests), <c>/alive</c> (checks tagged <c>live</c>: need not be
     /// restarted) and <c>/metrics</c> (Prometheus text of the whole process).
     /// </summary>
-    /// <param name="app">A web application made by <see cref="AddServiceDefaults{TBuilder}(TBuilder)"/> or <see cref="AddListenerDefaults"/>.</param>
+    /// <param name="app">A web application made by <see cref="AddServiceDefaults{TBuilder}(TBuilder)"/> or
+    /// <see cref="AddListenerDefaults"/>.</param>
     public static WebApplication MapDefaultEndpoints(this WebApplication app)
     {
         ArgumentNullException.ThrowIfNull(app);

@@ -7,8 +7,8 @@ using OpenTelemetry.Trace;
 namespace Walrus.ServiceDefaults;
 
 /// <summary>
-/// Sends the last telemetry within a second when the process stops. Otherwise a collector that does not answer would keep the process for ten
-/// seconds and more.
+/// Sends the last telemetry within a second when the process stops. Otherwise a collector that does not answer would keep the process for
+/// ten seconds and more.
 /// </summary>
 internal sealed class TelemetryEnd(IServiceProvider services) : IHostedService
 {

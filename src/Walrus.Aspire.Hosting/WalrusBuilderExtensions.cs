@@ -81,7 +81,9 @@ public static partial class WalrusBuilderExtensions
         return builder;
     }
 
-    /// <summary>Makes the manifest ask for the connection strings of an existing network and its buckets instead of describing a container.</summary>
+    /// <summary>
+    /// Makes the manifest ask for the connection strings of an existing network and its buckets instead of describing a container.
+    /// </summary>
     public static IResourceBuilder<WalrusResource> PublishAsConnectionString(this IResourceBuilder<WalrusResource> builder)
     {
         ArgumentNullException.ThrowIfNull(builder);

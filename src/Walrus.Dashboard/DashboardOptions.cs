@@ -24,7 +24,9 @@ public sealed record DashboardOptions(int? GatewayPort)
     /// <summary>Null if the pages are open to all.</summary>
     internal SignInOptions? SignIn { get; init; }
 
-    /// <summary>Address of the gateway for a browser that reached the dashboard under <paramref name="address"/>; null without one.</summary>
+    /// <summary>
+    /// Address of the gateway for a browser that reached the dashboard under <paramref name="address"/>; null without one.
+    /// </summary>
     public string? GatewayUrl(string address) => Gateway?.ToString().TrimEnd('/')
         ?? (GatewayPort is { } port ? new UriBuilder(address) { Port = port, Path = "" }.Uri.ToString().TrimEnd('/') : null);
 }

@@ -32,7 +32,9 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway;
 
-/// <summary>Maps the gateway's routes: publisher, aggregator, ledger API and, where they are allowed, the admin API and the development controls.</summary>
+/// <summary>
+/// Maps the gateway's routes: publisher, aggregator, ledger API and, where they are allowed, the admin API and the development controls.
+/// </summary>
 public static class GatewayApi
 {
     /// <summary>Maps the routes with what <paramref name="services"/> holds; the replica must have read the genesis.</summary>
@@ -118,7 +120,9 @@ public static class GatewayApi
 }
 
 /// <summary>The memory and the turns for encoding. Publisher, relay and S3 share them, so the limits hold for the whole process.</summary>
-/// <remarks><c>SerialUploader</c> leaves nothing to the background, so a series of large blobs holds the slivers of one at a time.</remarks>
+/// <remarks>
+/// <c>SerialUploader</c> leaves nothing to the background, so a series of large blobs holds the slivers of one at a time.
+/// </remarks>
 internal sealed record StoreResources(BlobUploader Uploader, BlobUploader SerialUploader, ConcurrencyLimiter Limiter)
 {
     public static StoreResources Create(IServiceProvider services, GatewaySettings options)

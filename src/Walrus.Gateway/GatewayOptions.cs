@@ -10,7 +10,7 @@ public record GatewaySettings
     /// <summary>Largest body of <c>PUT /v1/blobs</c> in bytes; null: the blob limit of the network.</summary>
     public long? MaxBodySize { get; init; }
 
-    /// <summary>Bytes of expanded slivers that uploads may hold at once (interfaces 1).</summary>
+    /// <summary>Bytes of expanded slivers that uploads may hold at once.</summary>
     public long EncodeMemory { get; init; } = 2L << 30;
 
     /// <summary>Limits on concurrent work.</summary>
@@ -22,7 +22,9 @@ public record GatewaySettings
     /// <summary>Rules for upload tokens; null: stores need no token.</summary>
     public TokenOptions? Tokens { get; init; }
 
-    /// <summary>Whether the gateway destroys its own blob object once the blob is certified. Nodes still keep the blob until it expires.</summary>
+    /// <summary>
+    /// Whether the gateway destroys its own blob object once the blob is certified. Nodes still keep the blob until it expires.
+    /// </summary>
     public bool BurnsAfterStore { get; init; }
 }
 
@@ -54,7 +56,9 @@ public sealed record GatewayOptions : GatewaySettings
 /// <summary>Limits on a gateway's concurrent work.</summary>
 public sealed record GatewayLimits
 {
-    /// <summary>Uploads that may be on their way in, wait or be stored at a time; more are answered 429 before they send their body.</summary>
+    /// <summary>
+    /// Uploads that may be on their way in, wait or be stored at a time; more are answered 429 before they send their body.
+    /// </summary>
     public int Uploads { get; init; } = 1000;
 
     /// <summary>Uploads that are encoded and sent to the nodes at a time, once their bytes are here; the others wait in order.</summary>
@@ -79,11 +83,11 @@ public sealed record GatewayLimits
 /// <summary>Settings of the aggregator: which blobs it serves, and with which headers.</summary>
 public sealed record ReadingOptions
 {
-    /// <summary>Names of attributes and tags that become headers of answers (HTTP API 4.4).</summary>
+    /// <summary>Names of attributes and tags that become headers of answers.</summary>
     public IReadOnlyList<string> AllowedHeaders { get; init; } =
         ["content-type", "authorization", "content-disposition", "content-encoding", "content-language", "content-location", "link"];
 
-    /// <summary>Whether all tags of files in quilts become headers, and not only those that are allowed (HTTP API 4.6).</summary>
+    /// <summary>Whether all tags of files in quilts become headers, and not only those that are allowed.</summary>
     public bool SendsAllQuiltTags { get; init; }
 
     /// <summary>Bytes of the largest blob that is read; null: any.</summary>

@@ -92,7 +92,8 @@ public static class ActorExtensions
     public static IServiceCollection AddWalrusActors(this IServiceCollection services, ActorParts parts)
     {
         services.AddPlacementDirector<NodePinned, NodePinnedDirector>();
-        // Failures keep their type and text on the way between silos, and so do those of a database inside them: an answer that cannot be sent is never heard.
+        // Failures keep their type and text on the way between silos, and so do those of a database inside them: an answer that cannot be
+        // sent is never heard.
         services.Configure<ExceptionSerializationOptions>(static exceptions =>
         {
             exceptions.SupportedNamespacePrefixes.Add(nameof(Walrus));
@@ -211,7 +212,9 @@ public static class ActorExtensions
             observer: provider.GetRequiredService<PeerObservations>()));
     }
 
-    /// <summary>Callers expect their nodes to run. Walrus.Node references this project, so its services can only be found by name.</summary>
+    /// <summary>
+    /// Callers expect their nodes to run. Walrus.Node references this project, so its services can only be found by name.
+    /// </summary>
     private static void AddStorageNodes(this IServiceCollection services, ActorParts parts)
     {
         if (Type.GetType("Walrus.Node.NodeServices, Walrus.Node")?.GetMethod("Register") is { } register)

@@ -80,7 +80,7 @@ public static class WalrusHostingExtensions
         }
 
         if (parts.S3 is { } s3)
-            builder.Services.AddS3(s3.Options);
+            builder.Services.AddS3(s3.Setup);
 
         // It listens last, so that its default port never displaces one that the operator has chosen for another role.
         if (parts.S3 is { Endpoint: not null } listening)
@@ -95,7 +95,10 @@ public static class WalrusHostingExtensions
     /// <summary>Tells the cluster which storage nodes this silo hosts, so that their grains come here.</summary>
     public static ISiloBuilder UseWalrusNodes(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes) => silo.UseWalrusRoles(nodes, gateway: null);
 
-    /// <summary>As <see cref="UseWalrusNodes"/>, and tells the other gateways of the cluster about that of this process, as <see cref="ClusterGateways.Describe"/> does.</summary>
+    /// <summary>
+    /// As <see cref="UseWalrusNodes"/>, and tells the other gateways of the cluster about that of this process, as
+    /// <see cref="ClusterGateways.Describe"/> does.
+    /// </summary>
     internal static ISiloBuilder UseWalrusRoles(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes, string? gateway)
     {
         ArgumentNullException.ThrowIfNull(silo);

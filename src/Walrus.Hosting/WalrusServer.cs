@@ -15,7 +15,7 @@ using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
 
-/// <summary>The one executable: roles, options and exit codes of interfaces 1.</summary>
+/// <summary>The server program: it parses the options, runs the roles and returns an exit code.</summary>
 public static class WalrusServer
 {
     private const int Stopped = 0;
@@ -78,7 +78,8 @@ public static class WalrusServer
     {
         ThreadPool.GetMinThreads(out int threads, out int completions);
         ThreadPool.SetMinThreads(threads + ThreadsToSpare, completions);
-        // For the hosts of all listeners as well: to notice a changed appsettings.json, each would watch every folder below the current one.
+        // For the hosts of all listeners as well: to notice a changed appsettings.json, each would watch every folder below the current
+        // one.
         Environment.SetEnvironmentVariable("DOTNET_hostBuilder__reloadConfigOnChange", "false");
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Configuration.AddInMemoryCollection(given);

@@ -2,7 +2,9 @@ using System.Threading.RateLimiting;
 
 namespace Walrus.Http;
 
-/// <summary>Load limits of routes (HTTP API 3). Dispose a lease before waiting for the client, or a few slow clients keep all others out.</summary>
+/// <summary>
+/// Load limits of routes (HTTP API 3). Dispose a lease before waiting for the client, or a few slow clients keep all others out.
+/// </summary>
 internal static class Limiters
 {
     /// <summary>A limiter that serves waiting requests in order of arrival. It holds no resources and need not be disposed.</summary>

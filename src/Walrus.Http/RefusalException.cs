@@ -4,7 +4,9 @@ using Walrus.Client.Text;
 
 namespace Walrus.Http;
 
-/// <summary>Ends a request with an error answer (HTTP API 2). Throw it where the reason is known; the guard around the route sends it.</summary>
+/// <summary>
+/// Ends a request with an error answer (HTTP API 2). Throw it where the reason is known; the guard around the route sends it.
+/// </summary>
 internal sealed class RefusalException : Exception
 {
     /// <summary>A refusal that is sent as the JSON envelope.</summary>

@@ -9,7 +9,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger;
 
 /// <summary>
-/// Invariants that hold after every transaction (control plane 9.1), as far as the state alone can show it. Costs time in
+/// Invariants that hold after every transaction, as far as the state alone can show it. Costs time in
 /// proportion to the state: for tests and for checks at epoch changes.
 /// </summary>
 public static class LedgerInvariants

@@ -65,7 +65,9 @@ public sealed partial class LedgerMachine
     /// <summary>Whether a round may ask for a blob now; until it is opened, no node serves such blobs.</summary>
     public bool IsEligible(BlobId blob) => Challenge.IsEligible(FindBlob(blob));
 
-    /// <summary>C, the blobs that a round of this epoch asks for, ascending; those included that are gone since. Null if it was not opened.</summary>
+    /// <summary>
+    /// C, the blobs that a round of this epoch asks for, ascending; those included that are gone since. Null if it was not opened.
+    /// </summary>
     public IReadOnlyList<BlobId>? ChallengedBlobs(int round)
     {
         if (Challenge.FindRound(round)?.Opening is not { } opening)
@@ -90,7 +92,10 @@ public sealed partial class LedgerMachine
         return [.. new ChallengeWindows(seed, Epoch, certified, windows).All.SelectMany(_indexes.CertifiedWithin).Distinct().Order()];
     }
 
-    /// <summary>The nonces in a transaction with whatever it takes to check their signatures; for a verifier that remembers, as <see cref="CertificatesToCheck"/>.</summary>
+    /// <summary>
+    /// The nonces in a transaction with whatever it takes to check their signatures; for a verifier that remembers, as
+    /// <see cref="CertificatesToCheck"/>.
+    /// </summary>
     public IReadOnlyList<NonceCheck> NoncesToCheck(SignedTransaction signed)
     {
         ArgumentNullException.ThrowIfNull(signed);

@@ -9,7 +9,7 @@ namespace Walrus.Ledger;
 /// <content>Queries of governance and subsidies, as of the head.</content>
 public sealed partial class LedgerMachine
 {
-    /// <summary>1, and one more for each feature that is switched on (control plane 8.2).</summary>
+    /// <summary>1, and one more for each feature that is switched on.</summary>
     public ulong ProtocolVersion => _state.Markets.Governance.Value.ProtocolVersion;
 
     /// <summary>Features that are switched on, with the epoch since when.</summary>

@@ -118,7 +118,9 @@ public sealed partial class LedgerMachine
     /// <summary>Whether the network must hold the blob now.</summary>
     public bool IsCertified(BlobId blob) => FindBlob(blob)?.IsCertified(Epoch) ?? false;
 
-    /// <summary>The epoch at whose start the last object of the blob ends; null when none is left, or the id is invalid or denied.</summary>
+    /// <summary>
+    /// The epoch at whose start the last object of the blob ends; null when none is left, or the id is invalid or denied.
+    /// </summary>
     public Epoch? FindEnd(BlobId blob)
     {
         if (FindBlob(blob) is not { } info || !info.IsRegistered(Epoch))

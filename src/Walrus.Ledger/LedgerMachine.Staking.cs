@@ -9,7 +9,7 @@ using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger;
 
-/// <content>Queries on stake and candidates, as of the head (control plane 1.12).</content>
+/// <content>Queries on stake and candidates, as of the head.</content>
 public sealed partial class LedgerMachine
 {
     /// <summary>The candidates for selection and their stakes, in the order that breaks ties.</summary>
@@ -24,14 +24,13 @@ public sealed partial class LedgerMachine
     public PoolView? FindPool(ObjectId node) => _state.Pools.Find(node) is { } pool ? PoolView.Of(node, pool) : null;
 
     /// <summary>
-    /// FROST that will be active with a node in <paramref name="epoch"/>, rewards to come not counted (control plane 3.6).
+    /// FROST that will be active with a node in <paramref name="epoch"/>, rewards to come not counted.
     /// </summary>
     /// <exception cref="LedgerException"><c>EObjectNotFound</c>: there is no such node.</exception>
     public ulong ExpectedBalance(ObjectId node, Epoch epoch) => PoolRules.Find(_state, node).BalanceAt(epoch);
 
     /// <summary>
-    /// FROST that a principal with a node earned from <paramref name="activation"/> to <paramref name="withdrawal"/>
-    /// (control plane 3.4).
+    /// FROST that a principal with a node earned from <paramref name="activation"/> to <paramref name="withdrawal"/>.
     /// </summary>
     /// <exception cref="LedgerException"><c>EObjectNotFound</c>: there is no such node.</exception>
     public ulong StakingRewards(ObjectId node, ulong principal, Epoch activation, Epoch withdrawal)

@@ -9,10 +9,10 @@ using Walrus.Node.Migration;
 namespace Walrus.Node;
 
 /// <summary>
-/// The operations of a storage node behind its HTTP API (HTTP API 7). Bodies are the BCS bytes of the wire.
+/// The operations of a storage node behind its HTTP API. Bodies are the BCS bytes of the wire.
 /// Every operation refuses by throwing <see cref="StorageNodeRefusalException"/>. Pair indices are below the number of
-/// shards: the API refuses others with <see cref="StorageNodeReason.IndexOutOfRange"/>. Byte ranges passed in are valid until the returned task
-/// has completed; memory handed out belongs to the caller and has the exact length of the body.
+/// shards: the API refuses others with <see cref="StorageNodeReason.IndexOutOfRange"/>. Byte ranges passed in are valid until the returned
+/// task has completed; memory handed out belongs to the caller and has the exact length of the body.
 /// </summary>
 public interface IStorageNode
 {
@@ -27,10 +27,11 @@ public interface IStorageNode
     /// <param name="blob">The blob they must hash to.</param>
     /// <param name="metadata">BCS of BlobMetadata, without the id.</param>
     /// <param name="cancellation">Gives up; what is durable by then stays.</param>
-    /// <exception cref="StorageNodeRefusalException">NotRegistered, InvalidMetadata, InvalidBlob, UnsupportedEncodingType; InvalidContentType when the bytes do not decode.</exception>
+    /// <exception cref="StorageNodeRefusalException">NotRegistered, InvalidMetadata, InvalidBlob, UnsupportedEncodingType;
+    /// InvalidContentType when the bytes do not decode.</exception>
     ValueTask<StoreOutcome> PutMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellation);
 
-    /// <summary>As <see cref="PutMetadataAsync"/>; metadata of a blob that is not registered yet may be kept until it is (HTTP API 7.2).</summary>
+    /// <summary>As <see cref="PutMetadataAsync"/>; metadata of a blob that is not registered yet may be kept until it is.</summary>
     /// <exception cref="StorageNodeRefusalException">As there, and CacheSaturated.</exception>
     ValueTask<StoreOutcome> PutPendingMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellation) =>
         PutMetadataAsync(blob, metadata, cancellation);
@@ -48,11 +49,12 @@ public interface IStorageNode
     /// <param name="axis">Axis of the path.</param>
     /// <param name="sliver">BCS of SliverData.</param>
     /// <param name="cancellation">Gives up; what is durable by then stays.</param>
-    /// <exception cref="StorageNodeRefusalException">NotRegistered, MetadataNotFound, InvalidSliver (also: bytes that do not decode), SliverIndexMismatch, ShardNotAssigned.</exception>
+    /// <exception cref="StorageNodeRefusalException">NotRegistered, MetadataNotFound, InvalidSliver (also: bytes that do not decode),
+    /// SliverIndexMismatch, ShardNotAssigned.</exception>
     ValueTask<StoreOutcome> PutSliverAsync(
         BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation);
 
-    /// <summary>As <see cref="PutSliverAsync"/>; a sliver of a blob that is not registered yet may be kept until it is (HTTP API 7.2).</summary>
+    /// <summary>As <see cref="PutSliverAsync"/>; a sliver of a blob that is not registered yet may be kept until it is.</summary>
     /// <exception cref="StorageNodeRefusalException">As there, and CacheSaturated, SliverTooLarge.</exception>
     ValueTask<StoreOutcome> PutPendingSliverAsync(
         BlobId blob, SliverPairIndex pair, Axis axis, ReadOnlyMemory<byte> sliver, CancellationToken cancellation) =>
@@ -62,20 +64,24 @@ public interface IStorageNode
     /// <exception cref="StorageNodeRefusalException">ShardNotAssigned.</exception>
     ValueTask<StoredStatus> SliverStatusAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation);
 
-    /// <summary>Signs that every shard of the node durably holds its pair of the blob (HTTP API 7.3).</summary>
+    /// <summary>Signs that every shard of the node durably holds its pair of the blob.</summary>
     /// <param name="blob">The blob.</param>
     /// <param name="persistence">Permanent, or the deletable blob object.</param>
     /// <param name="wait">How long to wait for the registration; zero: not at all.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StorageNodeRefusalException">NotRegistered (also: the object is of another blob or kind), MissingSlivers.</exception>
+    /// <exception cref="StorageNodeRefusalException">NotRegistered (also: the object is of another blob or kind),
+    /// MissingSlivers.</exception>
     ValueTask<SignedMessage> ConfirmAsync(BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation);
 
     /// <summary>The status of the blob in the node's view of the ledger.</summary>
     ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation);
 
-    /// <summary>Recovery symbols with their proofs: BCS vector of GeneralRecoverySymbol; those of the asked ones that the node has.</summary>
+    /// <summary>
+    /// Recovery symbols with their proofs: BCS vector of GeneralRecoverySymbol; those of the asked ones that the node has.
+    /// </summary>
     /// <exception cref="StorageNodeRefusalException">
-    /// MetadataNotFound, SliverNotFound, ForbiddenBlob, SymbolNotPresentAtShards, InvalidFilter, NoSymbolsSpecified, RecoverySymbolOutOfRange.
+    /// MetadataNotFound, SliverNotFound, ForbiddenBlob, SymbolNotPresentAtShards, InvalidFilter, NoSymbolsSpecified,
+    /// RecoverySymbolOutOfRange.
     /// </exception>
     ValueTask<IMemoryOwner<byte>> GetRecoverySymbolsAsync(BlobId blob, SymbolFilter filter, CancellationToken cancellation);
 
@@ -85,11 +91,11 @@ public interface IStorageNode
     /// </exception>
     ValueTask<IMemoryOwner<byte>> GetDecodingSymbolsAsync(BlobId blob, Axis axis, IReadOnlyList<SliverIndex> targets, CancellationToken cancellation);
 
-    /// <summary>Verifies a proof that the blob is inconsistent, in its untagged form, and signs that it is (HTTP API 7.6).</summary>
+    /// <summary>Verifies a proof that the blob is inconsistent, in its untagged form, and signs that it is.</summary>
     /// <exception cref="StorageNodeRefusalException">MetadataNotFound, InvalidProof.</exception>
     ValueTask<SignedMessage> JudgeProofAsync(BlobId blob, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellation);
 
-    /// <summary>Slivers of a shard for its owner in the current committee (HTTP API 7.8).</summary>
+    /// <summary>Slivers of a shard for its owner in the current committee.</summary>
     /// <param name="request">The signed request.</param>
     /// <param name="sender">The key it is said to be signed with.</param>
     /// <param name="cancellation">Cancels the call.</param>

@@ -13,7 +13,9 @@ namespace Walrus.Node;
 /// <summary>Registers the services of storage nodes.</summary>
 internal static class NodeServices
 {
-    /// <summary>Adds healing, shard transfers and challenge answers. <see cref="ActorExtensions.AddWalrusActors"/> calls this by name.</summary>
+    /// <summary>
+    /// Adds healing, shard transfers and challenge answers. <see cref="ActorExtensions.AddWalrusActors"/> calls this by name.
+    /// </summary>
     public static void Register(IServiceCollection services)
     {
         services.AddSingleton<SymbolRecovery>();

@@ -3,7 +3,7 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Node;
 
-/// <summary>A storage node declines a request for a reason of the protocol (HTTP API 7).</summary>
+/// <summary>A storage node declines a request for a reason of the protocol.</summary>
 public sealed class StorageNodeRefusalException : Exception
 {
     /// <summary>A refusal with a message for people.</summary>
@@ -12,6 +12,6 @@ public sealed class StorageNodeRefusalException : Exception
     /// <summary>The machine-readable reason.</summary>
     public StorageNodeReason Reason { get; }
 
-    /// <summary>Details by name, as <c>INVALID_EPOCH</c> has them (HTTP API 7.8).</summary>
+    /// <summary>Details by name, as <c>INVALID_EPOCH</c> has them.</summary>
     public ImmutableSortedDictionary<string, string> Metadata { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 }

@@ -15,14 +15,14 @@ namespace Walrus.S3;
 /// <summary>Registers the layers of S3, from the lowest to the highest. The host serves <see cref="S3Api"/>.</summary>
 internal static class S3Services
 {
-    public static void AddS3(this IServiceCollection services, S3Options options)
+    public static void AddS3(this IServiceCollection services, S3Setup setup)
     {
-        services.TryAddSingleton(new SpoolSpace(options.SpoolFolder, options.Gateway.EncodeMemory / 8, options.Gateway.Limits.SpoolBytes));
-        services.AddSingleton(provider => StoreResources.Create(provider, options.Gateway));
-        services.AddSingleton(options).AddSingleton<S3Metrics>().AddSingleton<AccessKeys>();
+        services.TryAddSingleton(new SpoolSpace(setup.SpoolFolder, setup.Gateway.EncodeMemory / 8, setup.Gateway.Limits.SpoolBytes));
+        services.AddSingleton(provider => StoreResources.Create(provider, setup.Gateway));
+        services.AddSingleton(setup).AddSingleton<S3Metrics>().AddSingleton<AccessKeys>();
 
         services.AddSingleton<CatalogDatabase>().AddSingleton<ISqlEngine>(
-            _ => options.PostgresConnection is { } connection ? new PostgresEngine(connection) : new SqliteEngine(options.Folder));
+            _ => setup.PostgresConnection is { } connection ? new PostgresEngine(connection) : new SqliteEngine(setup.Folder));
 
         services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
         services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>();
@@ -32,7 +32,7 @@ internal static class S3Services
         services.AddSingleton<ISpaceReclaimer, SpaceReclaimer>().AddSingleton<Verifier>().AddSingleton<S3Health>();
         services.AddSingleton<ObjectMaintenance>().AddSingleton<RecordWriter>().AddSingleton<VersionLocker>().AddSingleton<LockedRestore>();
         services.AddHostedService<MaintenanceDriver>();
-        if (options.Settings.Buckets.Count > 0)
+        if (setup.Settings.Buckets.Count > 0)
             services.AddHostedService<DeclaredBuckets>();
 
         services.AddSingleton<Authenticator>().AddSingleton<BucketEndpoints>().AddSingleton<ListEndpoints>().AddSingleton<ReadEndpoints>();

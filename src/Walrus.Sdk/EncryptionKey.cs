@@ -27,7 +27,9 @@ public sealed class EncryptionKey
 
     internal static long EncryptedLength(long length) => HeaderBytes + length + CountChunks(length) * TagBytes;
 
-    /// <summary>The salt follows from the store's key and the content: a repeated store is the same blob, and other content gets another cipher key.</summary>
+    /// <summary>
+    /// The salt follows from the store's key and the content: a repeated store is the same blob, and other content gets another cipher key.
+    /// </summary>
     internal void Encrypt(IBlobSource content, string idempotencyKey, Stream destination, CancellationToken cancellationToken)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Derive(Encoding.UTF8.GetBytes(idempotencyKey), "salt"));

@@ -1,6 +1,8 @@
 namespace Walrus.Storage;
 
-/// <summary>Keeps who reads much to a rate, so that the disk is there for others too. Safe for concurrent use: all its users share the rate.</summary>
+/// <summary>
+/// Keeps who reads much to a rate, so that the disk is there for others too. Safe for concurrent use: all its users share the rate.
+/// </summary>
 public sealed class ReadPace(ScrubOptions options)
 {
     // Waits shorter than a timer can tell are made up for by the next.

@@ -182,7 +182,9 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         return account;
     }
 
-    /// <summary>Opens the gateway and S3 on free loopback ports until the network is disposed, for clients in other languages and processes.</summary>
+    /// <summary>
+    /// Opens the gateway and S3 on free loopback ports until the network is disposed, for clients in other languages and processes.
+    /// </summary>
     public async Task<WalrusAddresses> ListenAsync()
     {
         GatewayHost host = new(Services(0), new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));

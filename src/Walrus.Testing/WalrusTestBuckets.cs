@@ -28,7 +28,7 @@ public sealed class WalrusTestBuckets
     internal WalrusTestBuckets(WalrusNetwork network, WalrusNetworkOptions options, string folder)
     {
         (_network, _memory) = (network, new(() => Task.Run(StartInMemoryAsync)));
-        Parts = new S3Parts(new S3Options
+        Parts = new S3Parts(new S3Setup
         {
             Settings = options.S3,
             Gateway = new GatewaySettings { EncodeMemory = options.EncodeMemory },
@@ -41,12 +41,14 @@ public sealed class WalrusTestBuckets
     }
 
     /// <summary>The id of the root key.</summary>
-    public string AccessKey => Parts.Options.RootKey.AccessKey;
+    public string AccessKey => Parts.Setup.RootKey.AccessKey;
 
     /// <summary>The secret of the root key.</summary>
-    public string SecretKey => Parts.Options.RootKey.SecretKey;
+    public string SecretKey => Parts.Setup.RootKey.SecretKey;
 
-    /// <summary>The service URL to use with <see cref="CreateHandler"/>. For a real port, see <see cref="WalrusNetwork.ListenAsync"/>.</summary>
+    /// <summary>
+    /// The service URL to use with <see cref="CreateHandler"/>. For a real port, see <see cref="WalrusNetwork.ListenAsync"/>.
+    /// </summary>
     public string Url { get; } = "http://localhost";
 
     internal S3Parts Parts { get; }

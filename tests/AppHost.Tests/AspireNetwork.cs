@@ -19,7 +19,9 @@ internal sealed class AspireNetwork : IAsyncDisposable
     /// <summary>The gateway, through the endpoint that Aspire shows.</summary>
     public HttpClient Gateway { get; private set; } = null!;
 
-    /// <summary>Starts the application with the settings that it has by itself, but for places, and waits until the gateway is healthy.</summary>
+    /// <summary>
+    /// Starts the application with the settings that it has by itself, but for places, and waits until the gateway is healthy.
+    /// </summary>
     public static async Task<AspireNetwork> StartAsync(Topology topology = Topology.Local)
     {
         AspireNetwork network = new();

@@ -26,7 +26,9 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>The dashboard of a network of 100 nodes, 1000 shards, and a hundred events for each blob, which exists only on its ledger.</summary>
+/// <summary>
+/// The dashboard of a network of 100 nodes, 1000 shards, and a hundred events for each blob, which exists only on its ledger.
+/// </summary>
 internal sealed class LargeNetwork : IAsyncDisposable
 {
     private const int Nodes = 100;

@@ -38,8 +38,8 @@ public sealed class LargeNetworkTests(Browser browser)
     }
 
     /// <summary>
-    /// Megabytes that each further viewer of the longest page takes, when some are there already. Three batches, of which the middle one counts:
-    /// what tests before this one left behind may go while a batch comes.
+    /// Megabytes that each further viewer of the longest page takes, when some are there already. Three batches, of which the middle one
+    /// counts: what tests before this one left behind may go while a batch comes.
     /// </summary>
     private async Task<double> MeasureViewerAsync(LargeNetwork network, int viewersPerBatch)
     {

@@ -3,7 +3,9 @@ using Microsoft.Playwright;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>A window of the browser. What its pages complain about is kept: a script that fails, a file that is missing, a broken security policy.</summary>
+/// <summary>
+/// A window of the browser. What its pages complain about is kept: a script that fails, a file that is missing, a broken security policy.
+/// </summary>
 public sealed class Window : IAsyncDisposable
 {
     private const string Accessibility = "artifacts/axe/node_modules/axe-core/axe.min.js";
@@ -107,8 +109,8 @@ public sealed class Window : IAsyncDisposable
     public Task<int> OverflowAsync() => Page.EvaluateAsync<int>("() => document.documentElement.scrollWidth - document.documentElement.clientWidth");
 
     /// <summary>
-    /// Words that lie outside their card, or are hidden by an element around them; numbers that are broken in the middle; and words of pictures
-    /// that lie over each other.
+    /// Words that lie outside their card, or are hidden by an element around them; numbers that are broken in the middle; and words of
+    /// pictures that lie over each other.
     /// </summary>
     public Task<string[]> FindCutsAsync() => Page.EvaluateAsync<string[]>(Measure);
 

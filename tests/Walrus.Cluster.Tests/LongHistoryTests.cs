@@ -30,7 +30,9 @@ public sealed class LongHistoryTests(PostgresServer postgres, AzuriteServer azur
     }
 }
 
-/// <summary>The long form: three million blocks, and times as people wait for them. They hold on a machine with nothing else to do.</summary>
+/// <summary>
+/// The long form: three million blocks, and times as people wait for them. They hold on a machine with nothing else to do.
+/// </summary>
 [Trait("Category", "Campaign")]
 public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer redis, AzuriteServer azurite, ITestOutputHelper output)
 {

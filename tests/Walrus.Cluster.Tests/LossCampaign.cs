@@ -31,7 +31,9 @@ internal sealed record LossPlan
     public required int Seed { get; init; }
 }
 
-/// <summary>Stores blobs through all gateways in turn while processes are killed and started again, then reads all of them through each gateway.</summary>
+/// <summary>
+/// Stores blobs through all gateways in turn while processes are killed and started again, then reads all of them through each gateway.
+/// </summary>
 internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOutputHelper output) : IDisposable
 {
     private const int Smallest = 1000;
@@ -66,7 +68,9 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
         await CheckMembersAsync();
     }
 
-    /// <summary>An upload that a killed process takes with it is not acknowledged: whoever uploads does so again, by another gateway.</summary>
+    /// <summary>
+    /// An upload that a killed process takes with it is not acknowledged: whoever uploads does so again, by another gateway.
+    /// </summary>
     private async Task StoreAsync(int blob)
     {
         byte[] bytes = BytesOf(blob);

@@ -15,7 +15,9 @@ using Walrus.Testing;
 
 namespace Walrus.Gateway.Tests;
 
-/// <summary>A gateway of a network in memory that listens on a free port of the loopback address: the web server is the product's own.</summary>
+/// <summary>
+/// A gateway of a network in memory that listens on a free port of the loopback address: the web server is the product's own.
+/// </summary>
 internal sealed class SocketGateway : IAsyncDisposable
 {
     private static readonly ApiContract Contract = new(GatewayDocument.Create());

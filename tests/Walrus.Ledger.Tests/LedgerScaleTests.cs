@@ -7,8 +7,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Tests;
 
 /// <summary>
-/// Random transactions, 30 000 in the gate and 200 000 in the campaign: WAL is conserved after each of them, every invariant holds again and again, and
-/// another ledger that executes the blocks, and is put back from a snapshot now and then, comes to the same state.
+/// Random transactions, 30 000 in the gate and 200 000 in the campaign: WAL is conserved after each of them, every invariant holds again
+/// and again, and another ledger that executes the blocks, and is put back from a snapshot now and then, comes to the same state.
 /// </summary>
 public sealed class LedgerScaleTests
 {

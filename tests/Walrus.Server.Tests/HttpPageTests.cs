@@ -11,10 +11,10 @@ public sealed partial class HttpPageTests
     private const string Address = "http://127.0.0.1:31415";
 
     // The examples after it need a gateway that was started with a secret.
-    private const string WithSecret = "## Let only some store";
+    private const string WithSecret = "## Require a token";
 
-    // An interactive shell takes `!` for history. Without the option it takes comments for arguments, as zsh does. A failed call ends it, although the
-    // examples do not look at every status.
+    // An interactive shell takes `!` for history. Without the option it takes comments for arguments, as zsh does. A failed call ends it,
+    // although the examples do not look at every status.
     private const string Terminal = "shopt -u interactive_comments\nset -eu\ncurl() { command curl --fail-with-body \"$@\"; }\n";
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
@@ -45,7 +45,9 @@ public sealed partial class HttpPageTests
         Task<byte[]> ReadAsync(string file) => File.ReadAllBytesAsync(Path.Combine(files.Path, file));
     }
 
-    /// <summary>What goes into the terminal: an example in a shell's language, or the command in the first line of a program, which is saved.</summary>
+    /// <summary>
+    /// What goes into the terminal: an example in a shell's language, or the command in the first line of a program, which is saved.
+    /// </summary>
     private static async Task<string> PasteAsync(string language, string text, string folder)
     {
         if (language == "sh")

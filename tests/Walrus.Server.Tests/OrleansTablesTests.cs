@@ -4,7 +4,9 @@ using Walrus.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Where the tables of Orleans are in a PostgreSQL database, whose schema <c>public</c> is the owner's alone since version 15.</summary>
+/// <summary>
+/// Where the tables of Orleans are in a PostgreSQL database, whose schema <c>public</c> is the owner's alone since version 15.
+/// </summary>
 public sealed class OrleansTablesTests(PostgresServer postgres)
 {
     [Fact]

@@ -4,7 +4,9 @@ using Azure.Storage.Blobs;
 
 namespace Walrus.Servers;
 
-/// <summary>An Azurite of its own, the emulator of Azure Storage, in memory and on loopback; started by the first who asks for it.</summary>
+/// <summary>
+/// An Azurite of its own, the emulator of Azure Storage, in memory and on loopback; started by the first who asks for it.
+/// </summary>
 public sealed class AzuriteServer : IAsyncDisposable
 {
     private const string Account = "devstoreaccount1";

@@ -1,6 +1,8 @@
 namespace Walrus.Servers;
 
-/// <summary>A proxy on loopback before a server of this machine. Where root starts it, its workers run as the user that Debian's package gives them.</summary>
+/// <summary>
+/// A proxy on loopback before a server of this machine. Where root starts it, its workers run as the user that Debian's package gives them.
+/// </summary>
 public sealed class NginxServer : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("walrus-nginx-").FullName;

@@ -3,7 +3,9 @@ using Npgsql;
 
 namespace Walrus.Servers;
 
-/// <summary>A PgBouncer of its own on loopback, before the database of a connection string. It refuses to run as root, as PostgreSQL does.</summary>
+/// <summary>
+/// A PgBouncer of its own on loopback, before the database of a connection string. It refuses to run as root, as PostgreSQL does.
+/// </summary>
 public sealed class PgBouncerServer : IAsyncDisposable
 {
     private const string User = "postgres";

@@ -42,7 +42,9 @@ internal sealed class SecondProcess : IAsyncDisposable
         return new SecondProcess(Process.Start(start)!);
     }
 
-    /// <summary>Starts a process that fills journal and store until the system lets no file grow beyond so many KiB, then reads what they hold.</summary>
+    /// <summary>
+    /// Starts a process that fills journal and store until the system lets no file grow beyond so many KiB, then reads what they hold.
+    /// </summary>
     public static SecondProcess StartFilling(string folder, int kilobytes)
     {
         // The system's signal would end the process; without it the write fails, as on a full disk.
@@ -56,7 +58,8 @@ internal sealed class SecondProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// Runs a process that writes until it kills itself at a point, in the way that nothing of it has a last word, and returns what it said.
+    /// Runs a process that writes until it kills itself at a point, in the way that nothing of it has a last word, and returns what it
+    /// said.
     /// </summary>
     public static async Task<string[]> RunUntilKilledAsync(string folder, KillPoint point, CancellationToken cancellationToken)
     {

@@ -9,7 +9,9 @@ namespace Gallery;
 /// <summary>A picture or film. Blob id and end epoch are null while a small file waits to be packed.</summary>
 internal sealed record Photo(string Id, string Name, string Type, long Size, string? BlobId, long? EndEpoch);
 
-/// <summary>The photos in a bucket, as <c>originals/ID</c> and <c>thumbnails/ID</c>. Apart from two response headers, this is plain S3.</summary>
+/// <summary>
+/// The photos in a bucket, as <c>originals/ID</c> and <c>thumbnails/ID</c>. Apart from two response headers, this is plain S3.
+/// </summary>
 internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
 {
     public const string Originals = "originals/", Thumbnails = "thumbnails/";
@@ -24,7 +26,8 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
         if (thumbnail.Length > MaxThumbnailBytes || await DetectTypeAsync(thumbnail) is not (("image/jpeg" or "image/webp") and var thumbnailType))
             throw new BadHttpRequestException("A thumbnail is a JPEG or WebP picture of at most 2 MiB.");
 
-        // S3 lists keys in ascending order, so a countdown puts the newest first. The original goes last, because it makes the photo visible.
+        // S3 lists keys in ascending order, so a countdown puts the newest first. The original goes last, because it makes the photo
+        // visible.
         string id = $"{long.MaxValue - added.UtcTicks:x16}{Random.Shared.Next():x8}";
         await PutAsync(Thumbnails, thumbnail, thumbnailType);
         await PutAsync(Originals, original, type);
@@ -40,7 +43,9 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
         });
     }
 
-    /// <summary>Fills an empty album from files such as <c>01-first-light.webp</c>. A film has a JPEG of the same name as its thumbnail.</summary>
+    /// <summary>
+    /// Fills an empty album from files such as <c>01-first-light.webp</c>. A film has a JPEG of the same name as its thumbnail.
+    /// </summary>
     public async Task AddExamplesAsync(string folder)
     {
         if ((await ListAsync(after: null)).Photos.Length > 0)

@@ -41,7 +41,9 @@ internal static class GalleryEndpoints
         await stored.ResponseStream.CopyToAsync(response.Body, http.RequestAborted);
     }
 
-    /// <summary>Allows only the page's own script, refuses forms of other sites, and turns a refusal into a sentence for the page.</summary>
+    /// <summary>
+    /// Allows only the page's own script, refuses forms of other sites, and turns a refusal into a sentence for the page.
+    /// </summary>
     private static async Task GuardAsync(HttpContext http, RequestDelegate next)
     {
         http.Response.Headers.ContentSecurityPolicy = "default-src 'self'; media-src 'self' blob:; object-src 'none'; base-uri 'none'; frame-ancestors 'none'";

@@ -94,7 +94,9 @@ internal sealed class GeneratedBlobSource(long length) : IBlobSource
     }
 }
 
-/// <summary>Keeps the primary slivers of the last pairs, those furthest from the blob's own bytes, and forgets the secondary ones.</summary>
+/// <summary>
+/// Keeps the primary slivers of the last pairs, those furthest from the blob's own bytes, and forgets the secondary ones.
+/// </summary>
 internal sealed class PrimarySliverSink : ISliverSink
 {
     private readonly int _first;

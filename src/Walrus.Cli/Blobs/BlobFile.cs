@@ -21,7 +21,9 @@ internal sealed class BlobFile : IDisposable
     /// <summary>The bytes.</summary>
     public IBlobSource Source { get; }
 
-    /// <summary>Opens a file, or standard input for the name <c>-</c>. What cannot be read by position is copied to a temporary file first.</summary>
+    /// <summary>
+    /// Opens a file, or standard input for the name <c>-</c>. What cannot be read by position is copied to a temporary file first.
+    /// </summary>
     /// <exception cref="CommandFailedException">There is no such file.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static BlobFile Open(string path, CommandConsole console)
@@ -56,7 +58,9 @@ internal sealed class BlobFile : IDisposable
         }
     }
 
-    /// <summary>Whether reads end where the file says. Those of the kernel, such as <c>/proc/version</c>, say that they are empty; others grow.</summary>
+    /// <summary>
+    /// Whether reads end where the file says. Those of the kernel, such as <c>/proc/version</c>, say that they are empty; others grow.
+    /// </summary>
     private static bool HasLength(FileStream file)
     {
         long length = file.Length;

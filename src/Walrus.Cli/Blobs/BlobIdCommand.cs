@@ -99,7 +99,9 @@ internal static class LocalGateway
     }
 }
 
-/// <summary>Asks a gateway for the shards of its network. A class of its own, so that nothing of HTTP is loaded before it is wanted.</summary>
+/// <summary>
+/// Asks a gateway for the shards of its network. A class of its own, so that nothing of HTTP is loaded before it is wanted.
+/// </summary>
 internal static class NetworkShards
 {
     /// <exception cref="CommandFailedException">The gateway does not answer.</exception>

@@ -92,7 +92,9 @@ internal static class DevelopmentServer
             $"The server is not installed: '{Path.Combine(folder, FileName)}' does not exist.",
             "Build it in the folder of the sources: dotnet build -c Release src/Walrus.Server. Then name its file with --server.");
 
-    /// <summary>Beside the command, in the tool's package, or in the output of a build: <c>src/Walrus.Cli/bin/Release/net10.0</c> has a counterpart.</summary>
+    /// <summary>
+    /// Beside the command, in the tool's package, or in the output of a build: <c>src/Walrus.Cli/bin/Release/net10.0</c> has a counterpart.
+    /// </summary>
     private static IEnumerable<string> Folders(string folder)
     {
         yield return folder;

@@ -15,7 +15,9 @@ internal static class AccountKey
     /// <summary>The option's description, for commands in which the account does not just sign and pay.</summary>
     public static string Describe(string role) => $"Key file of the account {role}; {Variable} or {DevelopmentKey} if not given.";
 
-    /// <summary>The account of the file given, or of the environment or the configuration, or of the development network started in this folder.</summary>
+    /// <summary>
+    /// The account of the file given, or of the environment or the configuration, or of the development network started in this folder.
+    /// </summary>
     /// <exception cref="CommandFailedException">The file does not exist, or is not a key file.</exception>
     public static Ed25519Account Load(ParseResult parsed, Option<string> option) => Read(PathOf(parsed, option) ?? DevelopmentKey);
 

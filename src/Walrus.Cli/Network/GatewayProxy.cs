@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Walrus.Cli.Network;
 
 /// <summary>
-/// The proxy that <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c> names. It is left out for gateways on this machine, which it could
-/// not reach, and for what <c>NO_PROXY</c> lists, as <c>curl</c> reads it.
+/// The proxy that <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c> names. It is left out for gateways on this machine, which it
+/// could not reach, and for what <c>NO_PROXY</c> lists, as <c>curl</c> reads it.
 /// </summary>
 internal sealed class GatewayProxy(IWebProxy configured, string? exceptions) : IWebProxy
 {

@@ -41,7 +41,9 @@ internal static class LedgerFailure
         [Reason.EChannelNotClosed] = ("the read balance cannot be withdrawn yet", "Run `walrus read-balance close`, then wait for the epoch that it prints."),
     };
 
-    /// <summary>The failure of a command whose transaction was refused. Scripts find the ledger's own name of the reason in parentheses.</summary>
+    /// <summary>
+    /// The failure of a command whose transaction was refused. Scripts find the ledger's own name of the reason in parentheses.
+    /// </summary>
     public static CommandFailedException Explain(TransactionAbortedException refused) =>
         Find(refused.Reason) ?? Explain(refused.Reason, "it does not allow this at the moment", "Check the options of the command, or try again later.");
 

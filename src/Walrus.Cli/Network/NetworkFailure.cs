@@ -57,7 +57,9 @@ internal static class StoreRefusal
 {
     private const string PaidForSpace = "The gateway may have paid for space already. Run the same command again within this epoch: it uses that space and does not pay twice.";
 
-    /// <summary>The failure of a command whose blob was refused. Scripts find the gateway's own name of the reason in parentheses.</summary>
+    /// <summary>
+    /// The failure of a command whose blob was refused. Scripts find the gateway's own name of the reason in parentheses.
+    /// </summary>
     public static CommandFailedException Explain(StoreRefusedException refused)
     {
         string reason = refused.Reason is { } name ? $" ({name})" : "";

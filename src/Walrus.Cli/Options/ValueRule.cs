@@ -63,7 +63,9 @@ internal static class ValueRule
     /// <inheritdoc cref="AcceptBlobId(Option{string})"/>
     public static Option<string[]> AcceptBlobIds(this Option<string[]> option) => option.Accept(IsBlobId, BlobIdForm);
 
-    /// <summary>Refuses what looks like an option and is not a file. Other files that are missing are found out when they are opened.</summary>
+    /// <summary>
+    /// Refuses what looks like an option and is not a file. Other files that are missing are found out when they are opened.
+    /// </summary>
     public static Argument<T> AcceptFile<T>(this Argument<T> argument)
     {
         argument.Validators.Add(static result =>

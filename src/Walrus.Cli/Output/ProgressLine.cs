@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>One line on the terminal that says how far long work is, and is gone when the work ends. Threads report at the same time.</summary>
+/// <summary>
+/// One line on the terminal that says how far long work is, and is gone when the work ends. Threads report at the same time.
+/// </summary>
 internal sealed class ProgressLine : IProgress<long>, IDisposable
 {
     private const int MaxWidth = 79;
@@ -41,7 +43,10 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
     public static ProgressLine? StartCount(CommandConsole console, string label, long total, string thing) =>
         console.ErrorIsTerminal ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false, count => HumanText.Count((int)count, thing)) : null;
 
-    /// <summary>The same for bytes that are sent. The blob is not stored before the storage nodes have confirmed it, which comes after the last byte.</summary>
+    /// <summary>
+    /// The same for bytes that are sent. The blob is not stored before the storage nodes have confirmed it, which comes after the last
+    /// byte.
+    /// </summary>
     public static ProgressLine? StartUpload(CommandConsole console, string label, long total) =>
         console.ErrorIsTerminal ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: true) : null;
 

@@ -4,7 +4,9 @@ using Walrus.Client.Http;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>Writes a line of JSON for each HTTP request of a command. The gateway hears of the trace, so that its own traces can be found by the id.</summary>
+/// <summary>
+/// Writes a line of JSON for each HTTP request of a command. The gateway hears of the trace, so that its own traces can be found by the id.
+/// </summary>
 internal sealed class RequestTrace : IDisposable
 {
     private const string HttpSource = "System.Net.Http";

@@ -14,7 +14,9 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
     // A batch of slivers at a time: blobs that expand to less are encoded once, others as often as it takes.
     private const long BatchBytes = 128L << 20;
 
-    /// <summary>Encodes a blob, without hashing it, to take the digests; about <paramref name="batchBytes"/> of slivers at a time.</summary>
+    /// <summary>
+    /// Encodes a blob, without hashing it, to take the digests; about <paramref name="batchBytes"/> of slivers at a time.
+    /// </summary>
     public static SliverDigests Compute(BlobEncoder encoder, IBlobSource source, EncodingOptions options, long batchBytes = BatchBytes)
     {
         RedStuffParameters parameters = encoder.Parameters;

@@ -15,7 +15,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Storing;
 
-/// <summary>Stores through an upload relay: the account registers the blob and certifies it, the relay brings it to the storage nodes.</summary>
+/// <summary>
+/// Stores through an upload relay: the account registers the blob and certifies it, the relay brings it to the storage nodes.
+/// </summary>
 /// <param name="url">The relay.</param>
 /// <param name="gateway">Carries the transactions.</param>
 /// <param name="account">Pays and signs; disposed with this.</param>

@@ -10,7 +10,7 @@ public sealed class ChallengeAuditException : ProtocolException
     internal ChallengeAuditException(string message) : base(message) { }
 }
 
-/// <summary>The result of a shard in an epoch's challenge (proof of storage 5).</summary>
+/// <summary>The result of a shard in an epoch's challenge.</summary>
 public enum ShardOutcome
 {
     /// <summary>It committed to answers that were not refuted.</summary>

@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Auditing;
 
 /// <summary>
-/// Everything that an epoch's challenge left behind, as gateways give it from its end on (proof of storage 8). It shows
+/// Everything that an epoch's challenge left behind, as gateways give it from its end on. It shows
 /// why each shard was paid or not, without further requests; see <see cref="ChallengeAudit"/>.
 /// </summary>
 /// <param name="NetworkId">The network.</param>
@@ -118,6 +118,6 @@ public sealed record TranscriptDispute(
 
 /// <summary>A symbol with its proof.</summary>
 /// <param name="Blob">The blob.</param>
-/// <param name="Symbol">The recovery symbol in BCS (data plane 7.4).</param>
-/// <param name="Metadata">The blob's metadata in BCS (data plane 6.1).</param>
+/// <param name="Symbol">The recovery symbol in BCS.</param>
+/// <param name="Metadata">The blob's metadata in BCS.</param>
 public sealed record TranscriptSymbol(BlobId Blob, ReadOnlyMemory<byte> Symbol, ReadOnlyMemory<byte> Metadata);

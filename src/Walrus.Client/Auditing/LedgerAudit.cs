@@ -31,8 +31,8 @@ public sealed record LedgerAuditReport(
     NetworkId Network, ulong Height, Bytes32 Hash, Epoch Epoch, ulong Blocks, ulong Transactions, ulong Turns, ulong Handovers, ulong? CheckpointHeight, Bytes32 StateHash);
 
 /// <summary>
-/// Executes a whole ledger again, block by block, and holds it against the signatures of its committees. Everything that a header commits to,
-/// every transaction's signature and every certificate is checked on the way, the invariants at the end. Knows neither files nor HTTP.
+/// Executes a whole ledger again, block by block, and holds it against the signatures of its committees. Everything that a header commits
+/// to, every transaction's signature and every certificate is checked on the way, the invariants at the end. Knows neither files nor HTTP.
 /// </summary>
 public sealed class LedgerAudit
 {
@@ -54,8 +54,8 @@ public sealed class LedgerAudit
     public ulong Height => _machine.Head.Height;
 
     /// <summary>
-    /// Checks the signatures of blocks that come next, on all processors. Their execution, which has to go in order, takes little more. Certificates
-    /// of later epochs are left out, as their committees are not known yet.
+    /// Checks the signatures of blocks that come next, on all processors. Their execution, which has to go in order, takes little more.
+    /// Certificates of later epochs are left out, as their committees are not known yet.
     /// </summary>
     public void CheckAhead(IReadOnlyCollection<Block> blocks)
     {

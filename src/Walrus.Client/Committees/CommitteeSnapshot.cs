@@ -56,8 +56,8 @@ public sealed class CommitteeSnapshot
     public CommitteeSnapshot? Fallback => _fallback ?? Previous;
 
     /// <summary>
-    /// Whom to ask for blobs of former epochs while shards move: the committee before, and this one for what it does not give
-    /// (control plane 5.1). This one itself when there is none before.
+    /// Whom to ask for blobs of former epochs while shards move: the committee before, and this one for what it does not give. This one
+    /// itself when there is none before.
     /// </summary>
     public CommitteeSnapshot ForOlderBlobs => _forOlderBlobs.Value;
 

@@ -7,7 +7,8 @@ internal static class ConnectionFailure
 {
     /// <summary>
     /// Whether the connection was refused, reset or cut. Only <see cref="HttpRequestException"/> is documented. But a body that breaks off
-    /// throws <see cref="IOException"/>, and a connection that is reset right after it was made throws a bare <see cref="SocketException"/>.
+    /// throws <see cref="IOException"/>, and a connection that is reset right after it was made throws a bare
+    /// <see cref="SocketException"/>.
     /// </summary>
     public static bool IsBroken(Exception failure) => failure is HttpRequestException or IOException or SocketException;
 

@@ -1,6 +1,6 @@
 namespace Walrus.Client.Http;
 
-/// <summary>The service that raised an error, as the envelope names it (HTTP API 2.1; interfaces 2).</summary>
+/// <summary>The service that raised an error, as the envelope names it.</summary>
 public static class ErrorDomains
 {
     /// <summary>Aggregator and publisher.</summary>

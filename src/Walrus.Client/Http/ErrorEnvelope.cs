@@ -5,7 +5,7 @@ using System.Text.Json;
 namespace Walrus.Client.Http;
 
 /// <summary>
-/// An error that a service raised on purpose, in the JSON form that all Walrus services share (HTTP API 2.1).
+/// An error that a service raised on purpose, in the JSON form that all Walrus services share.
 /// The HTTP code follows from <paramref name="Status"/>, so that the two can never disagree.
 /// </summary>
 /// <param name="Status">Class of the error.</param>

@@ -1,6 +1,6 @@
 namespace Walrus.Client.Http;
 
-/// <summary>Classes of errors in the JSON envelope (HTTP API 2.1).</summary>
+/// <summary>Classes of errors in the JSON envelope.</summary>
 public enum ErrorStatus
 {
     /// <summary>400: the request can never succeed as it is.</summary>

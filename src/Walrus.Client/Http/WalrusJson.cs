@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Walrus.Client.Http;
 
-/// <summary>How every service writes JSON: compact, and with base64 left readable (HTTP API 1).</summary>
+/// <summary>How every service writes JSON: compact, and with base64 left readable.</summary>
 public static class WalrusJson
 {
     /// <summary>Media type of JSON bodies.</summary>
@@ -24,7 +24,7 @@ public static class WalrusJson
         return buffer.ToArray();
     }
 
-    /// <summary>A success as storage nodes wrap it: <c>{"success":{"code":200,"data":…}}</c> (HTTP API 7).</summary>
+    /// <summary>A success as storage nodes wrap it: <c>{"success":{"code":200,"data":…}}</c>.</summary>
     public static byte[] SuccessToUtf8(int code, Action<Utf8JsonWriter> writeData) => ToUtf8(writer =>
     {
         writer.WriteStartObject();

@@ -7,8 +7,9 @@ using Walrus.Client.Auditing;
 namespace Walrus.Client.Json;
 
 /// <summary>
-/// Writes and reads the fixed JSON bodies of gateways and storage nodes. Each is one record in this folder, and its OpenAPI schema follows from it.
-/// Writers send every member, null included. Readers ignore unknown members and require those that are not nullable. The attributes below mark exceptions.
+/// Writes and reads the fixed JSON bodies of gateways and storage nodes. Each is one record in this folder, and its OpenAPI schema follows
+/// from it. Writers send every member, null included. Readers ignore unknown members and require those that are not nullable. The
+/// attributes below mark exceptions.
 /// </summary>
 internal static class ApiJson
 {

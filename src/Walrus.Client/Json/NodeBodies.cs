@@ -4,7 +4,9 @@ using Walrus.Client.StorageNodes;
 
 namespace Walrus.Client.Json;
 
-/// <summary>A node's view of a blob (HTTP API 7.4). This file has the bodies of the storage-node API, without the success wrapper.</summary>
+/// <summary>
+/// A node's view of a blob (HTTP API 7.4). This file has the bodies of the storage-node API, without the success wrapper.
+/// </summary>
 [Union(OrText = Nonexistent)]
 internal sealed record BlobStatusBody(PermanentBody? Permanent = null, DeletableBody? Deletable = null, InvalidBody? Invalid = null)
 {

@@ -3,7 +3,7 @@ using Walrus.Client.Json;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>A blob object as publishers and the command show it (HTTP API 5.1).</summary>
+/// <summary>A blob object as publishers and the command show it.</summary>
 public static class BlobObjectJson
 {
     /// <summary>Writes the object as a value.</summary>

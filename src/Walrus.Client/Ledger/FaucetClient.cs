@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>The faucet of a development network, which gives WAL away (interfaces 4).</summary>
+/// <summary>The faucet of a development network, which gives WAL away.</summary>
 /// <param name="http">Reaches the gateway; its base address is the gateway's. Not disposed.</param>
 public sealed class FaucetClient(HttpClient http)
 {

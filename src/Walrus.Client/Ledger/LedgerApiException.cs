@@ -27,6 +27,8 @@ public sealed class LedgerApiException : Exception
     /// <summary>Class of the error, when the answer carried the envelope.</summary>
     public ErrorStatus? Status { get; }
 
-    /// <summary>The code to switch on, such as <c>EWrongNonce</c> or <c>OBJECT_NOT_FOUND</c>, when the answer carried the envelope.</summary>
+    /// <summary>
+    /// The code to switch on, such as <c>EWrongNonce</c> or <c>OBJECT_NOT_FOUND</c>, when the answer carried the envelope.
+    /// </summary>
     public string? Reason { get; }
 }

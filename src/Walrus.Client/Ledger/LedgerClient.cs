@@ -17,7 +17,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Client.Ledger;
 
 /// <summary>
-/// The ledger API of a gateway (interfaces 2). Blocks, proofs and effects come as the bytes of the ledger format; nothing that this returns
+/// The ledger API of a gateway. Blocks, proofs and effects come as the bytes of the ledger format; nothing that this returns
 /// is verified: <see cref="LightClient.LightClient"/> does that.
 /// </summary>
 /// <param name="http">Reaches the gateway; its base address is the gateway's. Not disposed.</param>
@@ -59,7 +59,10 @@ public sealed class LedgerClient(HttpClient http)
     public Task<CommitteeHandover> GetHandoverAsync(Epoch epoch, CancellationToken cancellation = default) =>
         GetBcsAsync<CommitteeHandover>($"/v1/ledger/handovers/{epoch}", cancellation);
 
-    /// <summary>An availability proof of a height of at least <paramref name="minHeight"/>, with the hand-overs from the committee of <paramref name="fromEpoch"/> on.</summary>
+    /// <summary>
+    /// An availability proof of a height of at least <paramref name="minHeight"/>, with the hand-overs from the committee of
+    /// <paramref name="fromEpoch"/> on.
+    /// </summary>
     public Task<AvailabilityProof> GetProofAsync(BlobId blob, Epoch fromEpoch, ulong minHeight = 0, CancellationToken cancellation = default) =>
         GetBcsAsync<AvailabilityProof>(Path($"/v1/ledger/proofs/blobs/{blob}?fromEpoch={fromEpoch}&minHeight={minHeight}"), cancellation);
 

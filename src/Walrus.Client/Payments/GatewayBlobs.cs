@@ -36,8 +36,11 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
             : throw Refusal(blob, explained, await EnvelopeAsync(explained, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Copies a part of a blob; the refusal of the voucher when the gateway does not take it, and then nothing was copied.</summary>
-    /// <exception cref="ReadPaymentException">The gateway refuses for another reason, or sends other bytes than the requested ones.</exception>
+    /// <summary>
+    /// Copies a part of a blob; the refusal of the voucher when the gateway does not take it, and then nothing was copied.
+    /// </summary>
+    /// <exception cref="ReadPaymentException">The gateway refuses for another reason, or sends other bytes than the requested
+    /// ones.</exception>
     public async Task<ErrorEnvelope?> CopyAsync(BlobId blob, ByteRange? part, long length, SignedVoucher? voucher, Stream destination, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, PathOf(blob));

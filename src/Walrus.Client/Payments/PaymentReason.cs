@@ -1,6 +1,8 @@
 namespace Walrus.Client.Payments;
 
-/// <summary>Reasons of answers with 402 that are the gateway's own. The others are those of the ledger, such as <c>EVoucherReplayed</c>.</summary>
+/// <summary>
+/// Reasons of answers with 402 that are the gateway's own. The others are those of the ledger, such as <c>EVoucherReplayed</c>.
+/// </summary>
 public static class PaymentReason
 {
     /// <summary>No voucher came with the request.</summary>

@@ -15,7 +15,9 @@ public sealed class ReadChannelClient
     private readonly AccountClient _account;
     private readonly Address _reader;
 
-    /// <summary>A channel of <paramref name="reader"/> to the gateway at the base address of <paramref name="http"/>. Neither is disposed.</summary>
+    /// <summary>
+    /// A channel of <paramref name="reader"/> to the gateway at the base address of <paramref name="http"/>. Neither is disposed.
+    /// </summary>
     public ReadChannelClient(HttpClient http, Ed25519Account reader)
     {
         ArgumentNullException.ThrowIfNull(reader);
@@ -30,7 +32,8 @@ public sealed class ReadChannelClient
         _ledger.GetJsonAsync($"/v1/read-channels/{_reader}", ReadTermsBody.Read, cancellation);
 
     /// <summary>Pays into the channel, which this opens if there is none.</summary>
-    /// <exception cref="TransactionAbortedException">The ledger refuses: the account has less, or the channel is closing. So with every method that spends.</exception>
+    /// <exception cref="TransactionAbortedException">The ledger refuses: the account has less, or the channel is closing. So with every
+    /// method that spends.</exception>
     public async Task<TransactionEffects> DepositAsync(ulong amount, CancellationToken cancellation = default) =>
         await SubmitAsync(gateway => new DepositForReads(gateway, amount), cancellation).ConfigureAwait(false);
 

@@ -12,8 +12,8 @@ using Walrus.Ledger.Reads;
 namespace Walrus.Client.Payments;
 
 /// <summary>
-/// Reads blobs from a gateway and pays for them in small steps: opens the channel, or pays into it, and signs a voucher for each step, up to
-/// the limit that its user gave. Where reading is free it just reads. One read at a time.
+/// Reads blobs from a gateway and pays for them in small steps: opens the channel, or pays into it, and signs a voucher for each step, up
+/// to the limit that its user gave. Where reading is free it just reads. One read at a time.
 /// </summary>
 public sealed class ReadPayer
 {
@@ -27,7 +27,9 @@ public sealed class ReadPayer
     private IProgress<ReadProgress>? _progress;
     private ReadProgress _read;
 
-    /// <summary>A payer for <paramref name="reader"/> at the gateway at the base address of <paramref name="http"/>. Neither is disposed.</summary>
+    /// <summary>
+    /// A payer for <paramref name="reader"/> at the gateway at the base address of <paramref name="http"/>. Neither is disposed.
+    /// </summary>
     public ReadPayer(HttpClient http, Ed25519Account reader, ReadPaymentOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -44,7 +46,8 @@ public sealed class ReadPayer
     public ReadChannelClient Channel { get; }
 
     /// <summary>Copies a blob to <paramref name="destination"/>.</summary>
-    /// <exception cref="ReadTooDearException">It costs more than the limit allows. Nothing was read then, unless the price rose on the way.</exception>
+    /// <exception cref="ReadTooDearException">It costs more than the limit allows. Nothing was read then, unless the price rose on the
+    /// way.</exception>
     /// <exception cref="VoucherRefusedException">The gateway takes no voucher of this reader.</exception>
     /// <exception cref="ReadPaymentException">The gateway cannot be reached, refuses, or breaks off.</exception>
     /// <exception cref="LedgerApiException">The ledger API refuses.</exception>

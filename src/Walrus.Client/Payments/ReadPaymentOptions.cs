@@ -9,14 +9,16 @@ public sealed record ReadPaymentOptions
     public required ulong Limit { get; init; }
 
     /// <summary>
-    /// Unencoded bytes between two vouchers: what a gateway that takes a voucher and gives nothing has gained. Whole MiB, as the price is for
-    /// started ones.
+    /// Unencoded bytes between two vouchers: what a gateway that takes a voucher and gives nothing has gained. Whole MiB, as the price is
+    /// for started ones.
     /// </summary>
     public long StepBytes { get; init; } = 4 << 20;
 
-    /// <summary>The consistency check that the gateway runs on a whole blob (HTTP API 4.2).</summary>
+    /// <summary>The consistency check that the gateway runs on a whole blob.</summary>
     public ConsistencyCheck Check { get; init; } = ConsistencyCheck.Default;
 
-    /// <summary>Epochs beyond the least one that vouchers stay good for, so that an epoch change on the way costs no second voucher.</summary>
+    /// <summary>
+    /// Epochs beyond the least one that vouchers stay good for, so that an epoch change on the way costs no second voucher.
+    /// </summary>
     public uint SpareEpochs { get; init; } = 1;
 }

@@ -6,8 +6,8 @@ using Walrus.Core.Quilts;
 namespace Walrus.Client.Quilts;
 
 /// <summary>
-/// A read of one file of a quilt that has started. Its bytes are copied out once, in order, each verified before; a failure on the way throws and
-/// leaves a prefix. To be disposed.
+/// A read of one file of a quilt that has started. Its bytes are copied out once, in order, each verified before; a failure on the way
+/// throws and leaves a prefix. To be disposed.
 /// </summary>
 public sealed class QuiltFileRead : IDisposable
 {
@@ -45,7 +45,10 @@ public sealed class QuiltFileRead : IDisposable
     /// <summary>The bytes that each node served for this read.</summary>
     public ServedTally Served => _fetcher.Served;
 
-    /// <summary>Reads only this part of the file. To be called before anything is copied; the first bytes of the part are here when the task completes.</summary>
+    /// <summary>
+    /// Reads only this part of the file. To be called before anything is copied; the first bytes of the part are here when the task
+    /// completes.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The file has no such part.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>

@@ -12,8 +12,8 @@ using Walrus.Core.Quilts;
 namespace Walrus.Client.Quilts;
 
 /// <summary>
-/// Reads the index and single files of quilts from the storage nodes, without the rest of the quilt, and believes no node. One per process; safe
-/// for concurrent use.
+/// Reads the index and single files of quilts from the storage nodes, without the rest of the quilt, and believes no node. One per process;
+/// safe for concurrent use.
 /// </summary>
 /// <param name="clients">The nodes.</param>
 /// <param name="recoverer">Stands in for nodes that do not give their columns.</param>
@@ -73,8 +73,8 @@ public sealed class QuiltFiles(
         OpenAsync(metadata, committee, columns, isPart: false, skipsRoots: false, cancellation);
 
     /// <summary>
-    /// Starts to read a part of the file in these columns, which <see cref="QuiltFileRead.SelectAsync"/> names once the length of the file is known.
-    /// Only the columns with its name and tags are fetched before.
+    /// Starts to read a part of the file in these columns, which <see cref="QuiltFileRead.SelectAsync"/> names once the length of the file
+    /// is known. Only the columns with its name and tags are fetched before.
     /// </summary>
     /// <exception cref="InvalidQuiltException">There is no file in these columns.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>

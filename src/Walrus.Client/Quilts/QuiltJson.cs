@@ -8,7 +8,7 @@ namespace Walrus.Client.Quilts;
 /// <summary>The files of a quilt as JSON, in the quilt's order; gateways and the command write them alike.</summary>
 public static class QuiltJson
 {
-    /// <summary>Writes an array of names, patch ids and tags (HTTP API 4.6).</summary>
+    /// <summary>Writes an array of names, patch ids and tags.</summary>
     public static void WriteListing(Utf8JsonWriter json, BlobId quilt, QuiltIndex index)
     {
         ArgumentNullException.ThrowIfNull(json);
@@ -16,7 +16,7 @@ public static class QuiltJson
         ApiJson.Write(json, index.Patches.Select(file => new QuiltPatchBody(file.Identifier, file.IdIn(quilt).ToString(), new(file.Tags.Entries))).ToArray());
     }
 
-    /// <summary>Writes the field <c>storedQuiltBlobs</c>: where each stored file lies (HTTP API 5.2).</summary>
+    /// <summary>Writes the field <c>storedQuiltBlobs</c>: where each stored file lies.</summary>
     public static void WriteStored(Utf8JsonWriter json, BlobId quilt, IEnumerable<QuiltPatch> files)
     {
         ArgumentNullException.ThrowIfNull(json);

@@ -197,7 +197,9 @@ public sealed class BlobRead : IAsyncDisposable
 /// </summary>
 internal static class PaddingCheck
 {
-    /// <summary>Requires that the systematic slivers from <paramref name="firstRow"/> on are those of zeros; none is fetched for it.</summary>
+    /// <summary>
+    /// Requires that the systematic slivers from <paramref name="firstRow"/> on are those of zeros; none is fetched for it.
+    /// </summary>
     /// <exception cref="InconsistentBlobException">One is not.</exception>
     public static void RequireZeroRows(VerifiedBlobMetadata metadata, int firstRow)
     {
@@ -220,7 +222,9 @@ internal static class PaddingCheck
             throw new InconsistentBlobException(metadata.BlobId);
     }
 
-    /// <summary>The code is linear, so a row of zeros expands to zeros: each level of its tree has one repeated node, and a last one.</summary>
+    /// <summary>
+    /// The code is linear, so a row of zeros expands to zeros: each level of its tree has one repeated node, and a last one.
+    /// </summary>
     private static Bytes32 RootOfZeros(VerifiedBlobMetadata metadata)
     {
         const int Node = Bytes32.Length;

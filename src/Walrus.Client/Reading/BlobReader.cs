@@ -11,7 +11,7 @@ namespace Walrus.Client.Reading;
 
 /// <summary>
 /// Reads blobs from the storage nodes and believes none of them: metadata are checked against the blob id, slivers
-/// against the metadata (data plane 6, 10). One per process; safe for concurrent use.
+/// against the metadata. One per process; safe for concurrent use.
 /// </summary>
 public sealed class BlobReader
 {
@@ -79,7 +79,7 @@ public sealed class BlobReader
     /// <param name="metadata">The blob's metadata.</param>
     /// <param name="committee">The nodes that hold the blob.</param>
     /// <param name="range">The part wanted; the whole blob when null.</param>
-    /// <param name="check">What a whole blob has to pass; parts are not checked (data plane 10.2).</param>
+    /// <param name="check">What a whole blob has to pass; parts are not checked.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="BlobUnavailableException">Too few slivers can be had.</exception>
     /// <exception cref="InconsistentBlobException">The blob does not pass the check.</exception>

@@ -171,7 +171,9 @@ internal sealed class SliverFetcher(
         }
     }
 
-    /// <summary>The slivers of a group; null for those that the node left out, and for all if it sends no bundles. A wrong one fails them all.</summary>
+    /// <summary>
+    /// The slivers of a group; null for those that the node left out, and for all if it sends no bundles. A wrong one fails them all.
+    /// </summary>
     private async Task<FetchedSliver?[]> FetchBundleAsync(CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
     {
         FetchedSliver?[] fetched = new FetchedSliver?[group.Length];

@@ -9,7 +9,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Recovery;
 
 /// <summary>
-/// Gets lost slivers back one by one from symbols of other nodes, and believes none of them (data plane 11). About one sliver's worth is
+/// Gets lost slivers back one by one from symbols of other nodes, and believes none of them. About one sliver's worth is
 /// read for each, not the whole blob. One per process; safe for concurrent use.
 /// </summary>
 public sealed class SliverRecoverer

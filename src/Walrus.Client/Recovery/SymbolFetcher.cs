@@ -10,7 +10,9 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Client.Recovery;
 
-/// <summary>Gets symbols of one lost sliver from single nodes; none leaves here unverified, and wrong ones are blamed on their node.</summary>
+/// <summary>
+/// Gets symbols of one lost sliver from single nodes; none leaves here unverified, and wrong ones are blamed on their node.
+/// </summary>
 internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients, BoundedWork work, NodeReputation reputation, RecoveryTally tally)
 {
     /// <summary>The symbols that the node has of those asked for, by their source.</summary>

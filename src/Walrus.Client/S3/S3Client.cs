@@ -36,7 +36,9 @@ internal sealed record S3Call(HttpMethod Method, string Bucket, string? Key = nu
 /// <summary>The answer to a call that has succeeded. The names of its headers are in lower case.</summary>
 internal sealed record S3Answer(byte[] Body, Dictionary<string, string> Headers);
 
-/// <summary>The calls that <c>walrus s3</c> and the dashboard make with one key. Each throws <see cref="S3ClientException"/> if it fails.</summary>
+/// <summary>
+/// The calls that <c>walrus s3</c> and the dashboard make with one key. Each throws <see cref="S3ClientException"/> if it fails.
+/// </summary>
 internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string accessKey, string secretKey, TimeProvider time)
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
@@ -217,7 +219,9 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return link[..path] + link[path..].Replace("/", "%2F", StringComparison.Ordinal);
     }
 
-    /// <summary>The server has the full rules. This check keeps a name such as <c>photos/a</c> from addressing, and overwriting, an object.</summary>
+    /// <summary>
+    /// The server has the full rules. This check keeps a name such as <c>photos/a</c> from addressing, and overwriting, an object.
+    /// </summary>
     private static string PathOf(string bucket) => bucket.Length >= 3 && bucket.All(static letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '-')
         ? $"/{bucket}"
         : throw new S3ClientException("InvalidBucketName", $"'{bucket}' is not a bucket name: use 3 to 63 lower-case letters, digits, dots and hyphens.");

@@ -15,7 +15,9 @@ internal static class S3Extensions
 /// <summary>An access key. Only the answer that creates it has the secret. <c>Bucket</c> limits it to one of its user's buckets.</summary>
 internal sealed record S3KeyBody(string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created);
 
-/// <summary>The answer of <c>GET /_walrus/status</c>. Amounts are FROST; <c>EpochsCovered</c> is null while nothing costs anything.</summary>
+/// <summary>
+/// The answer of <c>GET /_walrus/status</c>. Amounts are FROST; <c>EpochsCovered</c> is null while nothing costs anything.
+/// </summary>
 internal sealed record S3StatusBody(
     S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered, DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets);
 
@@ -27,7 +29,9 @@ internal sealed record S3BucketBody(
 /// <summary>The answer of <c>GET /bucket?walrus</c>. <c>OldVersions</c> includes delete markers.</summary>
 internal sealed record S3SizeBody(long Objects, long Bytes, long OldVersions, long OldBytes);
 
-/// <summary>The answer of <c>GET /bucket/key?walrus</c>: the object's blobs, the first of their ends, and whether bytes still wait for a quilt.</summary>
+/// <summary>
+/// The answer of <c>GET /bucket/key?walrus</c>: the object's blobs, the first of their ends, and whether bytes still wait for a quilt.
+/// </summary>
 internal sealed record S3PlacementBody(string[] BlobIds, long? EndEpoch, bool IsWaiting);
 
 /// <summary>The answer of <c>POST /_walrus/snapshot</c> and <c>POST /_walrus/restore</c>.</summary>

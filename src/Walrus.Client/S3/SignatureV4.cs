@@ -4,7 +4,9 @@ using System.Text;
 
 namespace Walrus.Client.S3;
 
-/// <summary>AWS Signature Version 4 for one secret, moment and region. The server verifies with it, and our own clients sign with it.</summary>
+/// <summary>
+/// AWS Signature Version 4 for one secret, moment and region. The server verifies with it, and our own clients sign with it.
+/// </summary>
 internal sealed class SignatureV4
 {
     public const string Algorithm = "AWS4-HMAC-SHA256";

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>The status of a blob in a node's view of the ledger (HTTP API 7.4).</summary>
+/// <summary>The status of a blob in a node's view of the ledger.</summary>
 public abstract record BlobStatus
 {
     private BlobStatus() { }
@@ -34,7 +34,7 @@ public abstract record BlobStatus
 /// <param name="Certified">Those that are certified.</param>
 public readonly record struct DeletableCounts(uint Total, uint Certified);
 
-/// <summary>Position of an event on the ledger (HTTP API 1).</summary>
+/// <summary>Position of an event on the ledger.</summary>
 /// <param name="TxDigest">Digest of the transaction, base58.</param>
 /// <param name="EventSeq">Number of the event in its transaction.</param>
 public readonly record struct EventId(string TxDigest, ulong EventSeq);

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>JSON of <see cref="BlobStatus"/> (HTTP API 7.4): camelCase, except the two counters.</summary>
+/// <summary>JSON of <see cref="BlobStatus"/>: camelCase, except the two counters.</summary>
 public static class BlobStatusJson
 {
     /// <summary>Writes the value alone, without the success wrapper.</summary>

@@ -6,7 +6,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// Asks the nodes of a committee for the status of a blob (HTTP API 7.4), and believes what nodes with more than a third of the shards say:
+/// Asks the nodes of a committee for the status of a blob, and believes what nodes with more than a third of the shards say:
 /// one of them is honest.
 /// </summary>
 /// <param name="nodes">Reaches the nodes.</param>

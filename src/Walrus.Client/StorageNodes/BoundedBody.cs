@@ -12,7 +12,9 @@ internal static class BoundedBody
     public static Task<PooledBytes?> ReadAsync(HttpContent content, int limit, CancellationToken cancellationToken) =>
         ReadAsync(content, limit, arrived: null, cancellationToken);
 
-    /// <summary>The same for a caller without a deadline: <see cref="HttpClient.Timeout"/> ends with the headers of a streamed answer.</summary>
+    /// <summary>
+    /// The same for a caller without a deadline: <see cref="HttpClient.Timeout"/> ends with the headers of a streamed answer.
+    /// </summary>
     /// <exception cref="IOException">The body ends early, or no byte of it arrives for <paramref name="maxSilence"/>.</exception>
     public static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, TimeSpan maxSilence, CancellationToken cancellationToken)
     {

@@ -27,7 +27,9 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
             HttpMethod.Put, PathOf(blob), new UploadContent(body), options.TransferTimeout, static (_, _) => Task.FromResult(true), cancellationToken),
         hasBody: true);
 
-    /// <summary>Stores a bundle that completes the node's share, and returns its unchecked confirmation; null when the node lacks the route.</summary>
+    /// <summary>
+    /// Stores a bundle that completes the node's share, and returns its unchecked confirmation; null when the node lacks the route.
+    /// </summary>
     public Task<SignedMessage?> TryPutAndConfirmAsync(BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)
     {
         string path = $"{PathOf(blob)}?confirm={persistence.DeletableObject?.ToString() ?? "permanent"}";
@@ -40,7 +42,9 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
             hasBody: true);
     }
 
-    /// <summary>A bundle of at most <paramref name="limit"/> bytes with those of the slivers that the node holds; null when it lacks the route.</summary>
+    /// <summary>
+    /// A bundle of at most <paramref name="limit"/> bytes with those of the slivers that the node holds; null when it lacks the route.
+    /// </summary>
     public Task<PooledBytes?> TryGetAsync(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, int limit, CancellationToken cancellationToken) => TryAsync(
         () => channel.GetBytesAsync($"{PathOf(blob)}?type={axis.WireName()}&pairs={string.Join(',', pairs)}", limit, options.TransferTimeout, cancellationToken),
         hasBody: false);

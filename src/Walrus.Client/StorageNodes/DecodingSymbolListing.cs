@@ -4,7 +4,7 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Decoding symbols of several slivers: a BCS map in ascending order of the slivers (data plane 7.4).</summary>
+/// <summary>Decoding symbols of several slivers: a BCS map in ascending order of the slivers.</summary>
 public static class DecodingSymbolListing
 {
     /// <summary>The bytes of a listing.</summary>

@@ -7,7 +7,9 @@ using Walrus.Client.Http;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Requests to one node: each has a time limit and a bounded answer, and fails with a <see cref="StorageNodeException"/>.</summary>
+/// <summary>
+/// Requests to one node: each has a time limit and a bounded answer, and fails with a <see cref="StorageNodeException"/>.
+/// </summary>
 internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 {
     public Task<PooledBytes> GetBytesAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellationToken) =>

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>A storage node's report on its own health (HTTP API 7.7).</summary>
+/// <summary>A storage node's report on its own health.</summary>
 /// <param name="Uptime">Time since the node's start.</param>
 /// <param name="Epoch">The node's current epoch.</param>
 /// <param name="PublicKey">BLS public key, 48 bytes.</param>

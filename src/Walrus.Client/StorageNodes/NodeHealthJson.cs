@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>JSON of <see cref="NodeHealth"/> (HTTP API 7.7).</summary>
+/// <summary>JSON of <see cref="NodeHealth"/>.</summary>
 public static class NodeHealthJson
 {
     private static readonly string[] StatusNames = ["unknown", "ready", "inTransfer", "inRecovery", "readOnly"];

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Bytes and limits of an answer of shard synchronisation: version, count, and so many blob ids with their slivers (data plane 7.6).</summary>
+/// <summary>Bytes and limits of an answer of shard synchronisation: version, count, and so many blob ids with their slivers.</summary>
 public static class ShardSyncFormat
 {
     /// <summary>Slivers that may be asked for at once, and that one answer has at most.</summary>

@@ -4,7 +4,9 @@ using System.Net.Sockets;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Reaches storage nodes over TCP, or within the process where they listen in it; one per process, so that connections are shared.</summary>
+/// <summary>
+/// Reaches storage nodes over TCP, or within the process where they listen in it; one per process, so that connections are shared.
+/// </summary>
 public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
 {
     private readonly int _connectionsPerNode;
@@ -17,7 +19,8 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
     /// <summary>A connector with its own connections.</summary>
     /// <param name="connectionsPerNode">Most connections open to one node at a time; further requests wait.</param>
     /// <param name="connectTimeout">Time for a connection to be made; a dead node must not hold up a quorum. 2 s by default.</param>
-    /// <param name="inProcess">Connects to what listens at a place in this process; null when nothing does, and it is reached over TCP.</param>
+    /// <param name="inProcess">Connects to what listens at a place in this process; null when nothing does, and it is reached over
+    /// TCP.</param>
     public SocketNodeConnector(int connectionsPerNode = 32, TimeSpan? connectTimeout = null, Func<DnsEndPoint, Stream?>? inProcess = null)
     {
         (_connectionsPerNode, _connectTimeout) = (connectionsPerNode, connectTimeout ?? TimeSpan.FromSeconds(2));

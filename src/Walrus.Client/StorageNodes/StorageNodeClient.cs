@@ -15,7 +15,7 @@ using Walrus.Core.Signatures;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// The HTTP API of one storage node (HTTP API 7). Bodies are bytes as the node sent them: bounded in length, not
+/// The HTTP API of one storage node. Bodies are bytes as the node sent them: bounded in length, not
 /// verified. Every call has a time limit and throws a <see cref="StorageNodeException"/> when it does not succeed.
 /// Safe for concurrent use.
 /// </summary>
@@ -135,7 +135,8 @@ public sealed class StorageNodeClient
     /// <param name="filter">Which symbols.</param>
     /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, SymbolNotPresentAtShards, Unavailable, ….</exception>
+    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, SymbolNotPresentAtShards, Unavailable,
+    /// ….</exception>
     public Task<PooledBytes> GetRecoverySymbolsAsync(BlobId blob, SymbolFilter filter, int symbolSize, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(filter);
@@ -153,7 +154,8 @@ public sealed class StorageNodeClient
     /// <param name="targets">The slivers to recover.</param>
     /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, RecoverySymbolOutOfRange, Unavailable, ….</exception>
+    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, RecoverySymbolOutOfRange, Unavailable,
+    /// ….</exception>
     public Task<PooledBytes> GetDecodingSymbolsAsync(
         BlobId blob, Axis axis, IReadOnlyCollection<SliverIndex> targets, int symbolSize, CancellationToken cancellation)
     {
@@ -174,7 +176,7 @@ public sealed class StorageNodeClient
             (response, token) => _channel.ReadJsonAsync(response, SignedMessage.FromJson, token), cancellation);
     }
 
-    /// <summary>Fetches slivers of a shard from a node that has or had it (HTTP API 7.8).</summary>
+    /// <summary>Fetches slivers of a shard from a node that has or had it.</summary>
     /// <param name="request">The signed <see cref="SyncShardRequest"/>.</param>
     /// <param name="sender">Key of the node that signed it.</param>
     /// <param name="take">Is given each sliver, unverified and in ascending order of the blobs; it owns and disposes it.</param>
@@ -227,8 +229,9 @@ public sealed class StorageNodeClient
         }
     }
 
-    /// <summary>The answers of a shard of the node in the current epoch's storage challenge; not verified (proof of storage 4).</summary>
-    /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not answer.</exception>
+    /// <summary>The answers of a shard of the node in the current epoch's storage challenge; not verified.</summary>
+    /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not
+    /// answer.</exception>
     public async Task<ShardAnswers> GetChallengeAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
     {
         int length = _parameters.Shards * Bytes32.Length;
@@ -242,7 +245,8 @@ public sealed class StorageNodeClient
     /// <param name="other">The other.</param>
     /// <param name="length">Bytes of the values of two shards.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not answer.</exception>
+    /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not
+    /// answer.</exception>
     public async Task<byte[]> GetChallengeValuesAsync(Epoch epoch, ShardIndex shard, ShardIndex other, int length, CancellationToken cancellation)
     {
         using PooledBytes values = await GetExactlyAsync($"v1/challenges/{epoch}/answers/{shard}/{other}", length, cancellation).ConfigureAwait(false);

@@ -5,7 +5,9 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>The clients of all storage nodes that one process talks to, made when they are first asked for. Safe for concurrent use.</summary>
+/// <summary>
+/// The clients of all storage nodes that one process talks to, made when they are first asked for. Safe for concurrent use.
+/// </summary>
 public sealed class StorageNodeClients
 {
     private readonly IStorageNodeConnector _connector;

@@ -4,7 +4,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Largest bodies of the storage-node API, in bytes: what servers accept and clients read (HTTP API 7.2).</summary>
+/// <summary>Largest bodies of the storage-node API, in bytes: what servers accept and clients read.</summary>
 public static class StorageNodeLimits
 {
     /// <summary>Bodies on routes that do not carry slivers.</summary>

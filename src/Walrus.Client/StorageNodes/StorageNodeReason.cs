@@ -3,7 +3,7 @@ using Walrus.Client.Http;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Why a storage node refuses a request (HTTP API 7).</summary>
+/// <summary>Why a storage node refuses a request.</summary>
 public enum StorageNodeReason
 {
     /// <summary>The node gave a reason that this list does not know, or none.</summary>

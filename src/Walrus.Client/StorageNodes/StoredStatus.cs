@@ -1,6 +1,6 @@
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Whether a node has metadata or a sliver (HTTP API 7.1, 7.2); in JSON in lower case.</summary>
+/// <summary>Whether a node has metadata or a sliver; in JSON in lower case.</summary>
 public enum StoredStatus
 {
     /// <summary>Not there.</summary>
@@ -13,7 +13,7 @@ public enum StoredStatus
     Stored,
 }
 
-/// <summary>The result of storing metadata or a sliver (HTTP API 7.1, 7.2).</summary>
+/// <summary>The result of storing metadata or a sliver.</summary>
 public enum StoreOutcome
 {
     /// <summary>201: durable now.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>JSON of <see cref="StoredStatus"/>: lower case, as the native client wants it (HTTP API 7.1, 9.1).</summary>
+/// <summary>JSON of <see cref="StoredStatus"/>: lower case, as the native client wants it.</summary>
 public static class StoredStatusJson
 {
     /// <summary>The name in JSON.</summary>

@@ -3,7 +3,7 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>Which recovery symbols are asked for (HTTP API 7.5).</summary>
+/// <summary>Which recovery symbols are asked for.</summary>
 /// <param name="ProofAxis">Axis of the slivers that the proofs are to come from; any when null.</param>
 public abstract record SymbolFilter(Axis? ProofAxis)
 {

@@ -10,7 +10,7 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Client.Storing;
 
-/// <summary>Has an upload relay encode blobs and bring them to the storage nodes (HTTP API 8). Their owner registers and certifies them.</summary>
+/// <summary>Has an upload relay encode blobs and bring them to the storage nodes. Their owner registers and certifies them.</summary>
 /// <param name="http">Reaches the relay; its base address is the relay's. It must not limit the time of an upload. Not disposed.</param>
 public sealed class RelayClient(HttpClient http)
 {

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace Walrus.Client.Text;
 
-/// <summary>Text of users within a line for people: names and attributes may hold characters that end the line, move the cursor or turn the text around.</summary>
+/// <summary>
+/// Text of users within a line for people: names and attributes may hold characters that end the line, move the cursor or turn the text
+/// around.
+/// </summary>
 public static class VisibleText
 {
     /// <summary>The text with such characters spelled out.</summary>

@@ -15,7 +15,7 @@ namespace Walrus.Client.Transfer;
 
 /// <summary>
 /// Fetches slivers of a shard from the node that had it before, and believes it nothing: each is checked against its blob's metadata before
-/// it is kept (control plane 5.4). One per process; safe for concurrent use.
+/// it is kept. One per process; safe for concurrent use.
 /// </summary>
 /// <param name="clients">The nodes.</param>
 /// <param name="work">Where requests are signed and slivers verified.</param>

@@ -44,6 +44,8 @@ internal sealed class BackgroundUploads(long maxBytes)
         slivers.Dispose();
     }
 
-    /// <summary>Stops them all, because an upload without a certificate needs their memory. The nodes that they leave out heal themselves.</summary>
+    /// <summary>
+    /// Stops them all, because an upload without a certificate needs their memory. The nodes that they leave out heal themselves.
+    /// </summary>
     public void Evict() => Interlocked.Exchange(ref _evicted, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 }

@@ -17,7 +17,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// Brings registered blobs to the storage nodes and collects their confirmations (HTTP API 9.1). One per
+/// Brings registered blobs to the storage nodes and collects their confirmations. One per
 /// process; safe for concurrent use.
 /// </summary>
 /// <param name="clients">The nodes.</param>
@@ -25,7 +25,8 @@ namespace Walrus.Client.Writing;
 /// <param name="work">Where encoding runs.</param>
 /// <param name="time">The clock of deadlines and pauses.</param>
 /// <param name="options">Limits.</param>
-/// <param name="verifier">Checks the certificates; one that is shared with a ledger in the process saves it from checking them again.</param>
+/// <param name="verifier">Checks the certificates; one that is shared with a ledger in the process saves it from checking them
+/// again.</param>
 /// <param name="meters">Makes the meter for the time that a quorum takes; null to measure nothing.</param>
 public sealed class BlobUploader(
     StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time, BlobUploaderOptions? options = null, IAggregateVerifier? verifier = null,
@@ -185,7 +186,9 @@ public sealed class BlobUploader(
     }
 }
 
-/// <summary>Serves all nodes of one upload and reports to its quorum, until they are done or it is disposed. Owns the job and the quorum.</summary>
+/// <summary>
+/// Serves all nodes of one upload and reports to its quorum, until they are done or it is disposed. Owns the job and the quorum.
+/// </summary>
 internal sealed class RunningUpload : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();

@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Bcs;
 
 /// <summary>
-/// Reads Binary Canonical Serialization (data plane 0) and accepts nothing else: lengths are checked against
+/// Reads Binary Canonical Serialization and accepts nothing else: lengths are checked against
 /// what is there before anything is allocated, so that hostile bytes cost no more memory than they occupy.
 /// </summary>
 public ref struct BcsReader

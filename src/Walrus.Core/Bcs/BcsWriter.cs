@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Bcs;
 
-/// <summary>Appends values in Binary Canonical Serialization (data plane 0) to a growing buffer.</summary>
+/// <summary>Appends values in Binary Canonical Serialization to a growing buffer.</summary>
 public sealed class BcsWriter
 {
     private readonly ArrayBufferWriter<byte> _buffer;

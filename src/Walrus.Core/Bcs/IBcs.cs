@@ -1,6 +1,6 @@
 namespace Walrus.Core.Bcs;
 
-/// <summary>A type with one canonical BCS form (data plane 0).</summary>
+/// <summary>A type with one canonical BCS form.</summary>
 public interface IBcs<TSelf> where TSelf : IBcs<TSelf>
 {
     /// <summary>Appends the canonical bytes.</summary>

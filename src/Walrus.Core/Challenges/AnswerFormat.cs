@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>The hash of the values of two shards (proof of storage 3).</summary>
+/// <summary>The hash of the values of two shards.</summary>
 public static class AnswerFormat
 {
     /// <summary>Bytes of the message before the values.</summary>

@@ -4,7 +4,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>The question that a round of challenges asks of every shard (proof of storage 3). Immutable.</summary>
+/// <summary>The question that a round of challenges asks of every shard. Immutable.</summary>
 public sealed class ChallengeQuestion
 {
     /// <summary>The question that a seed asks about some blobs.</summary>

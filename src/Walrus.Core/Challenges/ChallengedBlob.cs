@@ -3,14 +3,14 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>A challenged blob, and the block of its symbols that is asked for (proof of storage 3).</summary>
+/// <summary>A challenged blob, and the block of its symbols that is asked for.</summary>
 /// <param name="Id">The blob.</param>
 /// <param name="SymbolSize">Bytes of each of its symbols.</param>
 /// <param name="BlockOffset">Where the block begins in every symbol.</param>
 /// <param name="BlockLength">Bytes of the block: 64, or what is left of the symbol.</param>
 public readonly record struct ChallengedBlob(BlobId Id, int SymbolSize, int BlockOffset, int BlockLength)
 {
-    /// <summary>Most bytes of a block, the unit of the erasure code (data plane 4.2).</summary>
+    /// <summary>Most bytes of a block, the unit of the erasure code.</summary>
     public const int MaxBlockLength = 64;
 
     /// <summary>The block that <paramref name="seed"/> picks.</summary>

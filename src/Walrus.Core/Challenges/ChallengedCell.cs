@@ -5,7 +5,7 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>One value v(b, s, t): the challenged block where a row of one shard crosses a column of another (proof of storage 3).</summary>
+/// <summary>One value v(b, s, t): the challenged block where a row of one shard crosses a column of another.</summary>
 /// <param name="Blob">b.</param>
 /// <param name="Row">s, the shard that holds the primary sliver.</param>
 /// <param name="Column">t, the shard that holds the secondary sliver.</param>
@@ -19,7 +19,7 @@ public readonly record struct ChallengedCell(ChallengedBlob Blob, ShardIndex Row
     /// <summary>The axis on which the sliver of <paramref name="shard"/> crosses here.</summary>
     public Axis AxisOf(ShardIndex shard) => shard == Row ? Axis.Primary : Axis.Secondary;
 
-    /// <summary>Whether a symbol proves that this is the value, along the sliver of <paramref name="prover"/> (proof of storage 4).</summary>
+    /// <summary>Whether a symbol proves that this is the value, along the sliver of <paramref name="prover"/>.</summary>
     public bool IsProven(ShardIndex prover, ReadOnlySpan<byte> value, GeneralRecoverySymbol symbol, VerifiedBlobMetadata metadata) =>
         metadata.BlobId == Blob.Id && symbol.SourceAxis == AxisOf(prover) && symbol.Id == SymbolIn(metadata.Parameters)
         && SymbolVerifier.FindFault(symbol, metadata) is null && Blob.BlockOf(symbol.Symbol.Data.Span).SequenceEqual(value);

@@ -4,7 +4,7 @@ using Walrus.Core.Recovery;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>The result of comparing the answers that two shards give for each other (proof of storage 4).</summary>
+/// <summary>The result of comparing the answers that two shards give for each other.</summary>
 public enum PairVerdict
 {
     /// <summary>They are the same, or differ only in blobs that do not count.</summary>
@@ -22,11 +22,12 @@ public enum PairVerdict
 /// <param name="Metadata">Metadata of the blob.</param>
 public sealed record CellProof(GeneralRecoverySymbol Symbol, VerifiedBlobMetadata Metadata);
 
-/// <summary>Compares another shard's commitment with a local shard's result (proof of storage 4), without any request.</summary>
+/// <summary>Compares another shard's commitment with a local shard's result, without any request.</summary>
 /// <param name="question">What was asked.</param>
 /// <param name="own">The own shard.</param>
 /// <param name="other">The other shard.</param>
-/// <param name="isExcused">Whether differences in a blob do not count: it is invalid by now, or was on the deny list of either node.</param>
+/// <param name="isExcused">Whether differences in a blob do not count: it is invalid by now, or was on the deny list of either
+/// node.</param>
 public sealed class PairComparison(ChallengeQuestion question, ShardIndex own, ShardIndex other, Func<BlobId, bool> isExcused)
 {
     /// <summary>Whether values are those that the other shard's answer was computed from.</summary>

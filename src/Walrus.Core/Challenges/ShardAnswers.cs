@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>A shard's answer: one hash with every shard, itself included (proof of storage 3).</summary>
+/// <summary>A shard's answer: one hash with every shard, itself included.</summary>
 /// <param name="Shard">s.</param>
 /// <param name="Answers">answer(s, 0) … answer(s, n − 1).</param>
 public sealed record ShardAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers)

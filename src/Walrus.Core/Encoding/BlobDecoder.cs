@@ -5,7 +5,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Puts a blob together from verified slivers of one axis: any k1 primary or any k2 secondary ones (data plane 4.6, 10). One
+/// Puts a blob together from verified slivers of one axis: any k1 primary or any k2 secondary ones. One
 /// instance serves all threads.
 /// </summary>
 /// <param name="metadata">The blob's metadata.</param>

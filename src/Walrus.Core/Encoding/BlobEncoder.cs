@@ -5,7 +5,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Encodes blobs: slivers, their Merkle roots and the blob id (data plane 3, 5, 6, 10). Reads every byte of the blob at most twice.
+/// Encodes blobs: slivers, their Merkle roots and the blob id. Reads every byte of the blob at most twice.
 /// The memory in use does not grow with the blob beyond some 300 MB and a few megabytes a thread. Immutable; one instance serves all
 /// threads.
 /// </summary>
@@ -15,7 +15,9 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     /// <summary>The network's parameters.</summary>
     public RedStuffParameters Parameters => parameters;
 
-    /// <summary>Most bytes of parity columns that are kept at a time while metadata are computed; with fewer, the blob is read in smaller pieces.</summary>
+    /// <summary>
+    /// Most bytes of parity columns that are kept at a time while metadata are computed; with fewer, the blob is read in smaller pieces.
+    /// </summary>
     public long MaxParity { get; init; } = Slab.MaxParity;
 
     /// <summary>The blob's metadata and id alone.</summary>

@@ -3,7 +3,9 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>The message matrix of a blob: its bytes by row, column and place within the symbol, zeros behind the end (data plane 3.1).</summary>
+/// <summary>
+/// The message matrix of a blob: its bytes by row, column and place within the symbol, zeros behind the end (data plane 3.1).
+/// </summary>
 internal sealed class BlobMatrix(RedStuffParameters parameters, IBlobSource source)
 {
     public RedStuffParameters Parameters => parameters;

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>The slivers of a blob do not come from encoding any blob: it was written incorrectly and cannot be read (data plane 10.3).</summary>
+/// <summary>The slivers of a blob do not come from encoding any blob: it was written incorrectly and cannot be read.</summary>
 public sealed class InconsistentBlobException : ProtocolException
 {
     /// <summary>With the blob.</summary>

@@ -29,7 +29,10 @@ internal sealed unsafe class LineDecoder : IDisposable
         _decoder.Decode(new SliverSymbols(_slivers, first, count, _packing.OffsetOf(slice), size));
     }
 
-    /// <summary>Writes the decoded symbols of a missing sliver to <paramref name="symbols"/>, those of the lines <paramref name="stride"/> bytes apart.</summary>
+    /// <summary>
+    /// Writes the decoded symbols of a missing sliver to <paramref name="symbols"/>, those of the lines <paramref name="stride"/> bytes
+    /// apart.
+    /// </summary>
     public void Read(int missing, int count, int slice, Span<byte> symbols, int stride)
     {
         int size = _packing.SizeOf(slice);

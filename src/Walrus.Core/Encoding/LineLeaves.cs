@@ -5,7 +5,9 @@ using Walrus.Core.Merkle;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Leaf digests of a few expanded lines (rows or columns), symbol by symbol or slice by slice; the workspace of one thread.</summary>
+/// <summary>
+/// Leaf digests of a few expanded lines (rows or columns), symbol by symbol or slice by slice; the workspace of one thread.
+/// </summary>
 internal sealed unsafe class LineLeaves : IDisposable
 {
     // Enough to fill the widest lanes; more would push their digests out of the cache.

@@ -15,7 +15,9 @@ internal readonly record struct Slab(int FirstSlice, int EndSlice, int Offset, i
     /// <summary>Most bytes of parity columns that are kept at a time.</summary>
     public const long MaxParity = 220L << 20;
 
-    /// <summary>The slabs of a blob, in order; each has at most <paramref name="maxParity"/> bytes of parity columns, or one slice.</summary>
+    /// <summary>
+    /// The slabs of a blob, in order; each has at most <paramref name="maxParity"/> bytes of parity columns, or one slice.
+    /// </summary>
     public static Slab[] Of(BlobMatrix matrix, long maxParity)
     {
         LinePacking packing = new(matrix.SymbolSize, maxLines: 1);

@@ -47,13 +47,18 @@ internal sealed class SliverOutput
         return new SliverOutput(matrix, sink, wanted);
     }
 
-    /// <summary>Whether the wanted slivers lie in memory and can be read there: a secondary one, once all rows were written, is a column.</summary>
+    /// <summary>
+    /// Whether the wanted slivers lie in memory and can be read there: a secondary one, once all rows were written, is a column.
+    /// </summary>
     public bool IsMemory => _memory is not null;
 
     /// <summary>Whether the sink wants sliver <paramref name="index"/>.</summary>
     public bool Wants(Axis axis, int index) => _wantedPairs is null ? _sink is not null : _wantedPairs[Pair(axis, index)];
 
-    /// <summary>The end of the wanted slivers on <paramref name="axis"/> from <paramref name="first"/> on: one behind the last, or <paramref name="first"/>.</summary>
+    /// <summary>
+    /// The end of the wanted slivers on <paramref name="axis"/> from <paramref name="first"/> on: one behind the last, or
+    /// <paramref name="first"/>.
+    /// </summary>
     public int EndOfWanted(Axis axis, int first)
     {
         for (int end = _parameters.Shards; end > first; end--)

@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Encoding;
 
-/// <summary>Consecutive bytes of a blob where they lie in a systematic primary sliver (data plane 3.3).</summary>
+/// <summary>Consecutive bytes of a blob where they lie in a systematic primary sliver.</summary>
 /// <param name="Sliver">The primary sliver.</param>
 /// <param name="Offset">Where the bytes start in the sliver's data.</param>
 /// <param name="Length">How many bytes.</param>

@@ -33,7 +33,9 @@ internal static unsafe class EdgeButterflies<TVector, TLane>
         }
     }
 
-    /// <summary>From values, all zero but the first, towards coefficients: adds those of every position to <paramref name="sum"/>.</summary>
+    /// <summary>
+    /// From values, all zero but the first, towards coefficients: adds those of every position to <paramref name="sum"/>.
+    /// </summary>
     public static void AddInterpolated(
         int levels, byte* source, byte* sum, nint step, PlaneLayout layout, byte* level2, byte* level1, byte* level0)
     {

@@ -80,7 +80,9 @@ internal sealed unsafe class ErasurePattern
     /// <summary>Factor of a received symbol before the transforms, of a missing source after them.</summary>
     public byte* TableOf(int codeIndex) => Table(_tableOfSymbol[codeIndex]);
 
-    /// <summary>Factor of one block's coefficients in the derivative on another, whose number differs in the bits of <paramref name="difference"/>.</summary>
+    /// <summary>
+    /// Factor of one block's coefficients in the derivative on another, whose number differs in the bits of <paramref name="difference"/>.
+    /// </summary>
     public byte* TableOfDifference(int difference) => Table(_tableOfDifference[difference]);
 
     private byte* Table(int offset) => (byte*)Marshal.UnsafeAddrOfPinnedArrayElement(_tables, offset);

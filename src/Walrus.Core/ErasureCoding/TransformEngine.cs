@@ -42,7 +42,9 @@ internal abstract unsafe class TransformEngine
     /// </summary>
     public abstract void AddInterpolated(byte* planes, byte* sum, PlaneLayout layout, int size, int end, int delta);
 
-    /// <summary><paramref name="count"/> positions times the factor of <paramref name="table"/>; source and target may be the same.</summary>
+    /// <summary>
+    /// <paramref name="count"/> positions times the factor of <paramref name="table"/>; source and target may be the same.
+    /// </summary>
     public abstract void Scale(byte* source, byte* target, PlaneLayout layout, int count, byte* table);
 
     /// <summary>Adds <paramref name="count"/> positions times the factor of <paramref name="table"/> to others.</summary>

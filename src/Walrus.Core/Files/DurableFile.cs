@@ -10,7 +10,9 @@ public static partial class DurableFile
 {
     private const string Unfinished = ".part";
 
-    /// <summary>Writes a file that must not exist yet; its folder is created when necessary. A crash leaves all of it or nothing under this name.</summary>
+    /// <summary>
+    /// Writes a file that must not exist yet; its folder is created when necessary. A crash leaves all of it or nothing under this name.
+    /// </summary>
     /// <param name="path">The new file.</param>
     /// <param name="bytes">What it holds.</param>
     /// <param name="mode">The permissions; null for the system's default. On Windows, a mode for the owner alone becomes an ACL.</param>

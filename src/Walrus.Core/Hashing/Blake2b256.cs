@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Hashing;
 
-/// <summary>Unkeyed BLAKE2b with a digest of 32 bytes (RFC 7693; data plane 0): every hash of the protocol.</summary>
+/// <summary>Unkeyed BLAKE2b with a digest of 32 bytes (RFC 7693): every hash of the protocol.</summary>
 public static class Blake2b256
 {
     /// <summary>Bytes of a digest.</summary>

@@ -35,6 +35,8 @@ internal static class Blake2bConstants
         112, 80, 32, 64, 72, 120, 104, 48, 8, 96, 0, 16, 88, 56, 40, 24,
     ];
 
-    /// <summary>For each round, the two neighbouring mixing functions of which one takes word 0: columns from 0 or 2 on, diagonals from 1 or 3 on.</summary>
+    /// <summary>
+    /// For each round, the two neighbouring mixing functions of which one takes word 0: columns from 0 or 2 on, diagonals from 1 or 3 on.
+    /// </summary>
     public static ReadOnlySpan<byte> FirstWordTakers => [0, 1, 0, 1, 0, 2, 3, 3, 2, 3, 0, 1];
 }

@@ -36,7 +36,9 @@ internal abstract unsafe class LaneHasher
     /// </summary>
     public abstract void HashInner(byte* lefts, nint leftStride, byte* rights, nint rightStride, int count, byte* parents);
 
-    /// <summary>Works whole blocks of messages without a prefix into <paramref name="states"/>; none of the blocks ends its message.</summary>
+    /// <summary>
+    /// Works whole blocks of messages without a prefix into <paramref name="states"/>; none of the blocks ends its message.
+    /// </summary>
     public abstract void AbsorbBlocks(in SymbolBatch blocks, long offset, byte* states);
 
     /// <summary>

@@ -39,8 +39,8 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
     }
 
     /// <summary>
-    /// Hashes full groups of leaves that fit one word, as those of a megabyte at 1000 shards do. The first leaves of a batch do not qualify:
-    /// <see cref="Absorb"/> takes them, and clears the other words for all that follow.
+    /// Hashes full groups of leaves that fit one word, as those of a megabyte at 1000 shards do. The first leaves of a batch do not
+    /// qualify: <see cref="Absorb"/> takes them, and clears the other words for all that follow.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryAbsorbWords(in Workspace<TWord> work, int groups, in SymbolBatch symbols, int first)
@@ -79,7 +79,9 @@ internal static unsafe class LeafBlocks<TWord, TLanes>
         return true;
     }
 
-    /// <summary>Fills a group's message with <paramref name="bytes"/> bytes of every lane from <paramref name="position"/>, and with zeros.</summary>
+    /// <summary>
+    /// Fills a group's message with <paramref name="bytes"/> bytes of every lane from <paramref name="position"/>, and with zeros.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Load(in Workspace<TWord> work, int group, in SymbolBatch slices, int position, int bytes)
     {

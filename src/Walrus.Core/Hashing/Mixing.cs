@@ -8,7 +8,9 @@ internal static unsafe class Mixing<TWord, TLanes>
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>
 {
-    /// <summary>Four mixing functions G at once, on columns or on diagonals: they are independent, and so overlap in the processor.</summary>
+    /// <summary>
+    /// Four mixing functions G at once, on columns or on diagonals: they are independent, and so overlap in the processor.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Mix(
         ref TWord a0, ref TWord a1, ref TWord a2, ref TWord a3, ref TWord b0, ref TWord b1, ref TWord b2, ref TWord b3,

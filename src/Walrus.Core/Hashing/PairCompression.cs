@@ -94,7 +94,9 @@ internal static unsafe class PairCompression<TWord, TLanes>
         MixingInMemory<TWord, TLanes>.End(w, state + 8, w4, w5, w6, w7);
     }
 
-    /// <summary>As <see cref="InMemory"/> for whole messages of up to eight bytes: most additions of their words add zero, and are left out.</summary>
+    /// <summary>
+    /// As <see cref="InMemory"/> for whole messages of up to eight bytes: most additions of their words add zero, and are left out.
+    /// </summary>
     [SkipLocalsInit]
     public static void OfOneWord(TWord* state, TWord* message, ulong counter)
     {

@@ -18,7 +18,9 @@ internal readonly unsafe struct SymbolBatch(byte* memory, long memorySize, int s
     /// <summary>Where symbol <paramref name="index"/> begins.</summary>
     public byte* this[int index] => memory + (long)index * stride;
 
-    /// <summary>Whether <paramref name="size"/> bytes may be read <paramref name="position"/> bytes into every symbol from one to another.</summary>
+    /// <summary>
+    /// Whether <paramref name="size"/> bytes may be read <paramref name="position"/> bytes into every symbol from one to another.
+    /// </summary>
     public bool AreReadable(byte* first, byte* last, int position, int size) =>
         first + position >= memory && last + position + size <= memory + memorySize;
 }

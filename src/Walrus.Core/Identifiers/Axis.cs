@@ -1,6 +1,6 @@
 namespace Walrus.Core.Identifiers;
 
-/// <summary>The two directions of the message matrix; the numbers are the BCS variants (data plane 7.1).</summary>
+/// <summary>The two directions of the message matrix; the numbers are the BCS variants.</summary>
 public enum Axis : byte
 {
     /// <summary>Rows: a primary sliver holds k2 symbols.</summary>

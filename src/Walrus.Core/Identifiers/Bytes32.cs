@@ -67,7 +67,7 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
         return bytes;
     }
 
-    /// <summary>Remainder of the bytes read as a big-endian integer, as shard rotation wants it (data plane 3.4).</summary>
+    /// <summary>Remainder of the bytes read as a big-endian integer, as shard rotation wants it.</summary>
     /// <param name="modulus">A value from 1 to 65535.</param>
     public int ModuloBigEndian(int modulus)
     {

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>A shard, from 0 to n - 1: the unit in which storage is assigned to nodes (data plane 3.4).</summary>
+/// <summary>A shard, from 0 to n - 1: the unit in which storage is assigned to nodes.</summary>
 [JsonConverter(typeof(NumberJsonConverter<ShardIndex>)), TypeConverter(typeof(NumberTypeConverter<ShardIndex>))]
 public readonly record struct ShardIndex(ushort Value) : IComparable<ShardIndex>, IParsable<ShardIndex>
 {

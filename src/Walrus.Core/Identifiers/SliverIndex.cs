@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>Position of a sliver on its own axis: row of a primary, column of a secondary sliver (data plane 3.3).</summary>
+/// <summary>Position of a sliver on its own axis: row of a primary, column of a secondary sliver.</summary>
 [JsonConverter(typeof(NumberJsonConverter<SliverIndex>)), TypeConverter(typeof(NumberTypeConverter<SliverIndex>))]
 public readonly record struct SliverIndex(ushort Value) : IComparable<SliverIndex>, IParsable<SliverIndex>
 {

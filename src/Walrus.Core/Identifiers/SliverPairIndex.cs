@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 
 namespace Walrus.Core.Identifiers;
 
-/// <summary>A sliver pair: primary sliver p with secondary sliver n - 1 - p (data plane 3.4).</summary>
+/// <summary>A sliver pair: primary sliver p with secondary sliver n - 1 - p.</summary>
 [JsonConverter(typeof(NumberJsonConverter<SliverPairIndex>)), TypeConverter(typeof(NumberTypeConverter<SliverPairIndex>))]
 public readonly record struct SliverPairIndex(ushort Value) : IComparable<SliverPairIndex>, IParsable<SliverPairIndex>
 {

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Merkle;
 
 /// <summary>
-/// The hashes of Merkle trees (data plane 5), many at a time. Nothing here allocates. Spans that are too short for
+/// The hashes of Merkle trees, many at a time. Nothing here allocates. Spans that are too short for
 /// what is asked give an <see cref="ArgumentException"/>.
 /// </summary>
 public static unsafe class MerkleHasher

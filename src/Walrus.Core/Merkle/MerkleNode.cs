@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Merkle;
 
-/// <summary>A node of a Merkle tree: empty, or a digest (data plane 5, 7.1). The default is empty.</summary>
+/// <summary>A node of a Merkle tree: empty, or a digest. The default is empty.</summary>
 public readonly record struct MerkleNode : IBcs<MerkleNode>
 {
     private const int EmptyVariant = 0;

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Merkle;
 
-/// <summary>That a leaf stands at its place in a tree: the sibling nodes from the leaf upwards (data plane 5).</summary>
+/// <summary>That a leaf stands at its place in a tree: the sibling nodes from the leaf upwards.</summary>
 public sealed class MerkleProof : IBcs<MerkleProof>, IEquatable<MerkleProof>
 {
     /// <summary>Longest path that is read: more than any tree in use has levels.</summary>

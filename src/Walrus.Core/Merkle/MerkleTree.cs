@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Merkle;
 
-/// <summary>A Merkle tree kept whole, to prove its leaves (data plane 5). Immutable.</summary>
+/// <summary>A Merkle tree kept whole, to prove its leaves. Immutable.</summary>
 public sealed class MerkleTree
 {
     private readonly byte[] _nodes;

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// How a blob is registered: permanent, or deletable, which names the blob object that may be deleted (data plane 8.1).
+/// How a blob is registered: permanent, or deletable, which names the blob object that may be deleted.
 /// </summary>
 /// <param name="DeletableObject">The blob object of a deletable blob; null for a permanent one.</param>
 public readonly record struct BlobPersistence(ObjectId? DeletableObject) : IBcs<BlobPersistence>

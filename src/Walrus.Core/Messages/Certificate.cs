@@ -4,7 +4,7 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// A certificate as the ledger takes it: bitmap of signers, message and aggregate signature (control plane 6.1). Bytes as they came
+/// A certificate as the ledger takes it: bitmap of signers, message and aggregate signature. Bytes as they came
 /// in; <see cref="ICertificateVerifier"/> says what they are worth. BCS: signature without length, bitmap, message.
 /// </summary>
 public sealed class Certificate : IBcs<Certificate>

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Messages;
 
-/// <summary>Why the ledger refuses a certificate, by the names it aborts with (control plane 6.1).</summary>
+/// <summary>Why the ledger refuses a certificate, by the names it aborts with.</summary>
 public static class CertificateReasons
 {
     /// <summary>The bitmap is too long or names a member that is not there.</summary>

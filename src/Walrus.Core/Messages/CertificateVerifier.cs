@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>The rules of control plane 6.1: bitmap, weight, header, signature; the expensive one comes last.</summary>
+/// <summary>Checks a certificate's bitmap, weight, header and signature. The expensive check comes last.</summary>
 /// <param name="signatures">Checks the aggregate signature.</param>
 public sealed class CertificateVerifier(IAggregateVerifier signatures) : ICertificateVerifier
 {

@@ -5,7 +5,7 @@ namespace Walrus.Core.Messages;
 
 /// <summary>
 /// The message that a member signs when the reads have stopped in a storage challenge. A key has only one signature for a message, so the
-/// signature is a nonce that the signer cannot choose (proof of storage 2).
+/// signature is a nonce that the signer cannot choose.
 /// </summary>
 /// <param name="Network">Id of the network.</param>
 /// <param name="Round">Round of the epoch's challenge, from 0.</param>

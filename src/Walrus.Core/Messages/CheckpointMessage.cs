@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A node has replayed the ledger up to a block (ledger format 5).</summary>
+/// <summary>A node has replayed the ledger up to a block.</summary>
 /// <param name="Height">Height of the block.</param>
 /// <param name="HeaderHash">Hash of its header.</param>
 public sealed record CheckpointMessage(ulong Height, Bytes32 HeaderHash) : MessageBody

@@ -6,7 +6,7 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// A certificate as publishers and relays pass it on: indices of signers, message and aggregate signature (data plane 8.3).
+/// A certificate as publishers and relays pass it on: indices of signers, message and aggregate signature.
 /// </summary>
 [JsonConverter(typeof(ConfirmationCertificateJsonConverter))]
 public sealed class ConfirmationCertificate : IBcs<ConfirmationCertificate>

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A node's deny list has a new state (control plane 1.10).</summary>
+/// <summary>A node's deny list has a new state.</summary>
 /// <param name="NodeId">The node whose list it is.</param>
 /// <param name="Sequence">Rises with every state.</param>
 /// <param name="Size">Size of the list in bytes.</param>

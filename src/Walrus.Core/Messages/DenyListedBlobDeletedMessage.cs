@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A blob that is denied shall be deleted network-wide (control plane 1.10).</summary>
+/// <summary>A blob that is denied shall be deleted network-wide.</summary>
 /// <param name="BlobId">The blob.</param>
 public sealed record DenyListedBlobDeletedMessage(BlobId BlobId) : MessageBody
 {

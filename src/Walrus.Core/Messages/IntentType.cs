@@ -1,6 +1,6 @@
 namespace Walrus.Core.Messages;
 
-/// <summary>The type of a signed message; the numbers are its first byte (data plane 8.1, ledger format 5).</summary>
+/// <summary>The type of a signed message; the numbers are its first byte.</summary>
 public enum IntentType : byte
 {
     /// <summary>A node proves that it has the key it registers.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Messages;
 
-/// <summary>A certificate proves nothing (control plane 6.1).</summary>
+/// <summary>A certificate proves nothing.</summary>
 public sealed class InvalidCertificateException : ProtocolException
 {
     /// <summary>With one of <see cref="CertificateReasons"/> and a message for people.</summary>

@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>The body of a message, after its seven bytes of type, version, application and epoch (data plane 8.1).</summary>
+/// <summary>The body of a message, after its seven bytes of type, version, application and epoch.</summary>
 public abstract record MessageBody
 {
     private protected MessageBody() { }

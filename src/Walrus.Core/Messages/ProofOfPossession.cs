@@ -5,7 +5,7 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// The account that registers a key has it (data plane 8.2): signed with that very key. Without such a proof, keys could
+/// The account that registers a key has it: signed with that very key. Without such a proof, keys could
 /// be chosen so as to cancel others in an aggregate.
 /// </summary>
 /// <param name="Account">The account that registers the node.</param>

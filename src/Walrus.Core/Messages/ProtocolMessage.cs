@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A message that nodes sign: type, version 0, application 3, epoch and body (data plane 8.1).</summary>
+/// <summary>A message that nodes sign: type, version 0, application 3, epoch and body.</summary>
 /// <param name="Epoch">The epoch in which it is said, and alone counts.</param>
 /// <param name="Body">What is said.</param>
 public sealed record ProtocolMessage(Epoch Epoch, MessageBody Body) : IBcs<ProtocolMessage>

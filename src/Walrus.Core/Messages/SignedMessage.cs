@@ -7,7 +7,7 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// The bytes of a message and what shall be a signature over them (data plane 8.1). Neither is looked at before
+/// The bytes of a message and what shall be a signature over them. Neither is looked at before
 /// <see cref="Verify"/> or <see cref="ParseSignature"/>: a signature takes a while to read.
 /// </summary>
 [JsonConverter(typeof(SignedMessageJsonConverter))]

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>Sets of committee members as bits: member t is bit t mod 8, from the lowest, of byte t / 8 (data plane 8.3).</summary>
+/// <summary>Sets of committee members as bits: member t is bit t mod 8, from the lowest, of byte t / 8.</summary>
 public static class SignerBitmap
 {
     /// <summary>The bitmap of ceil(members / 8) bytes.</summary>

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// A node durably holds, verified, the metadata and both slivers for each of its shards (data plane 8.1). For a deletable
+/// A node durably holds, verified, the metadata and both slivers for each of its shards. For a deletable
 /// blob it holds them for one blob object.
 /// </summary>
 /// <param name="BlobId">The blob.</param>

@@ -4,7 +4,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>A node asks the former owner of a shard for its slivers (data plane 7.6).</summary>
+/// <summary>A node asks the former owner of a shard for its slivers.</summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="Axis">Primary or secondary slivers.</param>
 /// <param name="StartingBlobId">The first blob id, inclusive.</param>

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Metadata;
 
-/// <summary>How a blob id follows from what the ledger is told of a blob (data plane 6.2).</summary>
+/// <summary>How a blob id follows from what the ledger is told of a blob.</summary>
 public static class BlobIdDerivation
 {
     /// <summary>The hash of encoding type, unencoded length in bytes, and root of the tree over the sliver pairs.</summary>

@@ -8,7 +8,7 @@ using Walrus.Core.Merkle;
 namespace Walrus.Core.Metadata;
 
 /// <summary>
-/// Metadata of a blob, version 1: how it is encoded, its length and the roots of all its slivers (data plane 6.1). Immutable. What
+/// Metadata of a blob, version 1: how it is encoded, its length and the roots of all its slivers. Immutable. What
 /// comes from elsewhere proves nothing before <see cref="VerifiedBlobMetadata.Verify"/>.
 /// </summary>
 public sealed class BlobMetadata : IBcs<BlobMetadata>
@@ -39,7 +39,7 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
     /// <summary>Sliver roots; entry p holds those of primary sliver p and secondary sliver n - 1 - p.</summary>
     public ImmutableArray<SliverPairMetadata> Pairs { get; }
 
-    /// <summary>Root of the Merkle tree over the sliver pairs (data plane 5).</summary>
+    /// <summary>Root of the Merkle tree over the sliver pairs.</summary>
     public Bytes32 ComputeRoot()
     {
         byte[] memory = ArrayPool<byte>.Shared.Rent(Pairs.Length * (LeafSize + Bytes32.Length));
@@ -57,7 +57,7 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         return root;
     }
 
-    /// <summary>The blob id that this metadata belongs to (data plane 6.2).</summary>
+    /// <summary>The blob id that this metadata belongs to.</summary>
     public BlobId ComputeBlobId() => BlobIdDerivation.Derive(EncodingType, UnencodedLength, ComputeRoot());
 
     /// <inheritdoc/>

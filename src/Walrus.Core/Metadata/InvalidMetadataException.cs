@@ -1,6 +1,6 @@
 namespace Walrus.Core.Metadata;
 
-/// <summary>Metadata does not belong to its blob id, or not to a network of this many shards (data plane 6.4).</summary>
+/// <summary>Metadata does not belong to its blob id, or not to a network of this many shards.</summary>
 public sealed class InvalidMetadataException : ProtocolException
 {
     /// <summary>With the reason and a message for people.</summary>

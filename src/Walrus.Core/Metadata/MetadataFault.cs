@@ -1,6 +1,6 @@
 namespace Walrus.Core.Metadata;
 
-/// <summary>Why metadata is refused (data plane 6.4).</summary>
+/// <summary>Why metadata is refused.</summary>
 public enum MetadataFault
 {
     /// <summary>The number of sliver pairs is not the number of shards.</summary>

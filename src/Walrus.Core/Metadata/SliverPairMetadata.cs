@@ -4,7 +4,7 @@ using Walrus.Core.Merkle;
 
 namespace Walrus.Core.Metadata;
 
-/// <summary>The metadata of one sliver pair: the Merkle roots of its two expanded slivers (data plane 6.1).</summary>
+/// <summary>The metadata of one sliver pair: the Merkle roots of its two expanded slivers.</summary>
 /// <param name="PrimaryRoot">Root of primary sliver p.</param>
 /// <param name="SecondaryRoot">Root of secondary sliver n - 1 - p.</param>
 public readonly record struct SliverPairMetadata(Bytes32 PrimaryRoot, Bytes32 SecondaryRoot) : IBcs<SliverPairMetadata>

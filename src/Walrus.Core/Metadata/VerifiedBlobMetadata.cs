@@ -46,7 +46,7 @@ public sealed class VerifiedBlobMetadata
     /// <summary>The form that nodes hand out.</summary>
     public BlobMetadataWithId WithId() => new(BlobId, Metadata);
 
-    /// <summary>Checks metadata that came from elsewhere (data plane 6.4).</summary>
+    /// <summary>Checks metadata that came from elsewhere.</summary>
     /// <exception cref="InvalidMetadataException">It does not fit the parameters, or belongs to another blob.</exception>
     public static VerifiedBlobMetadata Verify(BlobId blobId, BlobMetadata metadata, RedStuffParameters parameters)
     {

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Parameters;
 
-/// <summary>A blob is larger than the shard count of the network allows (data plane 2).</summary>
+/// <summary>A blob is larger than the shard count of the network allows.</summary>
 public sealed class BlobTooLargeException : ProtocolException
 {
     /// <summary>Sizes in bytes.</summary>

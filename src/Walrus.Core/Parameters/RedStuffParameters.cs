@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Parameters;
 
 /// <summary>
-/// Everything about the encoding that follows from the number of shards alone (data plane 1, 2, 9).
+/// Everything about the encoding that follows from the number of shards alone.
 /// Immutable; one instance serves a whole network.
 /// </summary>
 public sealed class RedStuffParameters
@@ -17,7 +17,7 @@ public sealed class RedStuffParameters
     /// <summary>Largest symbol, in bytes: the largest even number of 16 bits.</summary>
     public const int MaxSymbolSize = 65534;
 
-    /// <summary>Bytes of one unit that storage is sold in (control plane 2.2).</summary>
+    /// <summary>Bytes of one unit that storage is sold in.</summary>
     public const long StorageUnit = 1 << 20;
 
     /// <summary>Parameters for <paramref name="shards"/> shards.</summary>
@@ -67,17 +67,17 @@ public sealed class RedStuffParameters
     /// <summary>Data bytes of a sliver of this axis for a blob of <paramref name="blobSize"/> bytes.</summary>
     public int SliverLength(Axis axis, long blobSize) => SymbolsPerSliver(axis) * SymbolSize(blobSize);
 
-    /// <summary>Bytes the network stores for a blob, as storage is sold: slivers, and per shard all hashes and the blob id (data plane 9).</summary>
+    /// <summary>Bytes the network stores for a blob, as storage is sold: slivers, and per shard all hashes and the blob id.</summary>
     public long EncodedLength(long blobSize) =>
         Shards * ((long)(PrimarySymbols + SecondarySymbols) * SymbolSize(blobSize) + 64L * Shards + 32);
 
-    /// <summary>Started units of 1 MiB in <paramref name="bytes"/> (control plane 2.2).</summary>
+    /// <summary>Started units of 1 MiB in <paramref name="bytes"/>.</summary>
     public static long StorageUnits(long bytes) => (bytes + StorageUnit - 1) / StorageUnit;
 
-    /// <summary>Shard that holds sliver pair <paramref name="pair"/> of a blob (data plane 3.4).</summary>
+    /// <summary>Shard that holds sliver pair <paramref name="pair"/> of a blob.</summary>
     public ShardIndex ShardOf(SliverPairIndex pair, BlobId blob) => new((pair.Value + blob.RotationOffset(Shards)) % Shards);
 
-    /// <summary>Sliver pair that <paramref name="shard"/> holds of a blob (data plane 3.4).</summary>
+    /// <summary>Sliver pair that <paramref name="shard"/> holds of a blob.</summary>
     public SliverPairIndex PairOf(ShardIndex shard, BlobId blob) => new((Shards + shard.Value - blob.RotationOffset(Shards)) % Shards);
 
     /// <summary>Index on <paramref name="axis"/> of the sliver in pair <paramref name="pair"/>: p, or n - 1 - p.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Core.Quilts;
 
-/// <summary>A blob is not a quilt of version 1, or its description of its patches contradicts itself (data plane 12.4).</summary>
+/// <summary>A blob is not a quilt of version 1, or its description of its patches contradicts itself.</summary>
 public sealed class InvalidQuiltException : ProtocolException
 {
     /// <summary>With a message for people.</summary>

@@ -5,7 +5,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Quilts;
 
 /// <summary>
-/// Files packed into one blob, such that each can be read without the others (data plane 12). The quilt is a source like any other:
+/// Files packed into one blob, such that each can be read without the others. The quilt is a source like any other:
 /// encode it to have its blob id. Small ones are laid out in memory; large ones read the files when they are read.
 /// </summary>
 public sealed class Quilt : IBlobSource

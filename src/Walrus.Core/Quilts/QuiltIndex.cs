@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>The patches of a quilt, in order (data plane 12.2). Immutable.</summary>
+/// <summary>The patches of a quilt, in order. Immutable.</summary>
 public sealed class QuiltIndex
 {
     internal QuiltIndex(ImmutableArray<QuiltPatch> patches) => Patches = patches;

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>The index entry of one patch (data plane 12.2).</summary>
+/// <summary>The index entry of one patch.</summary>
 /// <param name="Identifier">Its name in the quilt.</param>
 /// <param name="Tags">What else is said of it.</param>
 /// <param name="Columns">Where it lies.</param>

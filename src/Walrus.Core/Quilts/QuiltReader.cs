@@ -6,8 +6,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Quilts;
 
 /// <summary>
-/// Reads the index and single patches of a quilt from the columns that hold them, which are secondary slivers, without the rest
-/// (data plane 12). The caller supplies verified slivers, whose size bounds the memory used. Immutable.
+/// Reads the index and single patches of a quilt from the columns that hold them, which are secondary slivers, without the rest. The caller
+/// supplies verified slivers, whose size bounds the memory used. Immutable.
 /// </summary>
 public sealed class QuiltReader
 {
@@ -80,7 +80,10 @@ public sealed class QuiltReader
         return QuiltPatchFormat.ReadHead(stream, (long)columns.Count * _geometry.ColumnSize);
     }
 
-    /// <summary>Whether these slivers have everything that stands before the contents of a patch. <see cref="QuiltPatchHead.MaxBytes"/> are always enough.</summary>
+    /// <summary>
+    /// Whether these slivers have everything that stands before the contents of a patch. <see cref="QuiltPatchHead.MaxBytes"/> are always
+    /// enough.
+    /// </summary>
     /// <param name="columns">Where the patch lies.</param>
     /// <param name="slivers">Secondary slivers from its first on, in order.</param>
     /// <exception cref="ArgumentException">These are other slivers.</exception>

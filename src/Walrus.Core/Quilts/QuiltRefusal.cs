@@ -1,6 +1,6 @@
 namespace Walrus.Core.Quilts;
 
-/// <summary>Why files are not packed into a quilt (data plane 12.4).</summary>
+/// <summary>Why files are not packed into a quilt.</summary>
 public enum QuiltRefusal
 {
     /// <summary>There are more patches than columns, less one for the index.</summary>

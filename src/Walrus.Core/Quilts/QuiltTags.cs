@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>The tags of a patch: strings by key, in the order of their BCS form (data plane 0, 12.2). Immutable.</summary>
+/// <summary>The tags of a patch: strings by key, in the order of their BCS form. Immutable.</summary>
 public sealed class QuiltTags : IBcs<QuiltTags>, IEquatable<QuiltTags>
 {
     /// <summary>Most bytes of the BCS form of the tags of one patch.</summary>

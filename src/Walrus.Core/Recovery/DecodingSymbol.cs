@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Recovery;
 
 /// <summary>
-/// A symbol that helps to recover a sliver (data plane 7.4). The axis is that of the sliver to recover, known from the context.
+/// A symbol that helps to recover a sliver. The axis is that of the sliver to recover, known from the context.
 /// </summary>
 /// <param name="Index">The sliver on the other axis that the symbol comes from.</param>
 /// <param name="Data">The symbol.</param>

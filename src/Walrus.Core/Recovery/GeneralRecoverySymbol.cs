@@ -7,7 +7,7 @@ namespace Walrus.Core.Recovery;
 
 /// <summary>
 /// One cell of the expanded matrix with a proof along one of its slivers, the source; it helps to recover the sliver that crosses
-/// there, the target, and likewise the source itself (data plane 7.4, 11.1).
+/// there, the target, and likewise the source itself.
 /// </summary>
 /// <param name="TargetAxis">Axis of the target; the source is on the other one.</param>
 /// <param name="Symbol">The cell, with the index of the source.</param>

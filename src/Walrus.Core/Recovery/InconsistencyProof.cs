@@ -8,8 +8,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Recovery;
 
 /// <summary>
-/// Proof that a blob was written incorrectly: verified symbols that decode to another sliver than the metadata says (data plane 7.5,
-/// 11.3). The wire form does not name the axis, which is known from the context; the tagged form does.
+/// Proof that a blob was written incorrectly: verified symbols that decode to another sliver than the metadata says.
+/// The wire form does not name the axis, which is known from the context; the tagged form does.
 /// </summary>
 public sealed class InconsistencyProof
 {
@@ -35,8 +35,9 @@ public sealed class InconsistencyProof
     /// <summary>Symbols of it, proven along the other axis.</summary>
     public ImmutableArray<RecoverySymbol> Symbols { get; }
 
-    /// <summary>Requires that the proof convinces (data plane 11.3).</summary>
-    /// <exception cref="InvalidInconsistencyProofException">The blob's sliver is as the metadata says, or the proof is malformed.</exception>
+    /// <summary>Requires that the proof convinces.</summary>
+    /// <exception cref="InvalidInconsistencyProofException">The blob's sliver is as the metadata says, or the proof is
+    /// malformed.</exception>
     /// <exception cref="InvalidSymbolException">A symbol does not belong to the blob.</exception>
     public void Verify(VerifiedBlobMetadata metadata)
     {
@@ -104,7 +105,7 @@ public sealed class InconsistencyProof
     }
 }
 
-/// <summary>A proof of inconsistency does not convince (data plane 11.3).</summary>
+/// <summary>A proof of inconsistency does not convince.</summary>
 public sealed class InvalidInconsistencyProofException : ProtocolException
 {
     /// <summary>With a message that says why.</summary>

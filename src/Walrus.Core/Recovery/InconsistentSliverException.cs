@@ -1,8 +1,7 @@
 namespace Walrus.Core.Recovery;
 
 /// <summary>
-/// Verified symbols decode to a sliver that the metadata contradicts: the blob was written incorrectly, and here is the proof
-/// (data plane 11.3).
+/// Verified symbols decode to a sliver that the metadata contradicts: the blob was written incorrectly, and here is the proof.
 /// </summary>
 public sealed class InconsistentSliverException : ProtocolException
 {

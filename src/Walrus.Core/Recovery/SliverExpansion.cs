@@ -7,7 +7,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Recovery;
 
 /// <summary>
-/// A held sliver extended to n symbols, with its Merkle tree: whatever symbols others ask for to recover theirs (data plane 11.1).
+/// A held sliver extended to n symbols, with its Merkle tree: whatever symbols others ask for to recover theirs.
 /// Immutable; takes n symbols and 64 n bytes of memory.
 /// </summary>
 public sealed class SliverExpansion
@@ -17,7 +17,8 @@ public sealed class SliverExpansion
     private readonly Sliver _sliver;
 
     /// <summary>Expands a sliver.</summary>
-    /// <exception cref="ArgumentException">The sliver does not have as many symbols as slivers of its axis, or there is no such sliver.</exception>
+    /// <exception cref="ArgumentException">The sliver does not have as many symbols as slivers of its axis, or there is no such
+    /// sliver.</exception>
     public SliverExpansion(Sliver sliver, RedStuffParameters parameters)
     {
         if (sliver.Index.Value >= parameters.Shards || sliver.SymbolSize % 2 != 0 || sliver.SymbolSize > RedStuffParameters.MaxSymbolSize

@@ -7,7 +7,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Recovery;
 
-/// <summary>Recovers a lost sliver from symbols of slivers on the other axis (data plane 4.6, 11.1).</summary>
+/// <summary>Recovers a lost sliver from symbols of slivers on the other axis.</summary>
 public static class SliverRecovery
 {
     /// <summary>

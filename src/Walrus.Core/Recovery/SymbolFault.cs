@@ -1,6 +1,6 @@
 namespace Walrus.Core.Recovery;
 
-/// <summary>Why a recovery symbol is refused (data plane 11.1).</summary>
+/// <summary>Why a recovery symbol is refused.</summary>
 public enum SymbolFault
 {
     /// <summary>A sliver index is not below the number of shards.</summary>

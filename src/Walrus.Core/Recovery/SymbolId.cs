@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Recovery;
 
-/// <summary>A cell of the expanded matrix: where a primary and a secondary sliver cross (data plane 7.4).</summary>
+/// <summary>A cell of the expanded matrix: where a primary and a secondary sliver cross.</summary>
 /// <param name="Primary">Row.</param>
 /// <param name="Secondary">Column.</param>
 public readonly record struct SymbolId(SliverIndex Primary, SliverIndex Secondary) : IBcs<SymbolId>

@@ -3,7 +3,7 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Core.Recovery;
 
-/// <summary>Checks recovery symbols against the metadata of their blob (data plane 11.1).</summary>
+/// <summary>Checks recovery symbols against the metadata of their blob.</summary>
 public static class SymbolVerifier
 {
     /// <summary>
@@ -39,7 +39,7 @@ public static class SymbolVerifier
     }
 }
 
-/// <summary>A recovery symbol does not belong to its blob, or not to the sliver to recover (data plane 11.1).</summary>
+/// <summary>A recovery symbol does not belong to its blob, or not to the sliver to recover.</summary>
 public sealed class InvalidSymbolException : ProtocolException
 {
     /// <summary>With the symbol and the reason.</summary>

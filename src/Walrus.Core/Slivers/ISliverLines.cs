@@ -3,7 +3,9 @@ namespace Walrus.Core.Slivers;
 /// <summary>Slivers of one axis, one at a time.</summary>
 internal interface ISliverLines
 {
-    /// <summary>The data of sliver <paramref name="line"/>; <paramref name="scratch"/>, as long as they are, may be used to hold them.</summary>
+    /// <summary>
+    /// The data of sliver <paramref name="line"/>; <paramref name="scratch"/>, as long as they are, may be used to hold them.
+    /// </summary>
     ReadOnlySpan<byte> Read(int line, Span<byte> scratch);
 }
 

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Slivers;
 
-/// <summary>A sliver does not belong to its blob (data plane 6.5).</summary>
+/// <summary>A sliver does not belong to its blob.</summary>
 public sealed class InvalidSliverException : ProtocolException
 {
     /// <summary>With the sliver and the reason.</summary>

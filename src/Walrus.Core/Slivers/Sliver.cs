@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Slivers;
 
 /// <summary>
-/// A sliver: the symbols of one row (primary) or column (secondary) of a blob's message matrix (data plane 3.3, 7.3). The wire form
+/// A sliver: the symbols of one row (primary) or column (secondary) of a blob's message matrix. The wire form
 /// <c>SliverData</c> does not name the axis, which is known from the context; the tagged form does. Immutable.
 /// </summary>
 public sealed class Sliver

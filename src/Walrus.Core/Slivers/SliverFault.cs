@@ -1,6 +1,6 @@
 namespace Walrus.Core.Slivers;
 
-/// <summary>Why a sliver is refused (data plane 6.5).</summary>
+/// <summary>Why a sliver is refused.</summary>
 public enum SliverFault
 {
     /// <summary>Nothing is wrong with it.</summary>

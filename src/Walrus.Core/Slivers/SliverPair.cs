@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Core.Slivers;
 
-/// <summary>The two slivers that one shard holds of a blob: primary p and secondary n - 1 - p (data plane 3.4).</summary>
+/// <summary>The two slivers that one shard holds of a blob: primary p and secondary n - 1 - p.</summary>
 public sealed class SliverPair : IBcs<SliverPair>
 {
     /// <summary>A pair of its two slivers.</summary>

@@ -4,7 +4,7 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Core.Slivers;
 
-/// <summary>Checks slivers against the metadata of their blob (data plane 6.5).</summary>
+/// <summary>Checks slivers against the metadata of their blob.</summary>
 public static class SliverVerifier
 {
     /// <summary>Requires that a sliver belongs to the blob.</summary>

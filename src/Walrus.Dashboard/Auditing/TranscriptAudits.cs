@@ -14,7 +14,10 @@ namespace Walrus.Dashboard.Auditing;
 /// <param name="Contradiction">Why it does not hold.</param>
 public sealed record TranscriptVerdict(ChallengeAuditReport? Report, string? Contradiction);
 
-/// <summary>Checks transcripts of storage challenges for viewers with the audit that <c>walrus verify challenge</c> does. One at a time: it takes a processor.</summary>
+/// <summary>
+/// Checks transcripts of storage challenges for viewers with the audit that <c>walrus verify challenge</c> does. One at a time: it takes a
+/// processor.
+/// </summary>
 public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
 {
     private readonly TranscriptKeeper? _keeper = process.GetService<TranscriptKeeper>();

@@ -31,9 +31,13 @@ public abstract record BlobInsight
     public static BlobInsight Of(ReadOnlySpan<byte> beginning, long size)
     {
         bool isWhole = beginning.Length == size;
-        if (PictureType(beginning) is { } type)
-            return isWhole ? new Picture($"data:{type};base64,{Convert.ToBase64String(beginning)}") : new Nothing("The image is too large to preview.");
-        return ReadText(beginning, isWhole) is { } text ? new Text(text, isWhole) : new Nothing("There is no preview for this type of file.");
+        return PictureType(beginning) switch
+        {
+            { } type when isWhole => new Picture($"data:{type};base64,{Convert.ToBase64String(beginning)}"),
+            { } => new Nothing("The image is too large to preview."),
+            null when ReadText(beginning, isWhole) is { } text => new Text(text, isWhole),
+            null => new Nothing("There is no preview for this type of file."),
+        };
     }
 
     private static string? PictureType(ReadOnlySpan<byte> bytes)

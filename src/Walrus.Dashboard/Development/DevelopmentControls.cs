@@ -6,8 +6,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Dashboard.Development;
 
 /// <summary>
-/// Makes nodes of a development network fail, and moves its clock: by the same actors as the gateway's development controls. What cannot be done
-/// comes back as a sentence.
+/// Makes nodes of a development network fail, and moves its clock: by the same actors as the gateway's development controls. What cannot be
+/// done comes back as a sentence.
 /// </summary>
 public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
 {

@@ -17,7 +17,9 @@ public static class BlobStory
         return [.. machine.Events(machine.FirstRetainedEvent, int.MaxValue).Where(item => SubjectOf(item.Body) == blob).TakeLast(most)];
     }
 
-    /// <summary>The epoch with whose begin the blob was gone, unless its owner deleted it before; null when the events do not tell.</summary>
+    /// <summary>
+    /// The epoch with whose begin the blob was gone, unless its owner deleted it before; null when the events do not tell.
+    /// </summary>
     public static Epoch? EndOf(IEnumerable<LedgerEvent> events)
     {
         Dictionary<ObjectId, Epoch> ends = [];

@@ -34,8 +34,10 @@ public static class EventWords
 
     private static Phrase? OfStorage(EventBody body) => body switch
     {
-        StorageReserved e => $"{Words.Bytes(e.Size)} of storage was bought for epochs {e.StartEpoch} to {e.EndEpoch.Value - 1}, for {Words.Wal(e.Cost)}.",
-        StorageExtended e => $"{Words.Bytes(e.Size)} of storage was extended through epoch {e.EndEpoch.Value - 1}, for {Words.Wal(e.Cost)}.",
+        StorageReserved e =>
+            $"{Words.Bytes(e.Size)} of storage was bought for epochs {e.StartEpoch} to {e.EndEpoch.Value - 1}, for {Words.Wal(e.Cost)}.",
+        StorageExtended e =>
+            $"{Words.Bytes(e.Size)} of storage was extended through epoch {e.EndEpoch.Value - 1}, for {Words.Wal(e.Cost)}.",
         StorageSplit e => $"Storage {e.ObjectId} was split, creating {e.NewObjectId}.",
         StorageFused e => $"Storage {e.ConsumedObjectId} was merged into {e.ObjectId}.",
         StorageDestroyed e => $"Storage {e.ObjectId} was destroyed.",
@@ -48,7 +50,9 @@ public static class EventWords
 
     private static Phrase? OfPool(EventBody body) => body switch
     {
-        StoragePoolCreated e => $"Storage pool {e.StoragePoolId} of {Words.Bytes(e.ReservedEncodedCapacityBytes)} was created, through epoch {Last(e.EndEpoch)}.",
+        StoragePoolCreated e =>
+            $"Storage pool {e.StoragePoolId} of {Words.Bytes(e.ReservedEncodedCapacityBytes)} was created, "
+            + $"through epoch {Last(e.EndEpoch)}.",
         StoragePoolExtended e => $"Storage pool {e.StoragePoolId} was extended through epoch {Last(e.NewEndEpoch)}.",
         StoragePoolResized e => $"Storage pool {e.StoragePoolId} was resized to {Words.Bytes(e.CapacityBytes)}.",
         StoragePoolDestroyed e => $"Storage pool {e.StoragePoolId} was destroyed.",
@@ -80,7 +84,8 @@ public static class EventWords
     {
         NodeRegistered e => $"{e.Node} registered as a storage node.",
         NodeProfileChanged e => $"{e.Node} changed its profile.",
-        NodeVotesSet e => $"{e.Node} voted for {Words.Price(e.Votes.StoragePrice)} per MiB per epoch, and offers {Words.Bytes(e.Votes.NodeCapacity)}.",
+        NodeVotesSet e =>
+            $"{e.Node} voted for {Words.Price(e.Votes.StoragePrice)} per MiB per epoch, and offers {Words.Bytes(e.Votes.NodeCapacity)}.",
         NextBlsKeySet e => $"{e.Node} announced a new key.",
         CommissionReceiverSet e => $"The commission of {e.Node} goes to {e.Receiver.ToString()}.",
         GovernanceAuthoritySet e => $"{e.Authority.ToString()} votes for {e.Node}.",
@@ -108,10 +113,13 @@ public static class EventWords
     private static Phrase? OfChallenge(EventBody body) => body switch
     {
         ChallengeNonceRevealed e => $"{e.Node} revealed its nonce.",
-        ChallengeOpened e => $"Round {e.Round + 1} of the storage challenge requested {Words.Count(e.Windows, "sample")} of {Words.Count((long)e.Eligible, "blob")}.",
+        ChallengeOpened e =>
+            $"Round {e.Round + 1} of the storage challenge requested {Words.Count(e.Windows, "sample")} "
+            + $"of {Words.Count((long)e.Eligible, "blob")}.",
         ChallengeAnswersCommitted e => $"{e.Node} answered for {Words.Count(e.Shards.Length, "shard")}.",
         ChallengeDisputed e => $"{e.Node} disputed the answers of {Words.Count(e.Shards.Length, "shard")}, refuting {e.Refuted.Length}.",
-        ChallengeSettled e => $"{e.Members.Sum(static member => member.Proven)} shards were proven in the storage challenge of epoch {e.Epoch}.",
+        ChallengeSettled e =>
+            $"{e.Members.Sum(static member => member.Proven)} shards were proven in the storage challenge of epoch {e.Epoch}.",
         _ => null,
     };
 

@@ -11,11 +11,15 @@ public static class ObjectWords
     public static Phrase Describe(LedgerObject item) => item switch
     {
         StorageReservation storage => $"{Words.Bytes(storage.Size)} of storage, epochs {storage.Start} to {storage.End.Value - 1}, unused",
-        BlobObject blob => $"Blob {blob.BlobId} of {Words.Bytes(blob.Size)}, {(blob.CertifiedEpoch is null ? "not certified yet" : $"until the end of epoch {blob.End.Value - 1}")}",
+        BlobObject { CertifiedEpoch: null } blob => $"Blob {blob.BlobId} of {Words.Bytes(blob.Size)}, not certified yet",
+        BlobObject blob => $"Blob {blob.BlobId} of {Words.Bytes(blob.Size)}, until the end of epoch {blob.End.Value - 1}",
         SharedBlob shared => $"Shared blob {shared.Blob.BlobId}, funded with {Words.Wal(shared.Funds)}",
-        StakedWal { WithdrawEpoch: { } leaves } stake => $"{Words.Wal(stake.Principal)} staked with {stake.Node}, withdrawing in epoch {leaves}",
+        StakedWal { WithdrawEpoch: { } leaves } stake =>
+            $"{Words.Wal(stake.Principal)} staked with {stake.Node}, withdrawing in epoch {leaves}",
         StakedWal stake => $"{Words.Wal(stake.Principal)} staked with {stake.Node}, active from epoch {stake.ActivationEpoch}",
-        StoragePool pool => $"Storage pool with {Words.Count(pool.Blobs.Count, "blob")}, {Words.Bytes(pool.UsedBytes)} of {Words.Bytes(pool.Storage.Size)} used",
+        StoragePool pool =>
+            $"Storage pool with {Words.Count(pool.Blobs.Count, "blob")}, "
+            + $"{Words.Bytes(pool.UsedBytes)} of {Words.Bytes(pool.Storage.Size)} used",
         BlobBucketCapability capability => $"Capability to manage bucket {capability.Bucket}",
         Capability { Role: CapabilityRole.EmergencyUpgrade } => $"Capability for emergency upgrades",
         Capability => $"Capability to set subsidies",

@@ -80,9 +80,10 @@ public sealed record ChallengeView(
         int answered = story.Answers.Count();
         if (answered > 0)
         {
+            string share = $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")}";
             return story.Disputes.IsEmpty
-                ? (Level.Good, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} answered, with no disputes.")
-                : (Level.Warning, $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} answered. Some answers are disputed.");
+                ? (Level.Good, $"{share} answered, with no disputes.")
+                : (Level.Warning, $"{share} answered. Some answers are disputed.");
         }
 
         return rounds.FirstOrDefault(round => round.Pause > moment.Now) is { } next

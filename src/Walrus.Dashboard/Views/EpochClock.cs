@@ -79,9 +79,10 @@ public sealed record EpochClock(
                 .Select(member => ledger.NameOf(member.Node)).Order(NaturalOrder.Comparer),
         ];
         string meaning = $"{done} of {ledger.Genesis.Shards} shards are confirmed by their new nodes. Waiting for {Words.List(missing)}.";
+        string duration = Words.Span(TimeSpan.FromMilliseconds(ledger.Genesis.EpochDurationMs));
         Coming next = new(
-            $"The clock of epoch {epoch} starts",
-            $"It starts once two thirds of the shards are confirmed, and runs for {Words.Span(TimeSpan.FromMilliseconds(ledger.Genesis.EpochDurationMs))}.", At: null);
+            $"The clock of epoch {epoch} starts", $"It starts once two thirds of the shards are confirmed, and runs for {duration}.",
+            At: null);
         return new EpochClock(epoch, "Moving shards", meaning, [], (double)done / ledger.Genesis.Shards, Ends: null, Left: null, [next]);
     }
 
@@ -91,8 +92,8 @@ public sealed record EpochClock(
             return ("Changing epoch", "This epoch is over, and the next one is about to start.");
         if (ledger.Round is not { } round)
             return (stage.Title, stage.Meaning);
-        int answered = ledger.Challenge.Answered.Count;
-        string progress = round.Opening is null ? "drawing the seed" : $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")} answered";
+        string answered = $"{ledger.Challenge.Answered.Count} of {Words.Count(ledger.Current.Members.Count, "node")} answered";
+        string progress = round.Opening is null ? "drawing the seed" : answered;
         return ($"Storage challenge, round {round.Number + 1}", $"Nodes are proving that they still have their data: {progress}.");
     }
 

@@ -23,12 +23,12 @@ public sealed record NodeProof(ObjectId Node, string Name, int? Round, int Prove
     {
         get
         {
-            string[] reasons =
-            [
-                .. Silent.IsEmpty ? Array.Empty<string>() : [Silent.Length == Shards ? "did not answer" : $"no answers for {Noun(Silent)} {Words.Ranges(Silent)}"],
-                .. Refuted.IsEmpty ? Array.Empty<string>() : [Refuted.Length == Shards ? "all answers refuted" : $"answers refuted for {Noun(Refuted)} {Words.Ranges(Refuted)}"],
-            ];
-            return reasons.Length == 0 ? null : string.Join("; ", reasons);
+            List<string> reasons = [];
+            if (!Silent.IsEmpty)
+                reasons.Add(Silent.Length == Shards ? "did not answer" : $"no answers for {Describe(Silent)}");
+            if (!Refuted.IsEmpty)
+                reasons.Add(Refuted.Length == Shards ? "all answers refuted" : $"answers refuted for {Describe(Refuted)}");
+            return reasons.Count == 0 ? null : string.Join("; ", reasons);
         }
     }
 
@@ -67,5 +67,5 @@ public sealed record NodeProof(ObjectId Node, string Name, int? Round, int Prove
             Lost: null));
     }
 
-    private static string Noun(ImmutableArray<int> shards) => shards.Length == 1 ? "shard" : "shards";
+    private static string Describe(ImmutableArray<int> shards) => $"{(shards.Length == 1 ? "shard" : "shards")} {Words.Ranges(shards)}";
 }

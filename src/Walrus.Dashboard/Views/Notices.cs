@@ -15,6 +15,8 @@ public sealed record Notice(Level Level, string Text, string Link);
 public static class Notices
 {
     private const double NearlySold = 0.9;
+    private const string TransferTimedOut =
+        "The shard transfer has timed out. Nodes that have not confirmed their shards are blocking the epoch.";
     private static readonly TimeSpan Late = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RecentErrors = TimeSpan.FromMinutes(5);
 
@@ -43,19 +45,25 @@ public static class Notices
         (string name, string link) = (ledger.NameOf(member.Node), LinkOf(member.Node));
         NodeSign? sign = moment.SignOf(member.Node);
         if (sign is { Answers: false })
-            yield return new(Level.Warning, $"{name} is down, with {Words.Count(member.Weight, "shard")}.", link);
+            yield return Warn($"is down, with {Words.Count(member.Weight, "shard")}.");
         if (sign?.Report is { Backlog: > 0 } report)
             yield return new(Level.Notice, $"{name} is repairing {Words.Count(report.Backlog, "blob")}.", link);
         if (sign?.Scrub is { Damaged: > 0 } scrub)
-            yield return new(Level.Warning, $"{name} found {Words.Count(scrub.Damaged, "damaged entry", "damaged entries")} and is repairing them. Check its disk.", link);
+            yield return Warn($"found {Entries(scrub.Damaged)} and is repairing them. Check its disk.");
+        long last = ledger.Status.Epoch.Value - 1L;
         if (ledger.Challenge.Failing.Contains(member.Node))
-            yield return new(Level.Warning, $"{name} failed the storage challenge of epoch {ledger.Status.Epoch.Value - 1}. If it fails again, it is left out of the next committee.", link);
+            yield return Warn($"failed the storage challenge of epoch {last}. If it fails again, it is left out of the next committee.");
         if (LacksAnswers(ledger, member))
-            yield return new(Level.Warning, $"{name} has not answered this epoch's storage challenge. It loses its rewards unless it answers in the next round.", link);
+            yield return Warn("has not answered this epoch's storage challenge. It loses its rewards unless it answers in the next round.");
+
+        Notice Warn(string predicate) => new(Level.Warning, $"{name} {predicate}", link);
+
+        static string Entries(long count) => Words.Count(count, "damaged entry", "damaged entries");
     }
 
     private static bool LacksAnswers(LedgerFacts ledger, CommitteeMember member) =>
-        ledger.Round is null && ledger.Challenge.Rounds.Any(static round => round.Opening is not null) && !ledger.Challenge.Answered.ContainsKey(member.Node);
+        ledger.Round is null && ledger.Challenge.Rounds.Any(static round => round.Opening is not null)
+        && !ledger.Challenge.Answered.ContainsKey(member.Node);
 
     private static IEnumerable<Notice> OfConsensus(NetworkMoment moment)
     {
@@ -73,15 +81,17 @@ public static class Notices
         if (moment.Trouble is { } trouble)
             yield return new(Level.Alarm, trouble, "epochs");
         if (ledger.SyncTimeoutMs is { } timeout && moment.Now > Words.At(timeout))
-            yield return new(Level.Alarm, "The shard transfer has timed out. Nodes that have not confirmed their shards are blocking the epoch.", "epochs");
+            yield return new(Level.Alarm, TransferTimedOut, "epochs");
         if (ledger.Status.EndMs is { } end && moment.Now > Words.At(end) + Late)
-            yield return new(Level.Warning, $"Epoch {ledger.Status.Epoch.Value + 1} is {Words.Span(moment.Now - Words.At(end))} late.", "epochs");
-        if (ledger.Buckets[0].UsedCapacity > NearlySold * ledger.Capacity)
-            yield return new(Level.Warning, $"{Words.Percent(ledger.Buckets[0].UsedCapacity, ledger.Capacity)} of the capacity is used. Raise the nodes' capacity, or add nodes.", "epochs");
+            yield return Warn($"Epoch {ledger.Status.Epoch.Value + 1} is {Words.Span(moment.Now - Words.At(end))} late.");
+        if (ledger.Buckets[0].UsedCapacity is var used && used > NearlySold * ledger.Capacity)
+            yield return Warn($"{Words.Percent(used, ledger.Capacity)} of the capacity is used. Raise the nodes' capacity, or add nodes.");
         if (moment.CountErrors(RecentErrors) is > 0 and long errors)
-            yield return new(Level.Warning, $"{Words.Count(errors, "request")} failed with a server error in the last 5 minutes.", "status");
+            yield return Warn($"{Words.Count(errors, "request")} failed with a server error in the last 5 minutes.", "status");
         if (ledger.NoChallenges is { } reason)
             yield return new(Level.Notice, reason, "challenges");
+
+        static Notice Warn(string text, string link = "epochs") => new(Level.Warning, text, link);
         if (ledger.Next is null)
             yield return new(Level.Warning, "No committee can be chosen for the next epoch: no node has stake.", "epochs");
     }

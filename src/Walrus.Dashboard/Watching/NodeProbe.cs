@@ -16,7 +16,9 @@ public interface INodeProbe
     Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation);
 }
 
-/// <summary>Asks the storage nodes of the committee whether they answer, by HTTP as readers do, and those of this cluster how they are.</summary>
+/// <summary>
+/// Asks the storage nodes of the committee whether they answer, by HTTP as readers do, and those of this cluster how they are.
+/// </summary>
 public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(3);
@@ -29,8 +31,8 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
     private ImmutableDictionary<ObjectId, AnswerTimes> _times = ImmutableDictionary<ObjectId, AnswerTimes>.Empty;
 
     /// <summary>
-    /// Asks all of them at once whether they answer; who does not within seconds is away. Reports are asked for less often, and from nodes that
-    /// have just come back.
+    /// Asks all of them at once whether they answer; who does not within seconds is away. Reports are asked for less often, and from nodes
+    /// that have just come back.
     /// </summary>
     public async Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation)
     {

@@ -13,7 +13,9 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Gateway.Administration;
 
-/// <summary>The admin API, which an operator reaches from any machine with a token: the state of the storage nodes, drain, and scrub.</summary>
+/// <summary>
+/// The admin API, which an operator reaches from any machine with a token: the state of the storage nodes, drain, and scrub.
+/// </summary>
 internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gateway, CommitteeDirectory committees, ClockDriver clock, AdminToken token)
 {
     private const string Refusal = "NODE_NOT_READY";

@@ -14,7 +14,9 @@ public sealed class AdminToken
 
     private AdminToken(string text) => _digest = Digest(text);
 
-    /// <summary>Takes a token of at least <see cref="MinLength"/> printable ASCII characters without spaces, which is what a header can carry.</summary>
+    /// <summary>
+    /// Takes a token of at least <see cref="MinLength"/> printable ASCII characters without spaces, which is what a header can carry.
+    /// </summary>
     public static bool TryCreate(string text, [NotNullWhen(true)] out AdminToken? token)
     {
         ArgumentNullException.ThrowIfNull(text);

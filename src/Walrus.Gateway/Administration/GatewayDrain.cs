@@ -2,7 +2,9 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Walrus.Gateway.Administration;
 
-/// <summary>Whether an operator takes this gateway out of service. It still answers, but is not healthy: load balancers look for another one.</summary>
+/// <summary>
+/// Whether an operator takes this gateway out of service. It still answers, but is not healthy: load balancers look for another one.
+/// </summary>
 public sealed class GatewayDrain : IHealthCheck
 {
     private volatile bool _isOn;

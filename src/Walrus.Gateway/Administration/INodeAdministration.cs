@@ -9,7 +9,10 @@ public interface INodeAdministration
     /// <summary>The nodes, in order of their index.</summary>
     Task<IReadOnlyList<ControlledNode>> ListAsync(CancellationToken cancellation);
 
-    /// <summary>The node finishes the requests that it has, and takes no more until it is resumed or its process is started again. False: there is no node of this index.</summary>
+    /// <summary>
+    /// The node finishes the requests that it has, and takes no more until it is resumed or its process is started again. False: there is
+    /// no node of this index.
+    /// </summary>
     /// <exception cref="NotSupportedException">The node's process does not run.</exception>
     Task<bool> DrainAsync(int index, CancellationToken cancellation);
 
@@ -17,7 +20,9 @@ public interface INodeAdministration
     /// <exception cref="NotSupportedException">The node's process does not run.</exception>
     Task<bool> ResumeAsync(int index, CancellationToken cancellation);
 
-    /// <summary>The node reads over everything it holds, from now on or after the present walk. False: there is no node of this index.</summary>
+    /// <summary>
+    /// The node reads over everything it holds, from now on or after the present walk. False: there is no node of this index.
+    /// </summary>
     /// <exception cref="NotSupportedException">The node is drained, or its process does not run.</exception>
     Task<bool> ScrubAsync(int index, CancellationToken cancellation);
 

@@ -53,7 +53,9 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
     private readonly ConcurrencyLimiter _limiter =
         Limiters.Create(Math.Min(ConcurrentReads, options.Reading.Reads), Math.Max(options.Reading.Reads - ConcurrentReads, 0));
 
-    /// <summary>A handler that answers every failure of <paramref name="read"/>, which gives its pass back when only the client is awaited.</summary>
+    /// <summary>
+    /// A handler that answers every failure of <paramref name="read"/>, which gives its pass back when only the client is awaited.
+    /// </summary>
     public RequestDelegate Around(Func<HttpContext, IDisposable, Task> read) => reads.Count(async http =>
     {
         using IDisposable? pass = await _limiter.TryEnterAsync(http.RequestAborted);

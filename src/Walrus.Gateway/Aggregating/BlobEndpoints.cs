@@ -57,7 +57,9 @@ internal sealed class BlobEndpoints(Aggregator aggregator, BlobDelivery delivery
     }
 }
 
-/// <summary><c>GET /v1/blobs/{blob_id}/byte-range?start=S&amp;length=L</c>: a part of a blob as an answer of its own (HTTP API 4.3).</summary>
+/// <summary>
+/// <c>GET /v1/blobs/{blob_id}/byte-range?start=S&amp;length=L</c>: a part of a blob as an answer of its own (HTTP API 4.3).
+/// </summary>
 internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery delivery, AttributeHeaders allowed)
 {
     public async Task ReadAsync(HttpContext http, IDisposable pass)

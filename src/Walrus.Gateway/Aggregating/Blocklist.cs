@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Gateway.Aggregating;
 
 /// <summary>
-/// The blobs that an operator neither reads nor stores for others (HTTP API 4.2): a file with one blob id a line, also as a YAML list, and comments after
+/// The blobs that an operator neither reads nor stores for others: a file with one blob id a line, also as a YAML list, and comments after
 /// <c>#</c>. A change of the file counts from the next request on.
 /// </summary>
 public sealed partial class Blocklist

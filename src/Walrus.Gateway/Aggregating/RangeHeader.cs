@@ -7,8 +7,8 @@ using Walrus.Gateway.Http;
 namespace Walrus.Gateway.Aggregating;
 
 /// <summary>
-/// The <c>Range</c> header as RFC 9110 has it: <c>a-b</c>, the open <c>a-</c> and the suffix <c>-n</c>. One that makes no sense is ignored, as are
-/// several: everything is sent then. Only ranges that begin behind the last byte are refused.
+/// The <c>Range</c> header as RFC 9110 has it: <c>a-b</c>, the open <c>a-</c> and the suffix <c>-n</c>. One that makes no sense is ignored,
+/// as are several: everything is sent then. Only ranges that begin behind the last byte are refused.
 /// </summary>
 internal static class RangeHeader
 {

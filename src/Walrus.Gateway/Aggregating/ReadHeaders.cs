@@ -22,7 +22,9 @@ internal static class ReadHeaders
         response.Headers.Append(HeaderNames.Vary, "accept, content-type");
     }
 
-    /// <summary>Ends a request that depends on the copy that its client has; false to continue. Call it only for content that exists.</summary>
+    /// <summary>
+    /// Ends a request that depends on the copy that its client has; false to continue. Call it only for content that exists.
+    /// </summary>
     public static async ValueTask<bool> TryEndAsync(HttpContext http, string tag, bool takesRanges)
     {
         if (Preconditions.Evaluate(http.Request, tag) is not { } status)
@@ -63,7 +65,10 @@ internal static class ReadHeaders
     }
 }
 
-/// <summary>Makes headers of the attributes of blobs and the tags of files in quilts: those that are allowed, and that the answer does not have yet (HTTP API 4.4, 4.6).</summary>
+/// <summary>
+/// Makes headers of the attributes of blobs and the tags of files in quilts: those that are allowed, and that the answer does not have yet
+/// (HTTP API 4.4, 4.6).
+/// </summary>
 /// <param name="allowed">Names, compared without case; null: all.</param>
 internal sealed class AttributeHeaders(IEnumerable<string>? allowed)
 {

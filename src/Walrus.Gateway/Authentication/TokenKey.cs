@@ -4,7 +4,9 @@ using NSec.Cryptography;
 
 namespace Walrus.Gateway.Authentication;
 
-/// <summary>Checks the signatures of tokens, with the one algorithm that the operator chose: what a token says of its own counts for nothing.</summary>
+/// <summary>
+/// Checks the signatures of tokens, with the one algorithm that the operator chose: what a token says of its own counts for nothing.
+/// </summary>
 public sealed class TokenKey
 {
     private const string HexPrefix = "0x";

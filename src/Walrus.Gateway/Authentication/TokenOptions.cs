@@ -1,6 +1,6 @@
 namespace Walrus.Gateway.Authentication;
 
-/// <summary>The requirements on the tokens that allow a store through a publisher (HTTP API 6).</summary>
+/// <summary>The requirements on the tokens that allow a store through a publisher.</summary>
 public sealed record TokenOptions
 {
     /// <summary>Checks signatures; null skips the check, because a proxy in front of the gateway has done it.</summary>

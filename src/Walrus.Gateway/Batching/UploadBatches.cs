@@ -5,8 +5,8 @@ using Walrus.Gateway.Publishing;
 namespace Walrus.Gateway.Batching;
 
 /// <summary>
-/// Stores small files that come at the same time as one quilt: each blob has a fixed cost, in WAL and in work, that they share. A batch is open until it is
-/// its turn to be stored, so that a quilt holds the more files the more there is to do.
+/// Stores small files that come at the same time as one quilt: each blob has a fixed cost, in WAL and in work, that they share. A batch is
+/// open until it is its turn to be stored, so that a quilt holds the more files the more there is to do.
 /// </summary>
 /// <param name="publisher">Stores the quilts.</param>
 /// <param name="wait">How long a batch waits for more files once the one before is stored.</param>
@@ -111,8 +111,8 @@ internal sealed class UploadBatch(int maxFiles, Task before)
     }
 
     /// <summary>
-    /// Waits for more files, unless there is no room for them. Clients that send one file after the other send the next when the batch before is stored:
-    /// to wait for that as well brings them together.
+    /// Waits for more files, unless there is no room for them. Clients that send one file after the other send the next when the batch
+    /// before is stored: to wait for that as well brings them together.
     /// </summary>
     public async Task GatherAsync(TimeSpan wait, TimeProvider time)
     {

@@ -2,7 +2,7 @@ using Walrus.Grains.Contracts.Nodes;
 
 namespace Walrus.Gateway.Development;
 
-/// <summary>The actions of the development controls on the storage nodes of the cluster (interfaces 4).</summary>
+/// <summary>The actions of the development controls on the storage nodes of the cluster.</summary>
 public interface INodeControls
 {
     /// <summary>The nodes, in order of their index.</summary>
@@ -17,7 +17,8 @@ public interface INodeControls
     Task<bool> StartAsync(int index, CancellationToken cancellation);
 
     /// <summary>Damages what the node stores, or how it answers. False: there is no node of this index.</summary>
-    /// <exception cref="NotSupportedException">The node's process does not run, or takes no controls; or its store cannot be made to rot.</exception>
+    /// <exception cref="NotSupportedException">The node's process does not run, or takes no controls; or its store cannot be made to
+    /// rot.</exception>
     Task<bool> InjectAsync(int index, NodeFault fault, CancellationToken cancellation);
 }
 

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Gateway.Development;
 
-/// <summary>How a storage node is made to fail (interfaces 4).</summary>
+/// <summary>How a storage node is made to fail.</summary>
 public enum NodeFaultKind
 {
     /// <summary>Not at all, from now on. What it lost stays lost until it is recovered.</summary>

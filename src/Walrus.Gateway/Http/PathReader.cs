@@ -38,8 +38,8 @@ internal static class PathReader
         : throw RefusalException.Malformed($"the path does not hold a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
 
     /// <summary>
-    /// The quilt and the file that a path names. The rest of the path is the file's name, with or without <c>%2F</c> for its slashes, and decoded once:
-    /// the server's own path lacks the segments <c>.</c> and <c>..</c>, and does not tell <c>%2F</c> from <c>%252F</c>.
+    /// The quilt and the file that a path names. The rest of the path is the file's name, with or without <c>%2F</c> for its slashes, and
+    /// decoded once: the server's own path lacks the segments <c>.</c> and <c>..</c>, and does not tell <c>%2F</c> from <c>%252F</c>.
     /// </summary>
     public static (BlobId Quilt, string Identifier) QuiltFile(this HttpContext http)
     {

@@ -6,14 +6,16 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// Reads query strings: a repeated parameter is an error, booleans are the words true and false (HTTP API 3). Unknown parameters are ignored, since
-/// links to files get some on their way: <c>?v=2</c>, <c>?fbclid=…</c>.
+/// Reads query strings: a repeated parameter is an error, booleans are the words true and false (HTTP API 3). Unknown parameters are
+/// ignored, since links to files get some on their way: <c>?v=2</c>, <c>?fbclid=…</c>.
 /// </summary>
 internal sealed class QueryReader(IQueryCollection query)
 {
     private const uint MaxPage = 1000;
 
-    /// <summary>The query of a request that stores or changes something: there an unknown parameter is an error, as it may be a misspelt one.</summary>
+    /// <summary>
+    /// The query of a request that stores or changes something: there an unknown parameter is an error, as it may be a misspelt one.
+    /// </summary>
     /// <exception cref="RefusalException">The query has another parameter than these.</exception>
     public static QueryReader Strict(IQueryCollection query, params ReadOnlySpan<string> known)
     {

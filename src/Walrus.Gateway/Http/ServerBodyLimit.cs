@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// The web server's own limit for bodies. When a client sends more, the server breaks the connection before the client has read why. With the limit
-/// lifted, the server reads on for some seconds.
+/// The web server's own limit for bodies. When a client sends more, the server breaks the connection before the client has read why. With
+/// the limit lifted, the server reads on for some seconds.
 /// </summary>
 internal static class ServerBodyLimit
 {

@@ -8,7 +8,7 @@ using Walrus.Grains.Placement;
 
 namespace Walrus.Gateway.Http;
 
-/// <summary>Unhandled exceptions: logged in full, and answered without internal details (HTTP API 2.1).</summary>
+/// <summary>Unhandled exceptions: logged in full, and answered without internal details.</summary>
 public static partial class UnforeseenErrors
 {
     /// <summary>Answers every exception that leaves a handler. Call it before the routes are mapped.</summary>

@@ -12,7 +12,9 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Gateway.LedgerApi;
 
-/// <summary><c>GET /v1/ledger/events</c>: a page of events in order, or, as <c>text/event-stream</c>, all from a position on, live.</summary>
+/// <summary>
+/// <c>GET /v1/ledger/events</c>: a page of events in order, or, as <c>text/event-stream</c>, all from a position on, live.
+/// </summary>
 internal sealed class EventsEndpoint(LedgerReads reads, LedgerHistory history, EventStream stream)
 {
     private const uint DefaultLimit = 100;

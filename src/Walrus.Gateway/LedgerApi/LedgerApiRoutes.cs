@@ -98,7 +98,9 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         }
     };
 
-    /// <summary>Sends the record that <paramref name="find"/> makes. If there is none, even after catching up with the journal, refuses with 404.</summary>
+    /// <summary>
+    /// Sends the record that <paramref name="find"/> makes. If there is none, even after catching up with the journal, refuses with 404.
+    /// </summary>
     public async Task FindAsync(HttpContext http, Func<LedgerMachine, object?> find, string reason, string message)
     {
         if (await TryAnswerAsync(http, find))
@@ -119,7 +121,9 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         return true;
     }
 
-    /// <summary>Sends a value as BCS if the client asks for that, otherwise as the record that <paramref name="toRecord"/> makes of it.</summary>
+    /// <summary>
+    /// Sends a value as BCS if the client asks for that, otherwise as the record that <paramref name="toRecord"/> makes of it.
+    /// </summary>
     public static Task AnswerAsync<T>(HttpContext http, ulong height, T value, Func<T, object> toRecord) where T : IBcs<T>
     {
         SetHeight(http, height);

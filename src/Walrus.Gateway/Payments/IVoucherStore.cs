@@ -2,7 +2,10 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Gateway.Payments;
 
-/// <summary>Keeps the latest voucher of each reader, so that a crash does not lose what is not settled. Safe for concurrent use by different readers.</summary>
+/// <summary>
+/// Keeps the latest voucher of each reader, so that a crash does not lose what is not settled. Safe for concurrent use by different
+/// readers.
+/// </summary>
 public interface IVoucherStore
 {
     /// <summary>Everything that is kept.</summary>

@@ -43,7 +43,9 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
         }
     }
 
-    /// <summary>Opens the accounts that an earlier process kept, and forgets those whose channels are gone. The replica must be up to date.</summary>
+    /// <summary>
+    /// Opens the accounts that an earlier process kept, and forgets those whose channels are gone. The replica must be up to date.
+    /// </summary>
     public async Task AdoptAsync()
     {
         foreach (Address reader in _stored.Keys)
@@ -56,7 +58,9 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
         _stored.Clear();
     }
 
-    /// <summary>Every voucher that is to be settled; without those of readers whose reads are running, if <paramref name="whileReading"/> is false.</summary>
+    /// <summary>
+    /// Every voucher that is to be settled; without those of readers whose reads are running, if <paramref name="whileReading"/> is false.
+    /// </summary>
     public IReadOnlyList<UnsettledVoucher> Unsettled(bool whileReading = true) =>
         [.. _accounts.Values.Select(account => account.FindUnsettled(whileReading)).OfType<UnsettledVoucher>()];
 

@@ -1,6 +1,8 @@
 namespace Walrus.Gateway.Payments;
 
-/// <summary>Unencoded bytes that were delivered and not paid for, over all readers; never more than one batch. Safe for concurrent use.</summary>
+/// <summary>
+/// Unencoded bytes that were delivered and not paid for, over all readers; never more than one batch. Safe for concurrent use.
+/// </summary>
 internal sealed class UnpaidTotal(ulong batchBytes)
 {
     private readonly Lock _lock = new();

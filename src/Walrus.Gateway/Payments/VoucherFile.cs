@@ -6,7 +6,9 @@ using Walrus.Storage;
 
 namespace Walrus.Gateway.Payments;
 
-/// <summary>The bytes of a kept voucher: <c>"WALVOUCH" ‖ version u32 ‖ SHA-256 of the rest ‖ BCS of <see cref="StoredVoucher"/></c>.</summary>
+/// <summary>
+/// The bytes of a kept voucher: <c>"WALVOUCH" ‖ version u32 ‖ SHA-256 of the rest ‖ BCS of <see cref="StoredVoucher"/></c>.
+/// </summary>
 internal static class VoucherFile
 {
     public const int LengthMax = 1 << 20;

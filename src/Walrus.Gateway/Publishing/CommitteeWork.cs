@@ -55,7 +55,9 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
 
     private bool IsOver(Epoch epoch) => replica.Read(static machine => machine.Epoch) != epoch;
 
-    /// <summary>The failures of an upload whose epoch is over. A request that breaks just as it is cancelled throws its transport's own error.</summary>
+    /// <summary>
+    /// The failures of an upload whose epoch is over. A request that breaks just as it is cancelled throws its transport's own error.
+    /// </summary>
     private static bool MayBeStale(Exception failure) => ConnectionFailure.IsBroken(failure) || failure
         is OperationCanceledException or InsufficientConfirmationsException
         or LedgerRefusedException { Reason: Reason.EIncorrectEpoch or Reason.ENotEnoughStake or Reason.EInvalidBitmap };

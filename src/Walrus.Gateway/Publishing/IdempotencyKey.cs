@@ -10,8 +10,8 @@ using Walrus.Ledger.Objects;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// The header <c>Idempotency-Key</c>: a store that is sent again with the same key and the same bytes is not paid for again. The blob object
-/// carries a hash of the key, so that every gateway of the network knows it, also after a restart.
+/// The header <c>Idempotency-Key</c>: a store that is sent again with the same key and the same bytes is not paid for again. The blob
+/// object carries a hash of the key, so that every gateway of the network knows it, also after a restart.
 /// </summary>
 /// <param name="Hash">What the blob object carries.</param>
 internal sealed record IdempotencyKey(string Hash)

@@ -3,8 +3,8 @@ using System.Text;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>
-/// The name of a part of a form, as the client's user typed it. Some clients escape with a backslash, others write <c>"</c> as <c>%22</c> and leave
-/// backslashes alone, and a few send <c>name*</c>: what the text means has to follow from the text alone (HTTP API 5.2).
+/// The name of a part of a form, as the client's user typed it. Some clients escape with a backslash, others write <c>"</c> as <c>%22</c>
+/// and leave backslashes alone, and a few send <c>name*</c>: what the text means has to follow from the text alone (HTTP API 5.2).
 /// </summary>
 internal static class PartName
 {

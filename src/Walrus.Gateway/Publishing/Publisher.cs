@@ -41,8 +41,11 @@ internal sealed partial class Publisher(
     /// <summary>The arrival of a request that comes in now.</summary>
     public Arrival Now() => new(time.GetTimestamp(), replica.Read(static machine => machine.Head.Header.Height));
 
-    /// <summary>Stores the bytes, which are in use until the task completes. Equal stores that overlap, at any gateway, are carried out once.</summary>
-    /// <exception cref="RefusalException">The ledger does not sell so many epochs, the blob is blocked here, or an equal store failed.</exception>
+    /// <summary>
+    /// Stores the bytes, which are in use until the task completes. Equal stores that overlap, at any gateway, are carried out once.
+    /// </summary>
+    /// <exception cref="RefusalException">The ledger does not sell so many epochs, the blob is blocked here, or an equal store
+    /// failed.</exception>
     public Task<PublishOutcome> StoreAsync(IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken) =>
         StoreAsync(() => Task.FromResult(source), request, arrival, cancellationToken);
 
@@ -181,7 +184,9 @@ internal sealed partial class Publisher(
         }
     }
 
-    /// <summary>Null if another gateway has paid since the plan. Not cancellable: the next leader should find the payment on the ledger.</summary>
+    /// <summary>
+    /// Null if another gateway has paid since the plan. Not cancellable: the next leader should find the payment on the ledger.
+    /// </summary>
     private async Task<TransactionEffects?> PayAsync(TransactionBuilder commands, PaymentFence fence)
     {
         try

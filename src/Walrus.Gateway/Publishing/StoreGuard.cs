@@ -54,7 +54,10 @@ internal sealed partial class StoreGuard(ILogger logger)
     }
 }
 
-/// <summary>The publisher's answer when the ledger does not take its transaction: the ledger's own reason, in the class that tells a client what to do.</summary>
+/// <summary>
+/// The publisher's answer when the ledger does not take its transaction: the ledger's own reason, in the class that tells a client what to
+/// do.
+/// </summary>
 internal static class LedgerRefusalEnvelope
 {
     /// <summary>The answer to a refusal or an abort.</summary>

@@ -25,8 +25,8 @@ internal abstract record StoreStep
 }
 
 /// <summary>
-/// Decides from one state of the ledger what a store still has to do (HTTP API 5.1). The ledger is the only record of a store's progress, so
-/// the same decision starts a new store and resumes that of a dead gateway.
+/// Decides from one state of the ledger what a store still has to do (HTTP API 5.1). The ledger is the only record of a store's progress,
+/// so the same decision starts a new store and resumes that of a dead gateway.
 /// </summary>
 internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
 {
@@ -114,7 +114,9 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
     /// <summary>Whether the store may take over a registration whose client left or whose gateway died.</summary>
     private bool MayCertify(BlobObject found) => _request.ReuseResources || IsRequestedEnd(found.End) || _request.Key?.IsOn(found) == true;
 
-    /// <summary>Whether the store may share a certified object. Its first client still relies on it, so it is not given away and keeps its key.</summary>
+    /// <summary>
+    /// Whether the store may share a certified object. Its first client still relies on it, so it is not given away and keeps its key.
+    /// </summary>
     private bool MayKeep(BlobObject found) =>
         _request is { ReuseResources: true, Force: false, Share: false, Receiver: null } && (_request.Key is null || !IdempotencyKey.IsOnAny(found));
 

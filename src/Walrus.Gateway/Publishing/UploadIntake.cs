@@ -4,7 +4,9 @@ using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>Takes in bodies: so many at a time, and as many bytes as the spool has room for. Nothing else is held while a client sends.</summary>
+/// <summary>
+/// Takes in bodies: so many at a time, and as many bytes as the spool has room for. Nothing else is held while a client sends.
+/// </summary>
 internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, ConcurrencyLimiter limiter, TimeSpan silence, TimeProvider time)
 {
     private const int LargestInMemory = 32 << 20;

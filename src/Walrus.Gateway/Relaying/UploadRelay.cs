@@ -9,7 +9,9 @@ using Walrus.Grains.Ledger;
 
 namespace Walrus.Gateway.Relaying;
 
-/// <summary>Encodes blobs that clients have registered, brings them to the nodes and returns the certificate; the client certifies (HTTP API 8).</summary>
+/// <summary>
+/// Encodes blobs that clients have registered, brings them to the nodes and returns the certificate; the client certifies (HTTP API 8).
+/// </summary>
 internal sealed partial class UploadRelay(
     LedgerReplica replica, CommitteeDirectory committees, BlobUploader uploader, ConcurrencyLimiter limiter, ILogger<UploadRelay> logger)
 {

@@ -13,8 +13,8 @@ using Walrus.Ledger.Blobs;
 namespace Walrus.Gateway.Resuming;
 
 /// <summary>
-/// Uploads that continue after a broken connection or a crash of either side. <c>PUT /v1/blobs</c> with <c>Upload-Complete: ?0</c> starts one, its
-/// <c>Location</c> takes the rest with <c>PATCH</c>, and the last part is answered like any other store.
+/// Uploads that continue after a broken connection or a crash of either side. <c>PUT /v1/blobs</c> with <c>Upload-Complete: ?0</c> starts
+/// one, its <c>Location</c> takes the rest with <c>PATCH</c>, and the last part is answered like any other store.
 /// </summary>
 internal sealed class ResumableEndpoints(
     Publisher publisher, UploadIntake intake, ResumableUploads uploads, StoreGuard guard, TokenGate? gate, UploadForwarder? others = null)

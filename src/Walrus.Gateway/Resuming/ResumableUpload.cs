@@ -6,8 +6,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Gateway.Resuming;
 
 /// <summary>
-/// A body that comes in several requests, one at a time. A later request takes the place of an earlier: a client that comes again has lost the
-/// connection that the server may still believe in.
+/// A body that comes in several requests, one at a time. A later request takes the place of an earlier: a client that comes again has lost
+/// the connection that the server may still believe in.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "Requests may still wait for a turn when the upload is given up; a semaphore without a wait handle holds nothing.")]
 internal sealed class ResumableUpload(string id, UploadRecord record, UploadFiles files, SpoolSpace space, TimeProvider time)
@@ -128,7 +128,9 @@ internal sealed record UploadRecord
     public string? Answer { get; init; }
 }
 
-/// <summary>One request at work on an upload: it appends bytes, or reads all of them. To be disposed, so that the next gets its turn.</summary>
+/// <summary>
+/// One request at work on an upload: it appends bytes, or reads all of them. To be disposed, so that the next gets its turn.
+/// </summary>
 /// <param name="upload">The upload.</param>
 /// <param name="body">Its bytes.</param>
 /// <param name="space">What they take room from.</param>

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Walrus.Gateway.Resuming;
 
 /// <summary>
-/// Where the other parts of an upload go. <c>Location</c> is a query on the address that took the first part: it holds below whatever path a proxy
-/// serves the gateway at, and also where a script appends it to the gateway's address.
+/// Where the other parts of an upload go. <c>Location</c> is a query on the address that took the first part: it holds below whatever path
+/// a proxy serves the gateway at, and also where a script appends it to the gateway's address.
 /// </summary>
 public static class UploadAddress
 {

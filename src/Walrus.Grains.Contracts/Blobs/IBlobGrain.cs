@@ -9,7 +9,9 @@ namespace Walrus.Grains.Contracts.Blobs;
 [Alias("walrus.blob")]
 public interface IBlobGrain : IGrainWithStringKey
 {
-    /// <summary>A call may be lost with the process that it was on its way to: each may be made again, and is after this time (h:m:s).</summary>
+    /// <summary>
+    /// A call may be lost with the process that it was on its way to: each may be made again, and is after this time (h:m:s).
+    /// </summary>
     const string LostAfter = "00:00:08";
 
     /// <summary>

@@ -10,7 +10,10 @@ namespace Walrus.Grains.Contracts.Checkpoints;
 [Alias("walrus.checkpoints")]
 public interface ICheckpointGrain : IGrainWithIntegerKey
 {
-    /// <summary>A call may be lost with the process that it was on its way to, and is made again after this time (h:m:s): somewhat longer than a gathering takes.</summary>
+    /// <summary>
+    /// A call may be lost with the process that it was on its way to, and is made again after this time (h:m:s): somewhat longer than a
+    /// gathering takes.
+    /// </summary>
     const string LostAfter = "00:00:10";
 
     /// <summary>
@@ -20,7 +23,9 @@ public interface ICheckpointGrain : IGrainWithIntegerKey
     [Alias("certify"), AlwaysInterleave, ResponseTimeout(LostAfter)]
     Task<byte[]?> CertifyAsync(ulong height);
 
-    /// <summary>BCS of the newest checkpoint, gathered again when it is older than a second and there are blocks since; null when there is none.</summary>
+    /// <summary>
+    /// BCS of the newest checkpoint, gathered again when it is older than a second and there are blocks since; null when there is none.
+    /// </summary>
     [Alias("latest"), AlwaysInterleave, ResponseTimeout(LostAfter)]
     Task<byte[]?> LatestAsync();
 

@@ -24,7 +24,7 @@ public enum EpochStage
     /// <summary>The network has not reached it.</summary>
     Future,
 
-    /// <summary>Shards move; nodes attest (control plane 4.4, ChangeSync).</summary>
+    /// <summary>Shards move, and nodes report when they have theirs.</summary>
     Syncing,
 
     /// <summary>Stable; the next committee is not chosen yet (ChangeDone).</summary>

@@ -22,7 +22,7 @@ public interface INodeControlGrain : IGrainWithStringKey
     Task StartAsync();
 
     /// <summary>Damages what the node stores, or how it answers.</summary>
-    /// <param name="fault">See the development controls (interfaces 4).</param>
+    /// <param name="fault">See the development controls.</param>
     /// <param name="rate">How often, from 0 to 1.</param>
     /// <param name="seed">Draws when and where.</param>
     [Alias("inject")]
@@ -36,7 +36,10 @@ public interface INodeControlGrain : IGrainWithStringKey
     [Alias("resume")]
     Task ResumeAsync();
 
-    /// <summary>The node reads over everything it holds, now or after the present walk. Refused with a <see cref="NotSupportedException"/> while it is drained.</summary>
+    /// <summary>
+    /// The node reads over everything it holds, now or after the present walk. Refused with a <see cref="NotSupportedException"/> while it
+    /// is drained.
+    /// </summary>
     [Alias("scrub")]
     Task ScrubAsync();
 

@@ -19,7 +19,7 @@ public interface INodeGrain : IGrainWithStringKey
     Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject);
 
     /// <summary>
-    /// Signs the block at this height, which the node's process executed itself (ledger format 5). Returns BCS of the signed
+    /// Signs the block at this height, which the node's process executed itself. Returns BCS of the signed
     /// message; null when the block did not arrive in time, or is neither recent nor one that changes the epoch.
     /// </summary>
     [Alias("sign-checkpoint"), AlwaysInterleave]
@@ -59,7 +59,7 @@ public enum ConfirmationRefusal
 
 /// <summary>A signed storage confirmation, or why there is none.</summary>
 /// <param name="Refusal">Why not.</param>
-/// <param name="Message">Serialized protocol message (data plane 8.1).</param>
+/// <param name="Message">Serialized protocol message.</param>
 /// <param name="Signature">BLS signature over it, 96 bytes.</param>
 [GenerateSerializer, Immutable, Alias("walrus.confirmation-reply")]
 public sealed record ConfirmationReply(

@@ -5,16 +5,21 @@ namespace Walrus.Grains.Contracts.Slivers;
 
 /// <summary>
 /// One shard at one storage node, on the silo of that node; the key is <c>node-name/shard</c> (<see cref="SliverGrainKey"/>).
-/// It owns the shard's transfer, recovery, challenge answers and deletion. Requests read its state from the node's memory and do not call it.
+/// It owns the shard's transfer, recovery, challenge answers and deletion. Requests read its state from the node's memory and do not call
+/// it.
 /// </summary>
 [Alias("walrus.sliver")]
 public interface ISliverGrain : IGrainWithStringKey
 {
-    /// <summary>Whether this shard takes slivers now. Throws <see cref="Nodes.NodeUnavailableException"/> when the node has no silo.</summary>
+    /// <summary>
+    /// Whether this shard takes slivers now. Throws <see cref="Nodes.NodeUnavailableException"/> when the node has no silo.
+    /// </summary>
     [Alias("admit"), ReadOnly]
     Task<SliverAdmission> AdmitAsync();
 
-    /// <summary>The blob's pair was recovered: it counts as backlog no longer. Slivers that come with a write or a shard need not be told.</summary>
+    /// <summary>
+    /// The blob's pair was recovered: it counts as backlog no longer. Slivers that come with a write or a shard need not be told.
+    /// </summary>
     [Alias("held")]
     Task MarkHeldAsync(BlobId blob);
 
@@ -41,7 +46,7 @@ public enum SliverAdmission
     NotAssigned,
 }
 
-/// <summary>Where a shard stands (HTTP API 7.7).</summary>
+/// <summary>Where a shard stands.</summary>
 public enum ShardStatus
 {
     /// <summary>Not known to the node.</summary>

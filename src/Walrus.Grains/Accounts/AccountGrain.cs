@@ -4,7 +4,9 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Holds an account's nonce leases in memory. It activates at its first caller, so an account that one process uses costs no network call.</summary>
+/// <summary>
+/// Holds an account's nonce leases in memory. It activates at its first caller, so an account that one process uses costs no network call.
+/// </summary>
 [PreferLocalPlacement]
 internal sealed class AccountGrain(NetworkClock clock) : Grain, IAccountGrain
 {

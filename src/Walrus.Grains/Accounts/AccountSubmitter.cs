@@ -255,7 +255,9 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
     private readonly ConcurrentDictionary<Address, AccountSubmitter> _submitters = new();
     private readonly IGrainFactory? _grains;
 
-    /// <summary>Submitters that get their nonces from the accounts' grains, so that other processes of the cluster may use the same accounts.</summary>
+    /// <summary>
+    /// Submitters that get their nonces from the accounts' grains, so that other processes of the cluster may use the same accounts.
+    /// </summary>
     public AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock, IGrainFactory grains)
         : this(operatorAccount, ledger, replica, clock) => _grains = grains;
 

@@ -11,8 +11,8 @@ namespace Walrus.Grains.Challenges;
 public sealed class ReadsPausedException() : Exception("reads are paused for a storage challenge; please try again in a moment");
 
 /// <summary>
-/// Keeps stored blobs from being read while a storage challenge asks for them, so that no node can answer with the slivers of others
-/// (proof of storage 4). Before a round is opened that is every eligible blob, and after it those that are asked for.
+/// Keeps stored blobs from being read while a storage challenge asks for them, so that no node can answer with the slivers of others.
+/// Before a round is opened that is every eligible blob, and after it those that are asked for.
 /// </summary>
 public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
 {

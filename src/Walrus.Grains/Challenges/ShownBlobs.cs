@@ -6,7 +6,10 @@ namespace Walrus.Grains.Challenges;
 /// <summary>Ledger queries about the blobs that a storage challenge asks for.</summary>
 public static class ShownBlobs
 {
-    /// <summary>Whether a blob was asked for in this epoch and has been deleted or found invalid since: its symbols are shown until nothing can be disputed (proof of storage 4).</summary>
+    /// <summary>
+    /// Whether a blob was asked for in this epoch and has been deleted or found invalid since: its symbols are shown until nothing can be
+    /// disputed.
+    /// </summary>
     public static bool IsShown(this LedgerMachine machine, BlobId blob)
     {
         ArgumentNullException.ThrowIfNull(machine);

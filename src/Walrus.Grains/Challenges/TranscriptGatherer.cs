@@ -13,13 +13,15 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Puts together what the storage challenge of the current epoch left behind on the ledger and at the nodes (proof of storage 8).</summary>
+/// <summary>Puts together what the storage challenge of the current epoch left behind on the ledger and at the nodes.</summary>
 public sealed class TranscriptGatherer(
     LedgerReplica replica, LedgerHistory history, LedgerArchive archive, CommitteeDirectory committees, StorageNodeClients clients, DisputeEvidence evidence)
 {
     private const int EventPage = 1000;
 
-    /// <summary>The transcript; null while no round was opened, and when the epoch has ended, because nodes no longer show its answers.</summary>
+    /// <summary>
+    /// The transcript; null while no round was opened, and when the epoch has ended, because nodes no longer show its answers.
+    /// </summary>
     /// <exception cref="EventsNotKeptException">This process does not have the epoch's events.</exception>
     public async Task<ChallengeTranscript?> GatherAsync(CancellationToken cancellation)
     {

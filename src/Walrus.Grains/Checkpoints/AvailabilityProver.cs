@@ -15,8 +15,8 @@ namespace Walrus.Grains.Checkpoints;
 public sealed class ProofUnavailableException(string message) : Exception(message);
 
 /// <summary>
-/// Makes availability proofs as of the head. All who ask at one time share one checkpoint, and between two of them there is a pause, so that
-/// however many ask, the nodes sign a few times a second at most. Where another cluster orders the ledger, that cluster makes them.
+/// Makes availability proofs as of the head. All who ask at one time share one checkpoint, and between two of them there is a pause, so
+/// that however many ask, the nodes sign a few times a second at most. Where another cluster orders the ledger, that cluster makes them.
 /// </summary>
 public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock, RemoteProofs? remote = null) : BackgroundService
 {
@@ -29,8 +29,12 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
 
     private sealed record Request(BlobId Blob, TaskCompletionSource<(Checkpoint Checkpoint, AvailabilityEvidence Evidence)> Done);
 
-    /// <summary>A proof as of a head that is at least at the replica's present height, with the hand-overs from the committee of <paramref name="from"/> on.</summary>
-    /// <exception cref="ProofUnavailableException">Too few nodes signed in time, a hand-over is not signed yet, or too many ask.</exception>
+    /// <summary>
+    /// A proof as of a head that is at least at the replica's present height, with the hand-overs from the committee of
+    /// <paramref name="from"/> on.
+    /// </summary>
+    /// <exception cref="ProofUnavailableException">Too few nodes signed in time, a hand-over is not signed yet, or too many
+    /// ask.</exception>
     public async Task<AvailabilityProof> ProveAsync(BlobId blob, Epoch from, CancellationToken cancellation = default)
     {
         // The first block that a committee answers for comes after block 0.

@@ -75,7 +75,9 @@ public sealed class ExecutedHeaders
         }
     }
 
-    /// <summary>Restores what this process executed in an earlier run: its snapshot's head, and the epoch changes that still lack a hand-over.</summary>
+    /// <summary>
+    /// Restores what this process executed in an earlier run: its snapshot's head, and the epoch changes that still lack a hand-over.
+    /// </summary>
     internal void Restore(BlockHeader head, IEnumerable<EpochTurn> turns)
     {
         lock (_lock)

@@ -6,7 +6,9 @@ namespace Walrus.Grains.Checkpoints;
 /// <summary>Waiting for blocks of the local replica.</summary>
 public static class HeaderWaiting
 {
-    /// <summary>Completes when the replica's head is at <paramref name="height"/> or above; false when <paramref name="limit"/> passes first.</summary>
+    /// <summary>
+    /// Completes when the replica's head is at <paramref name="height"/> or above; false when <paramref name="limit"/> passes first.
+    /// </summary>
     public static async Task<bool> WaitForHeightAsync(
         this LedgerReplica replica, ulong height, TimeSpan limit, TimeProvider time, CancellationToken cancellation = default)
     {
@@ -24,7 +26,9 @@ public static class HeaderWaiting
         }
     }
 
-    /// <summary>The header at <paramref name="height"/>, if this process has executed it when <paramref name="limit"/> has passed.</summary>
+    /// <summary>
+    /// The header at <paramref name="height"/>, if this process has executed it when <paramref name="limit"/> has passed.
+    /// </summary>
     internal static async Task<BlockHeader?> WaitForHeaderAsync(
         this LedgerReplica replica, ulong height, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken = default)
     {

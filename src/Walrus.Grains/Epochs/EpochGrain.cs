@@ -63,7 +63,9 @@ internal sealed partial class EpochGrain(
         _ => ChangeEpochAsync(),
     };
 
-    /// <summary>Subsidies are paid in the last moment of the epoch, for all that was sold in it; the epoch changes without them if need be.</summary>
+    /// <summary>
+    /// Subsidies are paid in the last moment of the epoch, for all that was sold in it; the epoch changes without them if need be.
+    /// </summary>
     private async Task ChangeEpochAsync()
     {
         if (!replica.Read(static machine => machine.Subsidies.IsInUse))

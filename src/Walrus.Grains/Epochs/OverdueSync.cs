@@ -9,7 +9,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Epochs;
 
-/// <summary>Tells the ledger of a sync that takes too long, which ends it if a correct node must have attested (control plane 4.4).</summary>
+/// <summary>
+/// Tells the ledger of a sync that takes too long, which ends it if a correct node must have attested (control plane 4.4).
+/// </summary>
 internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ILogger logger)
 {
     // Nodes that come back together with this process attest in a moment, however long they were away.
@@ -20,7 +22,10 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
     private DateTimeOffset _raisedAt;
     private EpochSyncOverdue? _raised;
 
-    /// <summary>When the ledger should hear of it, or hear of it again: that is when more nodes have attested, or after a while. Null without a sync.</summary>
+    /// <summary>
+    /// When the ledger should hear of it, or hear of it again: that is when more nodes have attested, or after a while. Null without a
+    /// sync.
+    /// </summary>
     public DateTimeOffset? FindDue()
     {
         (Epoch epoch, int synced, ulong? timeout) = replica.Read(static machine => (machine.Epoch, machine.EpochStatus.Phase.SyncedWeight, machine.SyncTimeoutMs));

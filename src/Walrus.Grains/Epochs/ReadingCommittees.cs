@@ -5,12 +5,12 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Grains.Epochs;
 
-/// <summary>Whom to ask for a blob while shards move, and after (control plane 5.1).</summary>
+/// <summary>Whom to ask for a blob while shards move, and after.</summary>
 public sealed class ReadingCommittees(LedgerReplica replica, CommitteeDirectory committees)
 {
     /// <summary>
     /// Until a quorum has its new shards, the committee before for blobs that it certified; otherwise the current one. Either falls back on
-    /// the other: shards arrive one by one, and after a forced end of sync some may still be on their way (control plane 5.1).
+    /// the other: shards arrive one by one, and after a forced end of sync some may still be on their way.
     /// </summary>
     public CommitteeSnapshot For(BlobId blob)
     {

@@ -9,7 +9,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Genesis is a compare-and-swap at journal position 0: the first writer wins, every other process verifies that it is the same
-/// network (ledger format 6).
+/// network.
 /// </summary>
 /// <param name="Genesis">The network this process belongs to.</param>
 /// <param name="Signatures">Checks the committee's signatures.</param>

@@ -4,8 +4,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Has the ledger's orderer start once the silo runs, so that a new network is founded before the first request; and again when no block comes, so that
-/// an idle network whose orderer is gone or frozen gets another.
+/// Has the ledger's orderer start once the silo runs, so that a new network is founded before the first request; and again when no block
+/// comes, so that an idle network whose orderer is gone or frozen gets another.
 /// </summary>
 internal sealed class LedgerStarter(ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options) : BackgroundService
 {

@@ -44,7 +44,9 @@ public sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : IAg
         }
     }
 
-    /// <summary>Everything the answer depends on: how many sign, their keys, the signature, and last the message, the only one of no fixed length.</summary>
+    /// <summary>
+    /// Everything the answer depends on: how many sign, their keys, the signature, and last the message, the only one of no fixed length.
+    /// </summary>
     private static Bytes32 Digest(CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
         Blake2b256Hasher hasher = new();

@@ -20,7 +20,7 @@ public sealed class LocalNode
         Incoming = new IncomingShards { Table = Shards };
     }
 
-    /// <summary>Name its operator gave it: the key of its grains (interfaces 7.1).</summary>
+    /// <summary>Name its operator gave it: the key of its grains.</summary>
     public required string Name { get; init; }
 
     /// <summary>Position in the genesis.</summary>

@@ -4,7 +4,7 @@ namespace Walrus.Grains.Placement;
 
 /// <summary>
 /// The storage nodes that silos of this cluster host now. Others of the same network, which are down or in another cluster, have no grains
-/// here: they are reached by HTTP only (interfaces 7.5).
+/// here: they are reached by HTTP only.
 /// </summary>
 public sealed class ClusterNodes(ISiloStatusOracle silos, ISiloMetadataCache metadata)
 {

@@ -12,8 +12,8 @@ public static class LostActor
 
     /// <summary>
     /// Whether the failure is one of the cluster, and says nothing of what the actor did. Silos that do not know each other yet may
-    /// each activate the same actor: the orderer that finds the journal's lock taken is the one too many. A call that this process did not cancel
-    /// is cancelled by the cluster when it finds no place for the actor in time.
+    /// each activate the same actor: the orderer that finds the journal's lock taken is the one too many. A call that this process did not
+    /// cancel is cancelled by the cluster when it finds no place for the actor in time.
     /// </summary>
     public static bool IsLost(Exception failure) => failure is OrleansException or TimeoutException or OperationCanceledException or JournalLockedException;
 

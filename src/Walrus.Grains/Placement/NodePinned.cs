@@ -13,7 +13,7 @@ public sealed class NodePinnedAttribute() : PlacementAttribute(NodePinned.Single
 [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("walrus.node-pinned")]
 public sealed class NodePinned : PlacementStrategy
 {
-    /// <summary>Silo metadata entry that lists the names of the storage nodes a silo hosts, separated by commas (interfaces 7.1).</summary>
+    /// <summary>Silo metadata entry that lists the names of the storage nodes a silo hosts, separated by commas.</summary>
     public const string MetadataKey = "nodes";
 
     internal static readonly NodePinned Singleton = new();

@@ -11,7 +11,7 @@ public readonly record struct ClockReading(DateTimeOffset Now, Epoch Epoch);
 
 /// <summary>
 /// Moves the clock of a development network: from one due deadline to the next, waiting at each until the ledger has acted on
-/// it, so that a jump over a week gives the same blocks as a week (control plane 4.8).
+/// it, so that a jump over a week gives the same blocks as a week.
 /// </summary>
 public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedgerOrderer ledger, ChallengePace? challenge = null) : IDisposable
 {
@@ -57,7 +57,8 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
     }
 
     /// <summary>
-    /// Moves the clock up to the ledger's time: a clock that was wrong has written it, and epochs would stand still until the right one gets there.
+    /// Moves the clock up to the ledger's time: a clock that was wrong has written it, and epochs would stand still until the right one
+    /// gets there.
     /// </summary>
     /// <returns>By how much; zero if the ledger is not ahead.</returns>
     public async Task<TimeSpan> CatchUpAsync(CancellationToken cancellation = default)
@@ -82,7 +83,9 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
 
-    /// <summary>To the next deadline of the epoch or of its storage challenge, or to <paramref name="target"/>, whichever is first.</summary>
+    /// <summary>
+    /// To the next deadline of the epoch or of its storage challenge, or to <paramref name="target"/>, whichever is first.
+    /// </summary>
     private async Task StepAsync(DateTimeOffset target, CancellationToken cancellationToken)
     {
         Stage stage = Inspect();

@@ -8,8 +8,8 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Grains.Time;
 
 /// <summary>
-/// Decides when a machine's clock that has leapt counts: when it has held for a minute, and most storage nodes on other machines do not contradict it.
-/// Says what is wrong with the time.
+/// Decides when a machine's clock that has leapt counts: when it has held for a minute, and most storage nodes on other machines do not
+/// contradict it. Says what is wrong with the time.
 /// </summary>
 public sealed partial class ClockWatch(
     NetworkClock clock, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own, StorageNodeClients clients, ILogger<ClockWatch> logger)
@@ -61,7 +61,8 @@ public sealed partial class ClockWatch(
     }
 
     /// <summary>
-    /// How far this machine's clock is ahead of those of most storage nodes of other processes; zero if it agrees with half of them, or none answers.
+    /// How far this machine's clock is ahead of those of most storage nodes of other processes; zero if it agrees with half of them, or
+    /// none answers.
     /// </summary>
     private async Task<TimeSpan> CompareAsync(CancellationToken cancellationToken)
     {

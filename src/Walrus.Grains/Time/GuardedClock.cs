@@ -1,8 +1,8 @@
 namespace Walrus.Grains.Time;
 
 /// <summary>
-/// Wall time that no leap of the machine's clock moves. It follows that clock while the steady clock agrees with it within a minute. If they disagree,
-/// it follows the steady clock, until the machine's clock has held for a minute: <see cref="ClockWatch"/> looks at it.
+/// Wall time that no leap of the machine's clock moves. It follows that clock while the steady clock agrees with it within a minute. If
+/// they disagree, it follows the steady clock, until the machine's clock has held for a minute: <see cref="ClockWatch"/> looks at it.
 /// </summary>
 /// <param name="machine">The machine's clocks.</param>
 public sealed class GuardedClock(TimeProvider machine) : TimeProvider
@@ -76,8 +76,8 @@ public sealed class GuardedClock(TimeProvider machine) : TimeProvider
 }
 
 /// <summary>
-/// The steady clock in the form of wall time: it begins with the present time and never leaps. Orleans schedules by wall time what it means to do after a
-/// while, and neither activates actors nor rings its timers while that time is behind what it has seen.
+/// The steady clock in the form of wall time: it begins with the present time and never leaps. Orleans schedules by wall time what it means
+/// to do after a while, and neither activates actors nor rings its timers while that time is behind what it has seen.
 /// </summary>
 /// <param name="machine">The machine's clocks.</param>
 public sealed class SteadyClock(TimeProvider machine) : TimeProvider

@@ -4,8 +4,9 @@ namespace Walrus.Grains.Time;
 
 /// <summary>
 /// The network's time: the machine's clock plus an offset that only grows. It is a provider of its own, apart from the one
-/// Orleans runs on, so that moving it moves epochs and nothing else (control plane 4.8). Every process of a network holds one; the
-/// offset stands in the ledger's journal. At a start the time resumes from the ledger's last block, until a clock that is ahead of it has held for a minute.
+/// Orleans runs on, so that moving it moves epochs and nothing else. Every process of a network holds one; the
+/// offset stands in the ledger's journal. At a start the time resumes from the ledger's last block, until a clock that is ahead of it has
+/// held for a minute.
 /// </summary>
 public sealed class NetworkClock : TimeProvider
 {
@@ -28,7 +29,9 @@ public sealed class NetworkClock : TimeProvider
     public NetworkClock(TimeProvider inner) =>
         (_machine, _confirmed, _started) = (new GuardedClock(inner), new GuardedClock(inner), inner.GetTimestamp());
 
-    /// <summary>A clock that stands at <paramref name="frozenAt"/> and moves only by its offset: for tests, which say when time passes.</summary>
+    /// <summary>
+    /// A clock that stands at <paramref name="frozenAt"/> and moves only by its offset: for tests, which say when time passes.
+    /// </summary>
     public NetworkClock(TimeProvider inner, DateTimeOffset frozenAt) : this(inner) => _frozenAt = frozenAt;
 
     /// <summary>Whether time passes by the offset alone.</summary>
@@ -40,7 +43,9 @@ public sealed class NetworkClock : TimeProvider
     /// <summary>The machine's clock, guarded against leaps; waits that are no business of the network's time use it.</summary>
     public TimeProvider Underlying => _machine;
 
-    /// <summary>The network's time without its offset: the machine's clock, guarded against a start that is ahead of the ledger as well.</summary>
+    /// <summary>
+    /// The network's time without its offset: the machine's clock, guarded against a start that is ahead of the ledger as well.
+    /// </summary>
     internal GuardedClock Confirmed => _confirmed;
 
     /// <summary>How far the machine's clock is behind the ledger's last block; negative if it is ahead, as it should be.</summary>

@@ -1,6 +1,9 @@
 namespace Walrus.Grains.Time;
 
-/// <summary>A timer due when so much of the network's time has passed: it is set again whenever the offset grows. Leaps of wall time do not touch it.</summary>
+/// <summary>
+/// A timer due when so much of the network's time has passed: it is set again whenever the offset grows. Leaps of wall time do not touch
+/// it.
+/// </summary>
 internal sealed class NetworkTimer : ITimer
 {
     // System timers refuse spans beyond 49 days; an early wake-up only sets the timer again.

@@ -27,7 +27,9 @@ internal static class ClusterGateways
     public static TrustGateways Trust(IServiceProvider services) =>
         new(InternalTls.Pin(shown => Active(services).Any(found => found.Gateway.Split(' ') is [_, _, string known] && known == shown)));
 
-    /// <summary>Where the gateway of a silo listens, if it has this name. One that listens on every address is reached where its silo is.</summary>
+    /// <summary>
+    /// Where the gateway of a silo listens, if it has this name. One that listens on every address is reached where its silo is.
+    /// </summary>
     internal static Uri? Find(string name, string gateway, IPAddress silo)
     {
         if (gateway.Split(' ') is not [string known, string address, .. var fingerprint] || known != name)

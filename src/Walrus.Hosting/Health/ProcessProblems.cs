@@ -70,7 +70,7 @@ internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, 
         if (parts.Gateway is not null)
             accounts["gateway"] = parts.Account.Address;
         if (parts.S3 is { } s3)
-            accounts["s3"] = s3.Options.Key.Account.Address;
+            accounts["s3"] = s3.Setup.Key.Account.Address;
         string name = instance as string ?? services.GetRequiredService<ILocalSiloDetails>().Name;
         return new ProcessIdentity(name, [.. from role in roles where role.IsOn select role.Name], accounts);
     }

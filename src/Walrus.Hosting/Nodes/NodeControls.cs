@@ -9,8 +9,8 @@ using Walrus.Grains.Placement;
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// Development and operator controls for the storage nodes of the cluster, whichever process hosts them: those of the genesis, and those that joined
-/// later and are in this process.
+/// Development and operator controls for the storage nodes of the cluster, whichever process hosts them: those of the genesis, and those
+/// that joined later and are in this process.
 /// </summary>
 internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, CommitteeDirectory committees, IGrainFactory grains)
     : INodeControls, INodeAdministration

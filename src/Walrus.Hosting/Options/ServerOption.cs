@@ -3,7 +3,8 @@ using Microsoft.Extensions.Configuration;
 namespace Walrus.Hosting.Options;
 
 /// <summary>One option of the server: on the command line, and as configuration.</summary>
-/// <param name="Name">Without dashes: <c>gateway-port</c> is <c>--gateway-port</c>, <c>Walrus:GatewayPort</c> and <c>Walrus__GatewayPort</c>.</param>
+/// <param name="Name">Without dashes: <c>gateway-port</c> is <c>--gateway-port</c>, <c>Walrus:GatewayPort</c> and
+/// <c>Walrus__GatewayPort</c>.</param>
 /// <param name="Default">As <c>--help</c> shows it.</param>
 /// <param name="Meaning">One line.</param>
 public sealed record ServerOption(string Name, string Default, string Meaning)

@@ -112,10 +112,14 @@ public sealed record ServerOptions
     /// <summary>The certificate of the gateway, S3 and the dashboard; null for cleartext.</summary>
     internal PemFiles? Tls { get; init; }
 
-    /// <summary>Name of the one storage node of this process; null when <see cref="NodeIndex"/> names it, or when it hosts all of them.</summary>
+    /// <summary>
+    /// Name of the one storage node of this process; null when <see cref="NodeIndex"/> names it, or when it hosts all of them.
+    /// </summary>
     public required string? NodeName { get; init; }
 
-    /// <summary>Position of that node in the genesis; null when <see cref="NodeName"/> names it, or when this process hosts all of them.</summary>
+    /// <summary>
+    /// Position of that node in the genesis; null when <see cref="NodeName"/> names it, or when this process hosts all of them.
+    /// </summary>
     public required int? NodeIndex { get; init; }
 
     /// <summary>Whether this process hosts one storage node and not all of the genesis.</summary>
@@ -124,10 +128,12 @@ public sealed record ServerOptions
     /// <summary>Name of the account that a process with a gateway pays with.</summary>
     public required string Account { get; init; }
 
-    /// <summary>Whether this process is one of several, which find each other by the configuration of Orleans and share the journal.</summary>
+    /// <summary>
+    /// Whether this process is one of several, which find each other by the configuration of Orleans and share the journal.
+    /// </summary>
     public required bool IsCluster { get; init; }
 
-    /// <summary>A gateway of the cluster that orders the ledger, if that is another one (interfaces 7.5).</summary>
+    /// <summary>A gateway of the cluster that orders the ledger, if that is another one.</summary>
     public required Uri? Ledger { get; init; }
 
     /// <summary>All URLs of <c>--ledger</c>; <see cref="Ledger"/> is the first.</summary>
@@ -190,7 +196,9 @@ public sealed record ServerOptions
     /// <summary>How to reach the database, from <c>ConnectionStrings:walrusdb</c>; null when there is none.</summary>
     public string? PostgresConnection { get; init; }
 
-    /// <summary>How to reach the blob storage, from <c>ConnectionStrings:blobs</c>: a connection string or a bare address; null when there is none.</summary>
+    /// <summary>
+    /// How to reach the blob storage, from <c>ConnectionStrings:blobs</c>: a connection string or a bare address; null when there is none.
+    /// </summary>
     public string? AzureConnection { get; init; }
 
     /// <summary>Unencoded bytes that readers may owe the gateway before it settles.</summary>

@@ -95,8 +95,8 @@ internal static class ClusterSilo
 }
 
 /// <summary>
-/// Ends a process that the cluster works without: it was frozen or cut off for so long that the others gave it up, or the table of members was lost. Its
-/// actors may live elsewhere by then, so it ends at once, and its supervisor restarts it.
+/// Ends a process that the cluster works without: it was frozen or cut off for so long that the others gave it up, or the table of members
+/// was lost. Its actors may live elsewhere by then, so it ends at once, and its supervisor restarts it.
 /// </summary>
 internal sealed class GivenUpProcess : IFatalErrorHandler
 {

@@ -84,8 +84,8 @@ internal sealed partial class DeadSilos(
     }
 
     /// <summary>
-    /// Whether another machine suspects this process as well, or none is there that could. Else the table of members learns that this one does, as Orleans
-    /// itself notes suspicions: one for a machine, since all processes on it are behind the same firewall.
+    /// Whether another machine suspects this process as well, or none is there that could. Else the table of members learns that this one
+    /// does, as Orleans itself notes suspicions: one for a machine, since all processes on it are behind the same firewall.
     /// </summary>
     private async Task<bool> IsWitnessedAsync(SiloAddress silo, CancellationToken stop)
     {
@@ -108,8 +108,8 @@ internal sealed partial class DeadSilos(
     private bool IsHere(SiloAddress silo) => silo.Endpoint.Address.Equals(self.SiloAddress.Endpoint.Address);
 
     /// <summary>
-    /// Those that follow <paramref name="self"/> in the ring of ports and addresses, at most <paramref name="count"/>: processes with the same port are on
-    /// several machines.
+    /// Those that follow <paramref name="self"/> in the ring of ports and addresses, at most <paramref name="count"/>: processes with the
+    /// same port are on several machines.
     /// </summary>
     internal static IReadOnlyList<SiloAddress> Successors(SiloAddress self, IEnumerable<SiloAddress> silos, int count)
     {

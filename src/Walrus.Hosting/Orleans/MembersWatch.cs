@@ -6,9 +6,9 @@ using Walrus.Grains.Ledger;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// Says once when the table in which the processes of a cluster find each other cannot be read, and once when it can again. Orleans writes a stack for
-/// each of its tries, which the console leaves out (<see cref="Process.ConsoleLog"/>). A process that has vanished from the table, as from a Redis that was
-/// restarted without its data, ends: those that start now would never find it.
+/// Says once when the table in which the processes of a cluster find each other cannot be read, and once when it can again. Orleans writes
+/// a stack for each of its tries, which the console leaves out (<see cref="Process.ConsoleLog"/>). A process that has vanished from the
+/// table, as from a Redis that was restarted without its data, ends: those that start now would never find it.
 /// </summary>
 internal sealed partial class MembersWatch(
     IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, HealthBoard health, TimeProvider time,

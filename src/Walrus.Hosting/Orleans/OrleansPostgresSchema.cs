@@ -17,8 +17,8 @@ public static class OrleansPostgresSchema
     private const long LockKey = 0x574C_5253_4143_5452;
 
     /// <summary>
-    /// A role that may not write to <c>public</c> gets a schema of its own name, where the default search path of PostgreSQL looks first. Tables that are
-    /// found already stay where they are. A process that is frozen here keeps the others waiting for seconds only.
+    /// A role that may not write to <c>public</c> gets a schema of its own name, where the default search path of PostgreSQL looks first.
+    /// Tables that are found already stay where they are. A process that is frozen here keeps the others waiting for seconds only.
     /// </summary>
     private const string MakeRoom = """
         SET LOCAL idle_in_transaction_session_timeout = '15s';

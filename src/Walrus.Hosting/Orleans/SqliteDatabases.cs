@@ -62,7 +62,9 @@ internal static class SqliteDatabases
         throw new OptionException($"{section.Path}: the connection string names no file: expected 'Data Source=FILE'.");
     }
 
-    /// <summary>These tables are in the files that need them; the version of the others stays, so that older programs can read those.</summary>
+    /// <summary>
+    /// These tables are in the files that need them; the version of the others stays, so that older programs can read those.
+    /// </summary>
     private static void AddMembership(string connectionString)
     {
         using SqliteConnection connection = new(connectionString);

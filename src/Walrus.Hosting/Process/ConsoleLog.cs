@@ -7,8 +7,8 @@ namespace Walrus.Hosting.Process;
 
 /// <summary>
 /// The console shows our own warnings, and the errors of libraries while the server serves. What they say of a start that
-/// fails or of connections that a stop cuts is said in one line, or expected. A collector gets the errors of libraries always, and their warnings
-/// while the server serves. Levels in the configuration (<c>Logging:LogLevel</c>) replace all this.
+/// fails or of connections that a stop cuts is said in one line, or expected. A collector gets the errors of libraries always, and their
+/// warnings while the server serves. Levels in the configuration (<c>Logging:LogLevel</c>) replace all this.
 /// </summary>
 internal sealed class ConsoleLog
 {

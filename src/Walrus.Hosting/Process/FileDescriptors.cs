@@ -19,7 +19,9 @@ internal static class FileDescriptors
     // Below it a gateway has room for some hundred connections.
     private const int Comfortable = 4096;
 
-    /// <summary>How many it may have open. Where Linux does not say it, no process has reached it with as many connections as a gateway takes.</summary>
+    /// <summary>
+    /// How many it may have open. Where Linux does not say it, no process has reached it with as many connections as a gateway takes.
+    /// </summary>
     public static long Limit { get; } = Read();
 
     /// <summary>How many it has open.</summary>

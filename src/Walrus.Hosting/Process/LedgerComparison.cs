@@ -14,8 +14,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Process;
 
 /// <summary>
-/// Compares the ledger that the options name with the one that this process's data followed, before anything is opened for writing. By a ledger
-/// that is not theirs the slivers of all blobs would be deleted, and a network founded instead would know none of them.
+/// Compares the ledger that the options name with the one that this process's data followed, before anything is opened for writing. By a
+/// ledger that is not theirs the slivers of all blobs would be deleted, and a network founded instead would know none of them.
 /// </summary>
 internal sealed class LedgerComparison(ServerOptions options)
 {

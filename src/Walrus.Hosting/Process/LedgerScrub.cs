@@ -10,8 +10,8 @@ namespace Walrus.Hosting.Process;
 
 /// <summary>
 /// Reads over the whole journal soon after the start and then daily, in the process that orders the ledger: a writer looks at the journal's
-/// end only. Damage cannot be repaired here, so it says so as loudly as it can: the process continues with the state it has, and the journal
-/// has to be restored before the next start.
+/// end only. Damage cannot be repaired here, so it says so as loudly as it can: the process continues with the state it has, and the
+/// journal has to be restored before the next start.
 /// </summary>
 internal sealed partial class LedgerScrub(
     ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthBoard board, ILogger<LedgerScrub> logger)

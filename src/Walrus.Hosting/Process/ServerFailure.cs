@@ -30,8 +30,8 @@ internal static class ServerFailure
     }
 
     /// <summary>
-    /// Whether another start would say the same, because an option or a file is wrong. What a server says, or that it says nothing, may be different then;
-    /// and so may an unexpected failure, unless it is the configuration.
+    /// Whether another start would say the same, because an option or a file is wrong. What a server says, or that it says nothing, may be
+    /// different then; and so may an unexpected failure, unless it is the configuration.
     /// </summary>
     public static bool IsLasting(Exception failure)
     {

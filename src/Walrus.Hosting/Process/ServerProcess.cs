@@ -103,7 +103,7 @@ public sealed class ServerProcess : IAsyncDisposable
         _follower?.Dispose();
         _transport.Dispose();
         _votes.Dispose();
-        if (Parts?.S3 is { IsTemporary: true, Options.Folder: string names } && Directory.Exists(names))
+        if (Parts?.S3 is { IsTemporary: true, Setup.Folder: string names } && Directory.Exists(names))
             Directory.Delete(names, recursive: true);
     }
 
@@ -216,7 +216,7 @@ public sealed class ServerProcess : IAsyncDisposable
         };
 }
 
-/// <summary>The funded account of a development network, as the start announces it (interfaces 1).</summary>
+/// <summary>The funded account of a development network, as the start announces it.</summary>
 /// <param name="Address">The account.</param>
 /// <param name="KeyFile">Where its key lies; null when keys are not kept.</param>
 public sealed record DevelopmentAccountNote(Walrus.Core.Identifiers.Address Address, string? KeyFile);

@@ -23,7 +23,9 @@ using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.Hosting.S3;
 
-/// <summary>S3 as a web application of its own inside the process. Many clients refuse an endpoint with a path, so it has its own port.</summary>
+/// <summary>
+/// S3 as a web application of its own inside the process. Many clients refuse an endpoint with a path, so it has its own port.
+/// </summary>
 internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHostedService, IAsyncDisposable
 {
     private WebApplication? _application;
@@ -38,9 +40,9 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     public IReadOnlyList<(string Name, string Value)> Variables =>
     [
         ("AWS_ENDPOINT_URL", Url!.GetLeftPart(UriPartial.Authority)),
-        ("AWS_ACCESS_KEY_ID", parts.Options.RootKey.AccessKey),
-        ("AWS_SECRET_ACCESS_KEY", parts.Options.RootKey.SecretKey),
-        ("AWS_REGION", parts.Options.Settings.Region),
+        ("AWS_ACCESS_KEY_ID", parts.Setup.RootKey.AccessKey),
+        ("AWS_SECRET_ACCESS_KEY", parts.Setup.RootKey.SecretKey),
+        ("AWS_REGION", parts.Setup.Settings.Region),
     ];
 
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -106,7 +108,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         new SocketGatewayListener(endpoint) { Tls = services.GetService<ListenerTls>() }.Configure(builder.WebHost);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            kestrel.Limits.MaxConcurrentConnections = parts.Options.Gateway.Limits.Connections;
+            kestrel.Limits.MaxConcurrentConnections = parts.Setup.Gateway.Limits.Connections;
             kestrel.Limits.MaxRequestBodySize = null;
             kestrel.RequestHeaderEncodingSelector = kestrel.ResponseHeaderEncodingSelector = static _ => HeaderBytes.Instance;
 

@@ -11,7 +11,7 @@ using Walrus.S3.Model;
 namespace Walrus.Hosting.S3;
 
 /// <summary>The S3 interface of a process. Without an endpoint it does not listen, and the host calls it in memory.</summary>
-internal sealed record S3Parts(S3Options Options, IPEndPoint? Endpoint = null)
+internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
 {
     /// <summary>Whether it must be this port; if not, a free port replaces one that is in use.</summary>
     public bool IsPortGiven { get; init; }
@@ -28,7 +28,9 @@ internal sealed record S3Parts(S3Options Options, IPEndPoint? Endpoint = null)
     /// <summary>True if the process has no other listener for them.</summary>
     public bool ServesMetrics { get; init; }
 
-    /// <summary>Opens the key and chooses the database. If S3 cannot run, the process serves its other roles, and the reason is one line.</summary>
+    /// <summary>
+    /// Opens the key and chooses the database. If S3 cannot run, the process serves its other roles, and the reason is one line.
+    /// </summary>
     public static (S3Parts? Parts, string? Obstacle) Open(ServerOptions options, KeyRing keys, string spoolFolder, Ed25519Account? sponsor)
     {
         bool isTemporary = options is { Journal: StorageKind.Memory, Ledger: null };
@@ -44,7 +46,7 @@ internal sealed record S3Parts(S3Options Options, IPEndPoint? Endpoint = null)
 
         try
         {
-            S3Options opened = new()
+            S3Setup opened = new()
             {
                 Settings = options.S3Settings,
                 Gateway = options.GatewaySettings,

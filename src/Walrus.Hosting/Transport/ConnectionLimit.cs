@@ -5,8 +5,9 @@ using Walrus.Hosting.Process;
 namespace Walrus.Hosting.Transport;
 
 /// <summary>
-/// Keeps connections from taking the last files that this process may open: without any, stores fail and the runtime ends the process. When there
-/// is not enough room, the oldest connection makes way for a new one: at once if it is idle, else after its request. One for all listeners of a process.
+/// Keeps connections from taking the last files that this process may open: without any, stores fail and the runtime ends the process. When
+/// there is not enough room, the oldest connection makes way for a new one: at once if it is idle, else after its request. One for all
+/// listeners of a process.
 /// </summary>
 /// <param name="limit">Files that the process may have open.</param>
 /// <param name="countOpen">Counts those that it has.</param>

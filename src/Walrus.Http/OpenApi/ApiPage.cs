@@ -10,8 +10,8 @@ using Walrus.Http;
 namespace Walrus.OpenApi.Pages;
 
 /// <summary>
-/// <c>GET /openapi/v1.json</c>: an interface as an OpenAPI document; <c>GET /v1/api</c>: the same as a page to read and to try calls on
-/// (HTTP API 3). The page loads nothing from elsewhere and sends no telemetry.
+/// <c>GET /openapi/v1.json</c>: an interface as an OpenAPI document; <c>GET /v1/api</c>: the same as a page to read and to try calls on.
+/// The page loads nothing from elsewhere and sends no telemetry.
 /// </summary>
 public static class ApiPage
 {

@@ -16,7 +16,7 @@ public sealed record Content(string MediaType, Schema Schema)
     /// <summary>Bytes of whatever media type was asked for, or stored with them.</summary>
     public static Content Anything { get; } = new("*/*", Schema.Bytes);
 
-    /// <summary>The envelope of errors (HTTP API 2.1).</summary>
+    /// <summary>The envelope of errors.</summary>
     public static Content Error { get; } = Json("Error");
 
     /// <summary>JSON of a schema that the document has.</summary>

@@ -22,7 +22,10 @@ public sealed record Operation(string Method, string Path, string Id, string Sum
     /// <summary>Whether it is for code generators alone: the page does not show it.</summary>
     public bool IsHidden { get; init; }
 
-    /// <summary>The same call with <c>HEAD</c>: equal answers without their bodies. The page says nothing new about it, and its sample would have <c>curl</c> wait for a body.</summary>
+    /// <summary>
+    /// The same call with <c>HEAD</c>: equal answers without their bodies. The page says nothing new about it, and its sample would have
+    /// <c>curl</c> wait for a body.
+    /// </summary>
     /// <param name="summary">What it does, in a line.</param>
     /// <param name="id">Name that code generators give it; made from this call's if none is given.</param>
     public Operation AsHead(string summary, string? id = null) =>

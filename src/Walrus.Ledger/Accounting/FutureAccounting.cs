@@ -5,8 +5,7 @@ using Walrus.Ledger.Errors;
 namespace Walrus.Ledger.Accounting;
 
 /// <summary>
-/// The ring of buckets for this epoch and those that can be bought ahead; entry i belongs to the current epoch + i
-/// (control plane 2.5). Immutable.
+/// The ring of buckets for this epoch and those that can be bought ahead; entry i belongs to the current epoch + i. Immutable.
 /// </summary>
 public sealed class FutureAccounting
 {

@@ -2,7 +2,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>The cost of storage and of writes (control plane 2.2 to 2.4).</summary>
+/// <summary>The cost of storage and of writes.</summary>
 public static class Pricing
 {
     /// <summary>Started units of 1 MiB in <paramref name="bytes"/>.</summary>

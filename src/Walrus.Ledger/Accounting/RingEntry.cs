@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Accounting;
 
-/// <summary>The sales of one epoch so far (control plane 2.5).</summary>
+/// <summary>The sales of one epoch so far.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="UsedCapacity">Encoded bytes sold for it.</param>
 /// <param name="Rewards">FROST paid for it.</param>

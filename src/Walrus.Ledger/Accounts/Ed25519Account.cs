@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Accounts;
 
-/// <summary>A key pair that signs transactions; the address is the hash of its scheme and public key (ledger format 1).</summary>
+/// <summary>A key pair that signs transactions; the address is the hash of its scheme and public key.</summary>
 public sealed class Ed25519Account : IDisposable
 {
     /// <summary>Bytes of a seed, which is the private key.</summary>

@@ -4,7 +4,7 @@ using Walrus.Ledger.Blocks;
 
 namespace Walrus.Ledger.Availability;
 
-/// <summary>A blob's entry under a header's availability root: <c>blob id ‖ option(value) ‖ path</c> (ledger format 4).</summary>
+/// <summary>A blob's entry under a header's availability root: <c>blob id ‖ option(value) ‖ path</c>.</summary>
 /// <param name="BlobId">The blob.</param>
 /// <param name="Value">Until when it is certified; null when it is not, and not invalid.</param>
 /// <param name="Path">The path that shows it.</param>

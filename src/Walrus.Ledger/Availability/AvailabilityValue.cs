@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Availability;
 [BcsRecord]
 public readonly partial record struct DeletableEnd(ObjectId Object, Epoch End) : IBcs<DeletableEnd>;
 
-/// <summary>Until when a blob is certified, as block headers commit to it (ledger format 4).</summary>
+/// <summary>Until when a blob is certified, as block headers commit to it.</summary>
 /// <param name="Invalid">Whether the id is certified as invalid.</param>
 /// <param name="PermanentEnd">Latest end of its certified permanent objects.</param>
 /// <param name="Deletable">Its certified deletable objects, by id.</param>

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Availability;
 public readonly record struct SparseMerkleLeaf(Bytes32 Key, Bytes32 ValueHash);
 
 /// <summary>
-/// A path through the availability map, from the root down to where a key is or would be (ledger format 4):
+/// A path through the availability map, from the root down to where a key is or would be:
 /// <c>siblings ‖ option(key ‖ value hash)</c>.
 /// </summary>
 /// <param name="Siblings">The node beside the path at each depth, from the root down.</param>

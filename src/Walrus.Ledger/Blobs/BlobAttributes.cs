@@ -3,7 +3,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>Attributes of a blob: unique names in the order in which they were last set (control plane 1.6, data plane 13).</summary>
+/// <summary>Attributes of a blob: unique names in the order in which they were last set.</summary>
 public sealed class BlobAttributes : IBcs<BlobAttributes>, IEquatable<BlobAttributes>
 {
     /// <summary>No attributes.</summary>

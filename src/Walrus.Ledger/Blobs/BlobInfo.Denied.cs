@@ -4,7 +4,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <content>Blobs that were denied network-wide (control plane 1.10).</content>
+/// <content>Blobs that were denied network-wide.</content>
 public sealed partial record BlobInfo
 {
     /// <summary>

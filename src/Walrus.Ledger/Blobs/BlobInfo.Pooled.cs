@@ -6,7 +6,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <content>Objects inside storage pools (control plane 5.6).</content>
+/// <content>Objects inside storage pools.</content>
 public sealed partial record BlobInfo
 {
     /// <summary>Pooled objects whose pools have not ended.</summary>
@@ -21,7 +21,7 @@ public sealed partial record BlobInfo
 
     /// <summary>
     /// Whether nodes may confirm that they store the blob: for the deletable object <paramref name="deletable"/>, or,
-    /// when that is null, for good (control plane 6.2).
+    /// when that is null, for good.
     /// </summary>
     public bool IsConfirmable(ObjectId? deletable, Epoch at)
     {

@@ -7,7 +7,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Blobs;
 
 /// <summary>
-/// The aggregate over all objects with one blob id, which nodes decide by (control plane 5.6). Immutable; the ledger
+/// The aggregate over all objects with one blob id, which nodes decide by. Immutable; the ledger
 /// removes objects that ended when the epoch changes, so that counts need no clock.
 /// </summary>
 public sealed partial record BlobInfo
@@ -17,7 +17,7 @@ public sealed partial record BlobInfo
     /// <summary>The blob.</summary>
     public BlobId BlobId { get; }
 
-    /// <summary>Set once the id is certified as invalid; it absorbs everything that comes later (control plane 6.3).</summary>
+    /// <summary>Set once the id is certified as invalid; it absorbs everything that comes later.</summary>
     public InvalidBlob? Invalid { get; private init; }
 
     /// <summary>Since when it has been certified without a gap; null while it is not.</summary>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Events;
 namespace Walrus.Ledger.Blobs;
 
 /// <summary>
-/// The record that nodes keep of one blob object until it ends or is deleted (control plane 5.6). Burning the object on the ledger
+/// The record that nodes keep of one blob object until it ends or is deleted. Burning the object on the ledger
 /// does not touch it.
 /// </summary>
 /// <param name="Id">The object.</param>

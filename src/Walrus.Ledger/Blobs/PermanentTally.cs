@@ -4,7 +4,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Ledger.Blobs;
 
-/// <summary>The permanent objects of one blob id, all or the certified ones (control plane 5.6).</summary>
+/// <summary>The permanent objects of one blob id, all or the certified ones.</summary>
 /// <param name="Count">How many.</param>
 /// <param name="End">The latest end among them.</param>
 /// <param name="Event">The event that set the latest end.</param>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Events;
 namespace Walrus.Ledger.Blobs;
 
 /// <summary>
-/// The record that nodes keep of one pooled blob until its pool ends or it is deleted; the pool knows the end (control plane 5.6).
+/// The record that nodes keep of one pooled blob until its pool ends or it is deleted; the pool knows the end.
 /// </summary>
 /// <param name="Id">The pooled blob.</param>
 /// <param name="Pool">The pool that holds it.</param>

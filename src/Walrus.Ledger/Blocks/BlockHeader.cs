@@ -5,7 +5,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Blocks;
 
-/// <summary>Commits to a block and, through <paramref name="Previous"/>, to all before it (ledger format 3).</summary>
+/// <summary>Commits to a block and, through <paramref name="Previous"/>, to all before it.</summary>
 /// <param name="Network">The network.</param>
 /// <param name="Height">From 0, the block that applies the genesis.</param>
 /// <param name="Previous">Hash of the header before; zero at height 0.</param>

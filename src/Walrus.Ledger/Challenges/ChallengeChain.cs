@@ -7,7 +7,7 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>
-/// The hash chain whose elements open storage challenges, from its end backwards: three for every epoch (proof of storage 2). Anyone who
+/// The hash chain whose elements open storage challenges, from its end backwards: three for every epoch. Anyone who
 /// knows an element knows those before it and none after it. Some are remembered on the way, so that each is a few hashes away.
 /// </summary>
 public sealed class ChallengeChain

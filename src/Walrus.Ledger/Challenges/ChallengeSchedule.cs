@@ -1,7 +1,7 @@
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>
-/// When the rounds of an epoch's storage challenge begin and end, and how much they ask (proof of storage 1). Times are network time in
+/// When the rounds of an epoch's storage challenge begin and end, and how much they ask. Times are network time in
 /// milliseconds since 1970; one that cannot be counted stands at the end of time, and is never reached.
 /// </summary>
 /// <param name="Settings">The network's numbers.</param>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Hashing;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>R, which is unknown until the reads have stopped, and which decides what is challenged (proof of storage 3).</summary>
+/// <summary>R, which is unknown until the reads have stopped, and which decides what is challenged.</summary>
 [BcsRecord]
 public readonly partial record struct ChallengeSeed(Bytes32 Bytes) : IBcs<ChallengeSeed>
 {

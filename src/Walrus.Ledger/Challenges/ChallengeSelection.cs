@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>Which blobs a round challenges (proof of storage 3).</summary>
+/// <summary>Which blobs a round challenges.</summary>
 /// <param name="Seed">R.</param>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Lane">0 in every challenge.</param>

@@ -3,7 +3,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The numbers that storage challenges depend on: governed ones, and what is fixed for the network (proof of storage 1).</summary>
+/// <summary>The numbers that storage challenges depend on: governed ones, and what is fixed for the network.</summary>
 /// <param name="Shards">n, the number of shards.</param>
 /// <param name="EpochDurationMs">D, duration of an epoch in milliseconds.</param>
 public sealed record ChallengeSettings(int Shards, ulong EpochDurationMs)

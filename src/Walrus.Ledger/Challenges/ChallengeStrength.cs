@@ -3,14 +3,17 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The guarantees of a challenge, and which cheaters it detects (proof of storage 5, 6). All weights are shards.</summary>
+/// <summary>The guarantees of a challenge, and which cheaters it detects. All weights are shards.</summary>
 /// <param name="FreezeWeight">Weight of acknowledgements before the seed may be published.</param>
 /// <param name="CertificateWeight">Weight of verdicts that proves a shard.</param>
 /// <param name="SymbolsToRebuild">Symbols from which a primary sliver that was thrown away can be rebuilt.</param>
-/// <param name="SymbolsInReach">Symbols that who cheats can get at most: of accomplices, and of correct nodes that have not stopped yet.</param>
+/// <param name="SymbolsInReach">Symbols that who cheats can get at most: of accomplices, and of correct nodes that have not stopped
+/// yet.</param>
 public sealed record ChallengeStrength(int FreezeWeight, int CertificateWeight, int SymbolsToRebuild, int SymbolsInReach)
 {
-    /// <summary>The strength with <paramref name="shards"/> shards: a sliver cannot be rebuilt, because fewer symbols are in reach than that takes.</summary>
+    /// <summary>
+    /// The strength with <paramref name="shards"/> shards: a sliver cannot be rebuilt, because fewer symbols are in reach than that takes.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">No network has as many, or as few.</exception>
     [Obsolete("Nodes neither acknowledge nor certify a challenge: they commit, and dispute. Use IsRefuted.")]
     public static ChallengeStrength Of(int shards)

@@ -5,7 +5,7 @@ namespace Walrus.Ledger.Challenges;
 
 /// <summary>
 /// A stretch of the ring of all 2²⁵⁶ blob ids, from <paramref name="First"/> to <paramref name="Last"/> inclusive; it may run over
-/// the end of the ring (proof of storage 3).
+/// the end of the ring.
 /// </summary>
 public readonly record struct ChallengeWindow(Bytes32 First, Bytes32 Last)
 {

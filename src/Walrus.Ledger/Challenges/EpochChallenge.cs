@@ -5,14 +5,16 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>The ledger's record of the current epoch's storage challenge (proof of storage 2). Immutable.</summary>
+/// <summary>The ledger's record of the current epoch's storage challenge. Immutable.</summary>
 public sealed partial record EpochChallenge
 {
     internal static readonly EpochChallenge None = new();
 
     private EpochChallenge() { }
 
-    /// <summary>Position of this epoch's selection: blobs certified since before are eligible. Null before it, and without challenges.</summary>
+    /// <summary>
+    /// Position of this epoch's selection: blobs certified since before are eligible. Null before it, and without challenges.
+    /// </summary>
     public ulong? SelectionPosition { get; private init; }
 
     /// <summary>The rounds in which a member revealed a nonce, in their order.</summary>
@@ -34,7 +36,9 @@ public sealed partial record EpochChallenge
     /// <summary>Nodes that failed in the epoch before.</summary>
     public ImmutableSortedSet<ObjectId> Failing { get; private init; } = [];
 
-    /// <summary>Nodes that failed in the two epochs before: the next selection passes over them, and then they may join the candidates again.</summary>
+    /// <summary>
+    /// Nodes that failed in the two epochs before: the next selection passes over them, and then they may join the candidates again.
+    /// </summary>
     public ImmutableSortedSet<ObjectId> Suspended { get; private init; } = [];
 
     /// <summary>The element of the hash chain that was used last.</summary>
@@ -70,7 +74,9 @@ public sealed partial record EpochChallenge
     internal EpochChallenge With(ChallengeRound round) =>
         this with { Rounds = Rounds.RemoveAll(other => other.Number == round.Number).Add(round) };
 
-    /// <summary>With a round that was opened by <paramref name="element"/>, or without the chain, when the lists of denied blobs had these sizes.</summary>
+    /// <summary>
+    /// With a round that was opened by <paramref name="element"/>, or without the chain, when the lists of denied blobs had these sizes.
+    /// </summary>
     internal EpochChallenge Opened(ChallengeRound round, ChainElement? element, IEnumerable<StorageNode> members) => With(round) with
     {
         Chain = element ?? Chain,

@@ -5,6 +5,6 @@ namespace Walrus.Ledger.Challenges;
 
 /// <summary>A node commits to its answers for one shard.</summary>
 /// <param name="Shard">The shard.</param>
-/// <param name="Hash">Hash of the answers with every shard (proof of storage 3).</param>
+/// <param name="Hash">Hash of the answers with every shard.</param>
 [BcsRecord]
 public readonly partial record struct ShardCommitment(ShardIndex Shard, Bytes32 Hash) : IBcs<ShardCommitment>;

@@ -6,8 +6,8 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Ledger.Checkpoints;
 
 /// <summary>
-/// A header and what shows that the committee of its epoch replayed the ledger up to it: a quorum's certificate over height and hash
-/// (ledger format 5). Evidence, not state. BCS: <c>header ‖ certificate</c>.
+/// A header and what shows that the committee of its epoch replayed the ledger up to it: a quorum's certificate over height and hash.
+/// Evidence, not state. BCS: <c>header ‖ certificate</c>.
 /// </summary>
 /// <param name="Header">The header.</param>
 /// <param name="Certificate">Certificate of the message that <see cref="MessageOf"/> makes.</param>

@@ -6,7 +6,7 @@ namespace Walrus.Ledger.Checkpoints;
 
 /// <summary>
 /// How one committee vouches for the next: the checkpoint of the block that changes the epoch, signed by the outgoing committee, and the
-/// members whose hash its header carries (ledger format 5). BCS: <c>header ‖ certificate ‖ members</c>.
+/// members whose hash its header carries. BCS: <c>header ‖ certificate ‖ members</c>.
 /// </summary>
 /// <param name="Checkpoint">The checkpoint of the outgoing committee.</param>
 /// <param name="Next">The committee of the epoch after.</param>

@@ -18,7 +18,7 @@ public readonly partial record struct RosterMember(ObjectId Node, BlsPublicKey K
 
 /// <summary>
 /// A committee as a verifier of checkpoints needs it: its members, with their keys and weights. Block headers carry the hash of
-/// its members (ledger format 5). BCS: <c>epoch u32 ‖ members</c>. Immutable.
+/// its members. BCS: <c>epoch u32 ‖ members</c>. Immutable.
 /// </summary>
 public sealed class CommitteeRoster : IBcs<CommitteeRoster>
 {

@@ -4,7 +4,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Attaches attributes to a blob that has none (control plane 1.6).</summary>
+/// <summary>Attaches attributes to a blob that has none.</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Attributes">The pairs.</param>
 [Command(26)]
@@ -13,7 +13,7 @@ public sealed partial record AddAttributes(ObjectArgument Blob, BlobAttributes A
     internal override void Execute(TransactionContext context) => AttributeRules.Add(context, this);
 }
 
-/// <summary>Replaces the attributes of a blob (control plane 1.6).</summary>
+/// <summary>Replaces the attributes of a blob.</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Attributes">The pairs.</param>
 [Command(27)]
@@ -22,7 +22,7 @@ public sealed partial record ReplaceAttributes(ObjectArgument Blob, BlobAttribut
     internal override void Execute(TransactionContext context) => AttributeRules.Replace(context, this);
 }
 
-/// <summary>Removes all attributes of a blob that has some (control plane 1.6).</summary>
+/// <summary>Removes all attributes of a blob that has some.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(28)]
 public sealed partial record TakeAttributes(ObjectArgument Blob) : Command
@@ -30,7 +30,7 @@ public sealed partial record TakeAttributes(ObjectArgument Blob) : Command
     internal override void Execute(TransactionContext context) => AttributeRules.Take(context, this);
 }
 
-/// <summary>Sets one attribute; an overwritten one moves to the end (control plane 1.6).</summary>
+/// <summary>Sets one attribute; an overwritten one moves to the end.</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Key">Name.</param>
 /// <param name="Value">Value.</param>
@@ -40,7 +40,7 @@ public sealed partial record SetAttribute(ObjectArgument Blob, string Key, strin
     internal override void Execute(TransactionContext context) => AttributeRules.Set(context, this);
 }
 
-/// <summary>Removes one attribute that must be there (control plane 1.6).</summary>
+/// <summary>Removes one attribute that must be there.</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Key">Name.</param>
 [Command(30)]
@@ -49,7 +49,7 @@ public sealed partial record RemoveAttribute(ObjectArgument Blob, string Key) : 
     internal override void Execute(TransactionContext context) => AttributeRules.Remove(context, this);
 }
 
-/// <summary>Removes one attribute, if it is there (control plane 1.6).</summary>
+/// <summary>Removes one attribute, if it is there.</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Key">Name.</param>
 [Command(31)]

@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Registers a blob in a reservation, which the new blob object consumes whole (control plane 1.4).</summary>
+/// <summary>Registers a blob in a reservation, which the new blob object consumes whole.</summary>
 /// <param name="Reservation">Space for the encoded blob, usable now.</param>
 /// <param name="BlobId">Id of the blob.</param>
 /// <param name="RootHash">Root of the Merkle tree over the sliver pairs.</param>
@@ -22,7 +22,7 @@ public sealed partial record RegisterBlob(
     internal override void Execute(TransactionContext context) => BlobRules.Register(context, this);
 }
 
-/// <summary>Certifies a blob of the sender: the point of availability (control plane 1.4, 6.2).</summary>
+/// <summary>Certifies a blob of the sender: the point of availability.</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Certificate">Signed by the committee of the current epoch.</param>
 [Command(21)]
@@ -33,7 +33,7 @@ public sealed partial record CertifyBlob(ObjectArgument Blob, Certificate Certif
     internal override void Execute(TransactionContext context) => BlobRules.Certify(context, this);
 }
 
-/// <summary>Extends a certified blob by paying (control plane 1.4).</summary>
+/// <summary>Extends a certified blob by paying.</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Epochs">Epochs to add.</param>
 [Command(22)]
@@ -42,7 +42,7 @@ public sealed partial record ExtendBlob(ObjectArgument Blob, uint Epochs) : Comm
     internal override void Execute(TransactionContext context) => BlobRules.Extend(context, this);
 }
 
-/// <summary>Extends a certified blob with a reservation of the same size that touches its own (control plane 1.4).</summary>
+/// <summary>Extends a certified blob with a reservation of the same size that touches its own.</summary>
 /// <param name="Blob">The blob object.</param>
 /// <param name="Reservation">Consumed.</param>
 [Command(23)]
@@ -51,7 +51,7 @@ public sealed partial record ExtendBlobWithReservation(ObjectArgument Blob, Obje
     internal override void Execute(TransactionContext context) => BlobRules.ExtendWithReservation(context, this);
 }
 
-/// <summary>Deletes a deletable blob and returns its reservation to the owner (control plane 1.4).</summary>
+/// <summary>Deletes a deletable blob and returns its reservation to the owner.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(24)]
 public sealed partial record DeleteBlob(ObjectArgument Blob) : Command
@@ -59,7 +59,7 @@ public sealed partial record DeleteBlob(ObjectArgument Blob) : Command
     internal override void Execute(TransactionContext context) => BlobRules.Delete(context, this);
 }
 
-/// <summary>Destroys a blob object with attributes and reservation; nodes keep the data until its end (control plane 1.4).</summary>
+/// <summary>Destroys a blob object with attributes and reservation; nodes keep the data until its end.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(25)]
 public sealed partial record BurnBlob(ObjectArgument Blob) : Command
@@ -67,7 +67,7 @@ public sealed partial record BurnBlob(ObjectArgument Blob) : Command
     internal override void Execute(TransactionContext context) => BlobRules.Burn(context, this);
 }
 
-/// <summary>Records forever that a blob id commits to slivers that are no codeword (control plane 6.3).</summary>
+/// <summary>Records forever that a blob id commits to slivers that are no codeword.</summary>
 /// <param name="Certificate">With the weight of one correct node at least.</param>
 [Command(60)]
 public sealed partial record InvalidateBlobId(Certificate Certificate) : Command

@@ -6,7 +6,7 @@ using Walrus.Ledger.Execution;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Reveals a member's nonce once the reads have stopped (proof of storage 2).</summary>
+/// <summary>Reveals a member's nonce once the reads have stopped.</summary>
 /// <param name="Node">The node; the sender is its account.</param>
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="Round">The round that runs.</param>
@@ -17,7 +17,7 @@ public sealed partial record RevealNonce(ObjectId Node, Epoch Epoch, byte Round,
     internal override void Execute(TransactionContext context) => ChallengeRules.Reveal(context, this);
 }
 
-/// <summary>Opens a round, which makes its question public (proof of storage 2).</summary>
+/// <summary>Opens a round, which makes its question public.</summary>
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="Round">The round that runs.</param>
 /// <param name="Preimage">The next element of the hash chain, backwards.</param>
@@ -27,7 +27,7 @@ public sealed partial record OpenChallenge(Epoch Epoch, byte Round, Bytes32 Prei
     internal override void Execute(TransactionContext context) => ChallengeRules.Open(context, this);
 }
 
-/// <summary>Commits a member to its answers, once an epoch (proof of storage 2).</summary>
+/// <summary>Commits a member to its answers, once an epoch.</summary>
 /// <param name="Node">The node; the sender is its account.</param>
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="Round">The round that runs.</param>
@@ -38,7 +38,7 @@ public sealed partial record CommitAnswers(ObjectId Node, Epoch Epoch, byte Roun
     internal override void Execute(TransactionContext context) => ChallengeRules.Commit(context, this);
 }
 
-/// <summary>Says that others' answers are wrong (proof of storage 4).</summary>
+/// <summary>Says that others' answers are wrong.</summary>
 /// <param name="Node">The member that compared them; the sender is its account.</param>
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="Shards">Whose answers, ascending.</param>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Execution;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>One step of a transaction (control plane 1.12). The hierarchy is closed; each kind has one number and one layout.</summary>
+/// <summary>One step of a transaction. The hierarchy is closed; each kind has one number and one layout.</summary>
 public abstract partial record Command : IBcs<Command>
 {
     private protected Command() { }

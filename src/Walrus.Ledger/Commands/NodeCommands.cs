@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Registers a candidate, whose id is that of the object created; the sender becomes its account (control plane 3.1).</summary>
+/// <summary>Registers a candidate, whose id is that of the object created; the sender becomes its account.</summary>
 /// <param name="Profile">What it is called and where it is reached.</param>
 /// <param name="BlsKey">The key it signs with.</param>
 /// <param name="ProofOfPossession">96-byte signature by the key over message type 0 of the current epoch and the sender.</param>
@@ -24,7 +24,7 @@ public sealed partial record RegisterNode(
     internal override void Execute(TransactionContext context) => NodeRules.Register(context, this);
 }
 
-/// <summary>Changes what a node is called, where it is reached and what it tells (control plane 3.1).</summary>
+/// <summary>Changes what a node is called, where it is reached and what it tells.</summary>
 /// <param name="Node">The node; the sender is its account.</param>
 /// <param name="Profile">The whole new profile.</param>
 [Command(81)]
@@ -33,7 +33,7 @@ public sealed partial record ChangeNodeProfile(ObjectArgument Node, NodeProfile 
     internal override void Execute(TransactionContext context) => NodeRules.ChangeProfile(context, this);
 }
 
-/// <summary>Sets the standing votes of a node; prices do not change by that alone (control plane 2.7, 2.8).</summary>
+/// <summary>Sets the standing votes of a node; prices do not change by that alone.</summary>
 /// <param name="Node">The node; the sender is its account.</param>
 /// <param name="Votes">The votes from now on.</param>
 [Command(82)]
@@ -42,7 +42,7 @@ public sealed partial record SetNodeVotes(ObjectArgument Node, NodeVotes Votes) 
     internal override void Execute(TransactionContext context) => NodeRules.SetVotes(context, this);
 }
 
-/// <summary>Announces the key of a node from the next committee on that is chosen with it (control plane 3.1).</summary>
+/// <summary>Announces the key of a node from the next committee on that is chosen with it.</summary>
 /// <param name="Node">The node; the sender is its account.</param>
 /// <param name="BlsKey">The key.</param>
 /// <param name="ProofOfPossession">96-byte signature by the key over message type 0 of the current epoch and the sender.</param>
@@ -53,7 +53,7 @@ public sealed partial record SetNextBlsKey(
     internal override void Execute(TransactionContext context) => NodeRules.SetNextKey(context, this);
 }
 
-/// <summary>Passes on who collects the commission of a node (control plane 3.1).</summary>
+/// <summary>Passes on who collects the commission of a node.</summary>
 /// <param name="Node">The node; the sender is the present receiver.</param>
 /// <param name="Receiver">Who collects from now on.</param>
 [Command(85)]
@@ -62,7 +62,7 @@ public sealed partial record SetCommissionReceiver(ObjectArgument Node, Authorit
     internal override void Execute(TransactionContext context) => NodeRules.SetCommissionReceiver(context, this);
 }
 
-/// <summary>Passes on who votes for a node on upgrades and slashing (control plane 3.1).</summary>
+/// <summary>Passes on who votes for a node on upgrades and slashing.</summary>
 /// <param name="Node">The node; the sender is the present authority.</param>
 /// <param name="Authority">Who votes from now on.</param>
 [Command(86)]
@@ -71,7 +71,7 @@ public sealed partial record SetGovernanceAuthority(ObjectArgument Node, Authori
     internal override void Execute(TransactionContext context) => NodeRules.SetGovernanceAuthority(context, this);
 }
 
-/// <summary>Stops new stake with a node for good; it leaves the committee as its stake leaves (control plane 3.1).</summary>
+/// <summary>Stops new stake with a node for good; it leaves the committee as its stake leaves.</summary>
 /// <param name="Node">The node; the sender is its account.</param>
 [Command(89)]
 public sealed partial record RetireNode(ObjectArgument Node) : Command
@@ -79,7 +79,7 @@ public sealed partial record RetireNode(ObjectArgument Node) : Command
     internal override void Execute(TransactionContext context) => NodeRules.Retire(context, this);
 }
 
-/// <summary>Makes a node a candidate again that was crowded out, if its stake suffices by now (control plane 3.7).</summary>
+/// <summary>Makes a node a candidate again that was crowded out, if its stake suffices by now.</summary>
 /// <param name="Node">The node; the sender is its account.</param>
 [Command(95)]
 public sealed partial record TryJoinActiveSet(ObjectArgument Node) : Command

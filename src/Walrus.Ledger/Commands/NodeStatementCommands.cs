@@ -6,7 +6,7 @@ using Walrus.Ledger.Execution;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Publishes a node's new deny list, for others to measure (control plane 1.10).</summary>
+/// <summary>Publishes a node's new deny list, for others to measure.</summary>
 /// <param name="Node">The node; the sender acts for it.</param>
 /// <param name="Root">Root of the list.</param>
 /// <param name="Sequence">Number of the list, above that of the last certified one.</param>
@@ -16,7 +16,7 @@ public sealed partial record AnnounceDenyList(ObjectId Node, Bytes32 Root, ulong
     internal override void Execute(TransactionContext context) => DenyListRules.Announce(context, this);
 }
 
-/// <summary>Makes a node's deny list count (control plane 1.10).</summary>
+/// <summary>Makes a node's deny list count.</summary>
 /// <param name="Node">The node; the sender acts for it.</param>
 /// <param name="Certificate">Signed by a quorum.</param>
 [Command(62)]
@@ -25,7 +25,7 @@ public sealed partial record CertifyDenyList(ObjectId Node, Certificate Certific
     internal override void Execute(TransactionContext context) => DenyListRules.Certify(context, this);
 }
 
-/// <summary>Records that a denied blob is deleted network-wide (control plane 1.10).</summary>
+/// <summary>Records that a denied blob is deleted network-wide.</summary>
 /// <param name="Certificate">With the weight of one correct node at least.</param>
 [Command(63)]
 public sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
@@ -33,7 +33,7 @@ public sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
     internal override void Execute(TransactionContext context) => DenyListRules.DeleteBlob(context, this);
 }
 
-/// <summary>Announces a protocol version that a quorum has signed (control plane 6.1, 8.2).</summary>
+/// <summary>Announces a protocol version that a quorum has signed.</summary>
 /// <param name="Node">The node; the sender acts for it.</param>
 /// <param name="Certificate">Signed by a quorum.</param>
 [Command(64)]
@@ -42,7 +42,7 @@ public sealed partial record UpdateProtocolVersion(ObjectId Node, Certificate Ce
     internal override void Execute(TransactionContext context) => DenyListRules.UpdateProtocolVersion(context, this);
 }
 
-/// <summary>Attests a blob of the event stream; the quorum's last attestation certifies it (control plane 6.4).</summary>
+/// <summary>Attests a blob of the event stream; the quorum's last attestation certifies it.</summary>
 /// <param name="Node">The node; the sender acts for it.</param>
 /// <param name="BlobId">Id of the blob.</param>
 /// <param name="RootHash">Root of the Merkle tree over the sliver pairs.</param>

@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Changes the attributes of a pooled blob (control plane 1.6).</summary>
+/// <summary>Changes the attributes of a pooled blob.</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 public abstract record PooledAttributeCommand(ObjectArgument Pool, BlobId BlobId) : Command
@@ -16,7 +16,7 @@ public abstract record PooledAttributeCommand(ObjectArgument Pool, BlobId BlobId
     internal override void Execute(TransactionContext context) => PooledBlobRules.ChangeAttributes(context, this, Change);
 }
 
-/// <summary>Attaches attributes to a pooled blob that has none (control plane 1.6).</summary>
+/// <summary>Attaches attributes to a pooled blob that has none.</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 /// <param name="Attributes">The pairs.</param>
@@ -27,7 +27,7 @@ public sealed partial record AddPooledAttributes(ObjectArgument Pool, BlobId Blo
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Add(Attributes);
 }
 
-/// <summary>Replaces the attributes of a pooled blob (control plane 1.6).</summary>
+/// <summary>Replaces the attributes of a pooled blob.</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 /// <param name="Attributes">The pairs.</param>
@@ -38,7 +38,7 @@ public sealed partial record ReplacePooledAttributes(ObjectArgument Pool, BlobId
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Replace(Attributes);
 }
 
-/// <summary>Removes all attributes of a pooled blob that has some (control plane 1.6).</summary>
+/// <summary>Removes all attributes of a pooled blob that has some.</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 [Command(54)]
@@ -48,7 +48,7 @@ public sealed partial record TakePooledAttributes(ObjectArgument Pool, BlobId Bl
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Take;
 }
 
-/// <summary>Sets one attribute of a pooled blob (control plane 1.6).</summary>
+/// <summary>Sets one attribute of a pooled blob.</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 /// <param name="Key">The name.</param>
@@ -60,7 +60,7 @@ public sealed partial record SetPooledAttribute(ObjectArgument Pool, BlobId Blob
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Set(Key, Value);
 }
 
-/// <summary>Removes an attribute that a pooled blob has (control plane 1.6).</summary>
+/// <summary>Removes an attribute that a pooled blob has.</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 /// <param name="Key">The name.</param>
@@ -71,7 +71,7 @@ public sealed partial record RemovePooledAttribute(ObjectArgument Pool, BlobId B
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Remove(Key);
 }
 
-/// <summary>Removes an attribute, if a pooled blob has it (control plane 1.6).</summary>
+/// <summary>Removes an attribute, if a pooled blob has it.</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 /// <param name="Key">The name.</param>

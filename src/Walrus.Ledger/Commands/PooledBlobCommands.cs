@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Registers a blob in a pool (control plane 1.7).</summary>
+/// <summary>Registers a blob in a pool.</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="BlobId">Id of the blob.</param>
 /// <param name="RootHash">Root of the Merkle tree over the sliver pairs.</param>
@@ -22,7 +22,7 @@ public sealed partial record RegisterPooledBlob(
     internal override void Execute(TransactionContext context) => PooledBlobRules.Register(context, this);
 }
 
-/// <summary>Certifies a blob in a pool; in a bucket any account may (control plane 1.7, 1.8).</summary>
+/// <summary>Certifies a blob in a pool; in a bucket any account may.</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="BlobId">The blob inside.</param>
 /// <param name="Certificate">Signed by the committee of the current epoch.</param>
@@ -32,7 +32,7 @@ public sealed partial record CertifyPooledBlob(PoolArgument Pool, BlobId BlobId,
     internal override void Execute(TransactionContext context) => PooledBlobRules.Certify(context, this);
 }
 
-/// <summary>Deletes a deletable blob from a pool, which frees its capacity (control plane 1.7).</summary>
+/// <summary>Deletes a deletable blob from a pool, which frees its capacity.</summary>
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="BlobId">The blob inside.</param>
 [Command(44)]
@@ -41,7 +41,7 @@ public sealed partial record DeletePooledBlob(PoolArgument Pool, BlobId BlobId) 
     internal override void Execute(TransactionContext context) => PooledBlobRules.Delete(context, this);
 }
 
-/// <summary>Takes a blob out of a pool that has ended (control plane 1.7).</summary>
+/// <summary>Takes a blob out of a pool that has ended.</summary>
 /// <param name="Pool">The pool; the sender owns it.</param>
 /// <param name="BlobId">The blob inside.</param>
 [Command(45)]

@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Proposes a parameter's value or a feature, to be voted on in this epoch (control plane 8.4).</summary>
+/// <summary>Proposes a parameter's value or a feature, to be voted on in this epoch.</summary>
 /// <param name="Node">The proposing member; the sender holds its governance authority.</param>
 /// <param name="Change">What would change.</param>
 /// <param name="Earliest">First epoch it is asked for; the time lock may make it a later one.</param>
@@ -17,7 +17,7 @@ public sealed partial record ProposeChange(ObjectId Node, GovernedChange Change,
     internal override void Execute(TransactionContext context) => ProposalRules.Propose(context, this);
 }
 
-/// <summary>Votes on a proposal as a member of the committee, for its shards and for the stake that does not vote itself (control plane 8.4).</summary>
+/// <summary>Votes on a proposal as a member of the committee, for its shards and for the stake that does not vote itself.</summary>
 /// <param name="Node">The node; the sender holds its governance authority.</param>
 /// <param name="Proposal">The proposal.</param>
 /// <param name="Support">Whether for it.</param>
@@ -27,7 +27,7 @@ public sealed partial record VoteOnChange(ObjectId Node, ObjectId Proposal, bool
     internal override void Execute(TransactionContext context) => ProposalRules.VoteAsNode(context, this);
 }
 
-/// <summary>Votes on a proposal as a holder (control plane 8.4).</summary>
+/// <summary>Votes on a proposal as a holder.</summary>
 /// <param name="Position">A stake position of the sender, active in this epoch.</param>
 /// <param name="Proposal">The proposal.</param>
 /// <param name="Support">Whether for it.</param>

@@ -4,7 +4,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Makes a blob public for good; creates the shared object that wraps it (control plane 1.5).</summary>
+/// <summary>Makes a blob public for good; creates the shared object that wraps it.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(32)]
 public sealed partial record ShareBlob(ObjectArgument Blob) : Command
@@ -14,7 +14,7 @@ public sealed partial record ShareBlob(ObjectArgument Blob) : Command
     internal override void Execute(TransactionContext context) => SharedBlobRules.Share(context, this);
 }
 
-/// <summary>Adds WAL that can only be spent on extending the shared blob (control plane 1.5).</summary>
+/// <summary>Adds WAL that can only be spent on extending the shared blob.</summary>
 /// <param name="SharedBlob">The shared blob.</param>
 /// <param name="Amount">FROST.</param>
 [Command(33)]
@@ -23,7 +23,7 @@ public sealed partial record FundSharedBlob(ObjectArgument SharedBlob, ulong Amo
     internal override void Execute(TransactionContext context) => SharedBlobRules.Fund(context, this);
 }
 
-/// <summary>Extends a shared blob from its own funds (control plane 1.5).</summary>
+/// <summary>Extends a shared blob from its own funds.</summary>
 /// <param name="SharedBlob">The shared blob.</param>
 /// <param name="Epochs">Epochs to add.</param>
 [Command(34)]

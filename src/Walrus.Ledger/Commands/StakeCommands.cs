@@ -5,8 +5,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Commands;
 
 /// <summary>
-/// Stakes WAL with a node; it counts from the next epoch, or the one after once the next committee is chosen
-/// (control plane 3.3).
+/// Stakes WAL with a node; it counts from the next epoch, or the one after once the next committee is chosen.
 /// </summary>
 /// <param name="Node">The node.</param>
 /// <param name="Amount">FROST; at least one WAL.</param>
@@ -18,7 +17,7 @@ public sealed partial record StakeWal(ObjectArgument Node, ulong Amount) : Comma
     internal override void Execute(TransactionContext context) => StakeRules.Stake(context, this);
 }
 
-/// <summary>Announces that a stake leaves, as soon as its node can spare it (control plane 3.3).</summary>
+/// <summary>Announces that a stake leaves, as soon as its node can spare it.</summary>
 /// <param name="Stake">A stake of the sender.</param>
 [Command(91)]
 public sealed partial record RequestWithdrawal(ObjectArgument Stake) : Command
@@ -26,7 +25,7 @@ public sealed partial record RequestWithdrawal(ObjectArgument Stake) : Command
     internal override void Execute(TransactionContext context) => StakeRules.RequestWithdrawal(context, this);
 }
 
-/// <summary>Pays a stake and its rewards to the sender, once it has left or if it does not count yet (control plane 3.3).</summary>
+/// <summary>Pays a stake and its rewards to the sender, once it has left or if it does not count yet.</summary>
 /// <param name="Stake">A stake of the sender.</param>
 [Command(92)]
 public sealed partial record WithdrawStake(ObjectArgument Stake) : Command
@@ -34,7 +33,7 @@ public sealed partial record WithdrawStake(ObjectArgument Stake) : Command
     internal override void Execute(TransactionContext context) => StakeRules.Withdraw(context, this);
 }
 
-/// <summary>Cuts a part off a stake (control plane 3.3).</summary>
+/// <summary>Cuts a part off a stake.</summary>
 /// <param name="Stake">A stake of the sender.</param>
 /// <param name="Amount">FROST of the part; both parts are at least one WAL.</param>
 [Command(93)]
@@ -45,7 +44,7 @@ public sealed partial record SplitStake(ObjectArgument Stake, ulong Amount) : Co
     internal override void Execute(TransactionContext context) => StakeRules.Split(context, this);
 }
 
-/// <summary>Joins a stake with another of the same node, epochs and state (control plane 3.3).</summary>
+/// <summary>Joins a stake with another of the same node, epochs and state.</summary>
 /// <param name="First">A stake of the sender, which remains.</param>
 /// <param name="Second">A stake of the sender, which is consumed.</param>
 [Command(94)]

@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Commands;
 
-/// <summary>Votes for new code as a member of the committee (control plane 8.1).</summary>
+/// <summary>Votes for new code as a member of the committee.</summary>
 /// <param name="Node">The node; the sender holds its governance authority.</param>
 /// <param name="Digest">Digest of the code.</param>
 [Command(110)]
@@ -14,7 +14,7 @@ public sealed partial record VoteUpgrade(ObjectId Node, Bytes32 Digest) : Comman
     internal override void Execute(TransactionContext context) => UpgradeRules.Vote(context, this);
 }
 
-/// <summary>Accepts code that a quorum voted for in this epoch (control plane 8.1).</summary>
+/// <summary>Accepts code that a quorum voted for in this epoch.</summary>
 /// <param name="Digest">Digest of the code.</param>
 [Command(111)]
 public sealed partial record AuthorizeUpgrade(Bytes32 Digest) : Command
@@ -22,7 +22,7 @@ public sealed partial record AuthorizeUpgrade(Bytes32 Digest) : Command
     internal override void Execute(TransactionContext context) => UpgradeRules.Authorize(context, this);
 }
 
-/// <summary>Records accepted code as published; its package id follows from digest and version (control plane 8.1).</summary>
+/// <summary>Records accepted code as published; its package id follows from digest and version.</summary>
 /// <param name="Digest">Digest of the code.</param>
 [Command(112)]
 public sealed partial record CommitUpgrade(Bytes32 Digest) : Command
@@ -30,14 +30,14 @@ public sealed partial record CommitUpgrade(Bytes32 Digest) : Command
     internal override void Execute(TransactionContext context) => UpgradeRules.Commit(context, this);
 }
 
-/// <summary>Moves the state to the version of the committed code (control plane 8.1).</summary>
+/// <summary>Moves the state to the version of the committed code.</summary>
 [Command(113)]
 public sealed partial record MigrateUpgrade : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.Migrate(context);
 }
 
-/// <summary>Accepts code without votes (control plane 8.1).</summary>
+/// <summary>Accepts code without votes.</summary>
 /// <param name="Capability">That for emergencies; the sender owns it.</param>
 /// <param name="Digest">Digest of the code.</param>
 [Command(114)]
@@ -46,7 +46,7 @@ public sealed partial record EmergencyUpgrade(ObjectArgument Capability, Bytes32
     internal override void Execute(TransactionContext context) => UpgradeRules.Emergency(context, this);
 }
 
-/// <summary>Removes votes for code that can no longer be accepted (control plane 8.1).</summary>
+/// <summary>Removes votes for code that can no longer be accepted.</summary>
 /// <param name="Digest">Digest of the code.</param>
 [Command(115)]
 public sealed partial record CleanUpUpgrade(Bytes32 Digest) : Command
@@ -54,7 +54,7 @@ public sealed partial record CleanUpUpgrade(Bytes32 Digest) : Command
     internal override void Execute(TransactionContext context) => UpgradeRules.CleanUp(context, this);
 }
 
-/// <summary>Destroys a capability for good (control plane 8.1).</summary>
+/// <summary>Destroys a capability for good.</summary>
 /// <param name="Capability">The sender owns it.</param>
 [Command(116)]
 public sealed partial record BurnCapability(ObjectArgument Capability) : Command

@@ -15,7 +15,7 @@ public sealed partial record TransferWal(Address Recipient, ulong Amount) : Comm
     internal override void Execute(TransactionContext context) => WalRules.Transfer(context, this);
 }
 
-/// <summary>Gives an owned object to another account (control plane 1.1).</summary>
+/// <summary>Gives an owned object to another account.</summary>
 /// <param name="Object">An object of the sender.</param>
 /// <param name="Recipient">Who owns it afterwards.</param>
 [Command(1)]
@@ -24,7 +24,7 @@ public sealed partial record TransferObject(ObjectArgument Object, Address Recip
     internal override void Execute(TransactionContext context) => OwnershipRules.Transfer(context, this);
 }
 
-/// <summary>Destroys WAL; the supply falls (control plane 2.1).</summary>
+/// <summary>Destroys WAL; the supply falls.</summary>
 /// <param name="Amount">FROST.</param>
 [Command(2)]
 public sealed partial record BurnWal(ulong Amount) : Command

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>The party that may act for a node: an account, or the owner of an object (control plane 3.1).</summary>
+/// <summary>The party that may act for a node: an account, or the owner of an object.</summary>
 public readonly record struct Authority : IBcs<Authority>
 {
     private readonly Bytes32 _id;

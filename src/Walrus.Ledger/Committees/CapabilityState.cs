@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>A node's latest attestations, kept so that it cannot repeat them (control plane 3.1: the state of its capability).</summary>
+/// <summary>A node's latest attestations, kept so that it cannot repeat them.</summary>
 /// <param name="DenyListRoot">Root of its certified deny list; zero at first.</param>
 /// <param name="DenyListSequence">Number of that list; zero at first.</param>
 /// <param name="DenyListSize">Encoded bytes of the blobs in it.</param>
@@ -31,7 +31,7 @@ public sealed record CapabilityState(Bytes32 DenyListRoot, ulong DenyListSequenc
         reader.Option(static (ref BcsReader r) => new EventBlobAttestation(r.U64(), new Epoch(r.U32()))));
 }
 
-/// <summary>A node's attestation of an event blob (control plane 6.4).</summary>
+/// <summary>A node's attestation of an event blob.</summary>
 /// <param name="Checkpoint">Where the blob ends.</param>
 /// <param name="Epoch">When it attested.</param>
 public readonly record struct EventBlobAttestation(ulong Checkpoint, Epoch Epoch);

@@ -8,7 +8,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>The nodes that hold the shards in one epoch, in certificate order: by ascending id (control plane 4.1). Immutable.</summary>
+/// <summary>The nodes that hold the shards in one epoch, in certificate order: by ascending id. Immutable.</summary>
 public sealed class Committee
 {
     private readonly ImmutableArray<CommitteeMember> _members;
@@ -35,7 +35,7 @@ public sealed class Committee
     /// <summary>Number of shards of all members: n, or 0 before the first committee.</summary>
     public int Weight { get; }
 
-    /// <summary>Hash of ids, keys and weights that block headers carry (ledger format 1).</summary>
+    /// <summary>Hash of ids, keys and weights that block headers carry.</summary>
     public Bytes32 Hash { get; }
 
     /// <summary>The committee as certificates are checked against it.</summary>

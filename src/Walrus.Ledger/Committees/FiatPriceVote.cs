@@ -2,7 +2,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>How an operator derives a price vote from a target in US dollars (control plane 2.7). Not a rule of the ledger.</summary>
+/// <summary>How an operator derives a price vote from a target in US dollars. Not a rule of the ledger.</summary>
 public static class FiatPriceVote
 {
     private const uint WholeInPercent = 100;

@@ -3,7 +3,7 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>An operator's public description of a node (control plane 3.1).</summary>
+/// <summary>An operator's public description of a node.</summary>
 /// <param name="ImageUrl">A picture.</param>
 /// <param name="ProjectUrl">The operator's page.</param>
 /// <param name="Description">Some sentences.</param>

@@ -3,7 +3,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>A node's name, address and description (control plane 3.1); changes at once.</summary>
+/// <summary>A node's name, address and description; changes at once.</summary>
 /// <param name="Name">Its operator's name for it, unique on the ledger.</param>
 /// <param name="Url">Where it is reached, beginning with <c>http://</c> or <c>https://</c>.</param>
 /// <param name="NetworkKey">The public key of its transport.</param>

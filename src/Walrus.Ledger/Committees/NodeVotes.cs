@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>A node's standing votes (control plane 2.7, 2.8).</summary>
+/// <summary>A node's standing votes.</summary>
 /// <param name="StoragePrice">FROST per unit and epoch.</param>
 /// <param name="WritePrice">FROST per unit written.</param>
 /// <param name="ReadPrice">FROST per unit read.</param>

@@ -3,7 +3,7 @@ using Walrus.Ledger.Epochs;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Whose slivers a reader asks for (control plane 5.1).</summary>
+/// <summary>Whose slivers a reader asks for.</summary>
 public enum ReadingCommittee
 {
     /// <summary>The committee of the current epoch.</summary>
@@ -13,7 +13,7 @@ public enum ReadingCommittee
     Previous,
 }
 
-/// <summary>Chooses the committee that is read from (control plane 5.1).</summary>
+/// <summary>Chooses the committee that is read from.</summary>
 public static class ReadingRules
 {
     /// <summary>

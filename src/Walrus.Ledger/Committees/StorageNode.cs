@@ -4,7 +4,7 @@ using Walrus.Core.Signatures;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>The ledger's record of a storage node, apart from its stake (control plane 3.1).</summary>
+/// <summary>The ledger's record of a storage node, apart from its stake.</summary>
 /// <param name="Id">Its id, which is its pool's.</param>
 /// <param name="Account">The account that registered it and acts for it: what the protocol calls its capability.</param>
 /// <param name="Profile">What it is called and where it is reached.</param>
@@ -36,7 +36,7 @@ public sealed record StorageNode(ObjectId Id, Address Account, NodeProfile Profi
     /// <summary>Last epoch for which it attested that it holds its shards.</summary>
     public Epoch LastSyncDone { get; init; }
 
-    /// <summary>Encoded bytes it refuses to store (control plane 1.10).</summary>
+    /// <summary>Encoded bytes it refuses to store.</summary>
     public ulong DenyListSize { get; init; }
 
     internal void Write(BcsWriter writer)

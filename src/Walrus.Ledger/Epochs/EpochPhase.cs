@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>Where an epoch stands (control plane 4.1); the names are those of the interfaces.</summary>
+/// <summary>Where an epoch stands; the names are those of the interfaces.</summary>
 public enum EpochPhaseKind : byte
 {
     /// <summary>Shards are being moved.</summary>

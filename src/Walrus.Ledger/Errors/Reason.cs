@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Errors;
 
-/// <summary>Reason names, as the specification and its vectors spell them (control plane, ledger format).</summary>
+/// <summary>The names of the reasons for which the ledger refuses or aborts a transaction.</summary>
 #pragma warning disable CS1591 // The names are the specification's own; each is explained where the rule stands.
 public static class Reason
 {

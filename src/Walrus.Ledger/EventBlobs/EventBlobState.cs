@@ -5,7 +5,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.EventBlobs;
 
-/// <summary>An event blob, and where in the stream it ends (control plane 6.4).</summary>
+/// <summary>An event blob, and where in the stream it ends.</summary>
 /// <param name="BlobId">The blob.</param>
 /// <param name="Checkpoint">Where it ends.</param>
 public readonly record struct EventBlob(BlobId BlobId, ulong Checkpoint) : IComparable<EventBlob>
@@ -35,7 +35,7 @@ public readonly record struct EventBlob(BlobId BlobId, ulong Checkpoint) : IComp
     public static bool operator >=(EventBlob left, EventBlob right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>How far the event stream is stored in the network itself (control plane 1.2, 6.4). Immutable.</summary>
+/// <summary>How far the event stream is stored in the network itself. Immutable.</summary>
 /// <param name="Latest">The event blob certified last.</param>
 /// <param name="Candidates">Shards behind each blob that is attested but not certified, in this epoch.</param>
 /// <param name="UnpaidBytes">Encoded bytes that event blobs took in this epoch, which may exceed the capacity.</param>

@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>The body of an event (control plane 1.9). The hierarchy is closed; each kind has one number and one layout.</summary>
+/// <summary>The body of an event. The hierarchy is closed; each kind has one number and one layout.</summary>
 public abstract partial record EventBody : IBcs<EventBody>
 {
     private protected EventBody() { }

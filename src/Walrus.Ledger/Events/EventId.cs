@@ -3,7 +3,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>How the Walrus interfaces name an event (control plane 1.9).</summary>
+/// <summary>How the Walrus interfaces name an event.</summary>
 /// <param name="TransactionDigest">The transaction that emitted it.</param>
 /// <param name="EventIndex">Its index among that transaction's events.</param>
 [BcsRecord]

@@ -9,7 +9,7 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Client.Founding;
 
 /// <summary>
-/// The secret keys of one process, each in a file of its own that only its owner may read, apart from the slivers (interfaces 8.2).
+/// The secret keys of one process, each in a file of its own that only its owner may read, apart from the slivers.
 /// <see cref="Account"/> and <see cref="Protocol"/> make a missing key, from the system's randomness or from the seed of a development
 /// network. Use them while a network is founded or a node joins it. A network that exists knows its members by their keys:
 /// <see cref="ExistingAccount"/> and <see cref="ExistingProtocol"/> never make one.

@@ -7,7 +7,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Client.Founding;
 
-/// <summary>Makes the genesis of a network whose keys are all on one ring (ledger format 6).</summary>
+/// <summary>Makes the genesis of a network whose keys are all on one ring.</summary>
 public static class NetworkFounder
 {
     /// <summary>Name of the account that pays for what the first gateway stores, and for the steps of epochs that it takes.</summary>

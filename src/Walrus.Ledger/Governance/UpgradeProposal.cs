@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>Votes for one digest of new code (control plane 8.1). Immutable.</summary>
+/// <summary>Votes for one digest of new code. Immutable.</summary>
 /// <param name="Epoch">The epoch in which they count.</param>
 /// <param name="Version">The version that the code would be.</param>
 /// <param name="Weight">Shards of those who voted.</param>
@@ -23,7 +23,7 @@ public sealed record UpgradeProposal(Epoch Epoch, ulong Version, int Weight, Imm
         new(new Epoch(reader.U32()), reader.U64(), reader.U16(), [.. reader.Vector<ObjectId>()]);
 }
 
-/// <summary>Which code the network has agreed on (control plane 8.1). Immutable.</summary>
+/// <summary>Which code the network has agreed on. Immutable.</summary>
 /// <param name="Version">The present version: that of the code authorised last.</param>
 /// <param name="Authorized">Digest of code that is authorised and not yet committed.</param>
 /// <param name="Package">Id of the code committed last; none for that of the genesis.</param>

@@ -10,7 +10,7 @@ public enum Feature : ushort
 {
     /// <summary>
     /// A blob that one correct node denies ends at once: nothing of it counts as registered or certified any more, nor can
-    /// it be registered again. Before, its deletion is an event only (control plane 1.10).
+    /// it be registered again. Before, its deletion is an event only.
     /// </summary>
     DeniedBlobsEnd = 1,
 

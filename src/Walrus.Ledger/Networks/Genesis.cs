@@ -7,12 +7,12 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Networks;
 
 /// <summary>
-/// The initial state and the fixed rules of a network (ledger format 6). Its hash is the network's id.
+/// The initial state and the fixed rules of a network. Its hash is the network's id.
 /// Prices and capacity are those of epoch 0; from epoch 1, which block 0 opens, the nodes' votes decide.
 /// </summary>
 public sealed record Genesis : IBcs<Genesis>
 {
-    /// <summary>All WAL there is, in FROST (control plane 2.1).</summary>
+    /// <summary>All WAL there is, in FROST.</summary>
     public const ulong Supply = 5_000_000_000_000_000_000;
 
     /// <summary>Name for people.</summary>
@@ -42,7 +42,7 @@ public sealed record Genesis : IBcs<Genesis>
     /// <summary>Governed parameters that differ from their defaults, by ascending number.</summary>
     public ImmutableArray<GenesisParameter> Parameters { get; init; } = [];
 
-    /// <summary>End of the hash chain that opens storage challenges (proof of storage 2); zero for none.</summary>
+    /// <summary>End of the hash chain that opens storage challenges; zero for none.</summary>
     public Bytes32 ChallengeChainEnd { get; init; }
 
     /// <summary>The account that starts with the capabilities for subsidies and emergencies; none if no account has them.</summary>

@@ -43,7 +43,9 @@ public static class GenesisDefaults
     /// <summary>FROST of each node's account, so that it can send transactions.</summary>
     public const ulong NodeBalance = 1_000_000_000_000_000;
 
-    /// <summary>Rounds of a storage challenge. A network without this number in its genesis is older than the challenges, and has none.</summary>
+    /// <summary>
+    /// Rounds of a storage challenge. A network without this number in its genesis is older than the challenges, and has none.
+    /// </summary>
     public const ulong ChallengeRounds = 3;
 
     /// <summary>

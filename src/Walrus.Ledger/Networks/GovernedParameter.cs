@@ -14,25 +14,25 @@ public enum GovernedParameter : ushort
     /// <summary>Epochs between the adoption of a proposal and its effect, at least.</summary>
     ProposalTimeLockEpochs = 3,
 
-    /// <summary>When a storage challenge starts, in thousandths of an epoch (proof of storage 1).</summary>
+    /// <summary>When a storage challenge starts, in thousandths of an epoch.</summary>
     ChallengeStartPermille = 10,
 
-    /// <summary>When a storage challenge ends at the latest, in thousandths of an epoch (proof of storage 1).</summary>
+    /// <summary>When a storage challenge ends at the latest, in thousandths of an epoch.</summary>
     ChallengeEndPermille = 11,
 
-    /// <summary>Most windows of a storage challenge (proof of storage 1).</summary>
+    /// <summary>Most windows of a storage challenge.</summary>
     ChallengeWindows = 12,
 
     /// <summary>Has no effect: all shards are challenged on the same blobs.</summary>
     ChallengeLanes = 13,
 
-    /// <summary>FROST that a failing node pays for each unproven shard (proof of storage 5).</summary>
+    /// <summary>FROST that a failing node pays for each unproven shard.</summary>
     ChallengePenaltyFrost = 14,
 
-    /// <summary>σ, how far a correct clock may be off, in milliseconds (proof of storage 1).</summary>
+    /// <summary>σ, how far a correct clock may be off, in milliseconds.</summary>
     ChallengeSkewMillis = 15,
 
-    /// <summary>Time to answer a storage challenge, for each shard and window, in microseconds (proof of storage 1).</summary>
+    /// <summary>Time to answer a storage challenge, for each shard and window, in microseconds.</summary>
     ChallengeCommitMicros = 16,
 
     /// <summary>Rounds of an epoch's storage challenge, at most; 0 for no challenges.</summary>

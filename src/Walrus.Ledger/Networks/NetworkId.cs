@@ -7,7 +7,7 @@ using Walrus.Ledger.Hashing;
 
 namespace Walrus.Ledger.Networks;
 
-/// <summary>Hash of a genesis: which network a transaction or a block belongs to (ledger format 1).</summary>
+/// <summary>Hash of a genesis: which network a transaction or a block belongs to.</summary>
 [JsonConverter(typeof(IdJsonConverter<NetworkId>)), TypeConverter(typeof(IdTypeConverter<NetworkId>))]
 public readonly record struct NetworkId(Bytes32 Bytes) : IBcs<NetworkId>, IParsable<NetworkId>
 {

@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Nodes;
 
-/// <summary>The one part of a node that may attest that its shards are there in an epoch (control plane 5.4).</summary>
+/// <summary>The one part of a node that may attest that its shards are there in an epoch.</summary>
 public enum AttestationOwner
 {
     /// <summary>None: the node is not a member, or does not know yet what it holds.</summary>
@@ -16,7 +16,7 @@ public enum AttestationOwner
     RecoveryTask,
 }
 
-/// <summary>Decides who attests (control plane 5.4).</summary>
+/// <summary>Decides who attests.</summary>
 public static class AttestationRules
 {
     /// <summary>The part of the node to which the attestation of an epoch belongs.</summary>

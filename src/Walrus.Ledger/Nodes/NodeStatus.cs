@@ -4,7 +4,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Nodes;
 
-/// <summary>The status of a storage node (control plane 5.5). Immutable.</summary>
+/// <summary>The status of a storage node. Immutable.</summary>
 public sealed record NodeStatus
 {
     private NodeStatus(NodeStatusKind kind, Epoch? target = null)
@@ -25,7 +25,9 @@ public sealed record NodeStatus
     /// <summary>Behind by two epochs or more: applies events, starts no transfers, signs nothing.</summary>
     public static NodeStatus RecoveryCatchUp { get; } = new(NodeStatusKind.RecoveryCatchUp);
 
-    /// <summary>As <see cref="RecoveryCatchUp"/>, from events that do not begin where the node left off, because the older ones have expired.</summary>
+    /// <summary>
+    /// As <see cref="RecoveryCatchUp"/>, from events that do not begin where the node left off, because the older ones have expired.
+    /// </summary>
     public static NodeStatus IncompleteCatchUp { get; } = new(NodeStatusKind.IncompleteCatchUp);
 
     /// <summary>Which status it is.</summary>
@@ -34,7 +36,9 @@ public sealed record NodeStatus
     /// <summary>Blobs certified before this epoch are being recovered; null in every other status.</summary>
     public Epoch? Target { get; }
 
-    /// <summary>A continuing member that missed epochs, and repairs what was certified before <paramref name="target"/> blob by blob.</summary>
+    /// <summary>
+    /// A continuing member that missed epochs, and repairs what was certified before <paramref name="target"/> blob by blob.
+    /// </summary>
     public static NodeStatus RecoveryInProgress(Epoch target) => new(NodeStatusKind.RecoveryInProgress, target);
 
     /// <summary>The next status once a node has caught up with the ledger.</summary>
@@ -58,7 +62,7 @@ public sealed record NodeStatus
     }
 }
 
-/// <summary>A node's status cannot follow the one before it (control plane 5.5).</summary>
+/// <summary>A node's status cannot follow the one before it.</summary>
 public sealed class IllegalNodeStatusException(NodeStatusKind from, NodeStatusKind to)
     : ProtocolException($"A node cannot go from {from} to {to}.")
 {

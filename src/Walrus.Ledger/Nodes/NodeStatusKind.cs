@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Nodes;
 
-/// <summary>The statuses of a storage node (control plane 5.5).</summary>
+/// <summary>The statuses of a storage node.</summary>
 public enum NodeStatusKind
 {
     /// <summary>In no committee.</summary>
@@ -22,10 +22,12 @@ public enum NodeStatusKind
     RecoveryInProgress,
 }
 
-/// <summary>Which status may follow which (control plane 5.5).</summary>
+/// <summary>Which status may follow which.</summary>
 public static class NodeStatusKinds
 {
-    /// <summary>Whether a node of status <paramref name="from"/> may take <paramref name="to"/>; writing the same again always may happen.</summary>
+    /// <summary>
+    /// Whether a node of status <paramref name="from"/> may take <paramref name="to"/>; writing the same again always may happen.
+    /// </summary>
     public static bool MayBecome(this NodeStatusKind from, NodeStatusKind to) => from == to || (from, to) switch
     {
         (NodeStatusKind.Standby, NodeStatusKind.RecoverMetadata or NodeStatusKind.IncompleteCatchUp) => true,

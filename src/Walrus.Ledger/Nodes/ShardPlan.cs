@@ -4,7 +4,7 @@ using Walrus.Ledger.Committees;
 
 namespace Walrus.Ledger.Nodes;
 
-/// <summary>The changes to one node's shards at the start of an epoch (control plane 5.3). Every set ascends. Immutable.</summary>
+/// <summary>The changes to one node's shards at the start of an epoch. Every set ascends. Immutable.</summary>
 public sealed class ShardPlan
 {
     private ShardPlan(ImmutableSortedSet<ShardIndex> previous, ImmutableSortedSet<ShardIndex> current, ImmutableSortedSet<ShardIndex> stored)
@@ -19,7 +19,9 @@ public sealed class ShardPlan
     /// <summary>Shards of the node in the committee that begins: the disjoint union of gained and kept ones.</summary>
     public ImmutableSortedSet<ShardIndex> Owned { get; }
 
-    /// <summary>To be filled from their previous owners, also where data is left from two epochs ago: then only what is missing moves.</summary>
+    /// <summary>
+    /// To be filled from their previous owners, also where data is left from two epochs ago: then only what is missing moves.
+    /// </summary>
     public ImmutableSortedSet<ShardIndex> Gained { get; }
 
     /// <summary>Stay with the node.</summary>

@@ -4,7 +4,7 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>One registration of a blob (control plane 1.4). It wraps its reservation; many may have the same blob id.</summary>
+/// <summary>One registration of a blob. It wraps its reservation; many may have the same blob id.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Owner">The account that owns it; null when it is shared.</param>
 /// <param name="RegisteredEpoch">When it was registered.</param>

@@ -6,10 +6,10 @@ namespace Walrus.Ledger.Objects;
 /// <summary>The permission that a capability grants.</summary>
 public enum CapabilityRole : byte
 {
-    /// <summary>To set the rates of subsidies (control plane 2.9).</summary>
+    /// <summary>To set the rates of subsidies.</summary>
     SubsidyAdmin = 0,
 
-    /// <summary>To authorise new code without votes (control plane 8.1).</summary>
+    /// <summary>To authorise new code without votes.</summary>
     EmergencyUpgrade = 1,
 }
 

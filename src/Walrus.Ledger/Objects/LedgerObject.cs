@@ -5,7 +5,7 @@ using Walrus.Ledger.Pools;
 namespace Walrus.Ledger.Objects;
 
 /// <summary>
-/// Something with an id on the ledger (control plane 1.1): owned by an account, whose possession is the authorisation,
+/// Something with an id on the ledger: owned by an account, whose possession is the authorisation,
 /// or shared, for any account to use.
 /// </summary>
 /// <param name="Id">Its id.</param>

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>A blob made public for good, with funds that can only extend it (control plane 1.5).</summary>
+/// <summary>A blob made public for good, with funds that can only extend it.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Blob">The wrapped blob.</param>
 /// <param name="Funds">FROST that can never be withdrawn.</param>

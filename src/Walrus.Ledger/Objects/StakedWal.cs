@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>A stake position, which holds its own coins (control plane 3.2).</summary>
+/// <summary>A stake position, which holds its own coins.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Owner">The account that owns it.</param>
 /// <param name="Node">The node it is staked with.</param>

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Objects;
 
-/// <summary>A tradeable right to <paramref name="Size"/> encoded bytes in each epoch of a period (control plane 1.3).</summary>
+/// <summary>A tradeable right to <paramref name="Size"/> encoded bytes in each epoch of a period.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Owner">The account that owns it, or, while a blob wraps it, the blob's.</param>
 /// <param name="Start">First epoch.</param>

@@ -4,7 +4,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>A pool as a public service: any account certifies, the capability's holder does the rest (control plane 1.8).</summary>
+/// <summary>A pool as a public service: any account certifies, the capability's holder does the rest.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Pool">The pool, which no longer has an owner.</param>
 public sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, null)
@@ -16,7 +16,7 @@ public sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, n
     internal static BlobBucket ReadFields(ObjectId id, ref BcsReader reader) => new(id, ObjectId.Read(ref reader));
 }
 
-/// <summary>The right to act on a bucket (control plane 1.8).</summary>
+/// <summary>The right to act on a bucket.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Owner">The account that owns it.</param>
 /// <param name="Bucket">The bucket.</param>

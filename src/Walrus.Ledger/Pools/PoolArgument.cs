@@ -3,7 +3,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>A pool that a command works on: the sender's own, or that of a bucket (control plane 1.7, 1.8).</summary>
+/// <summary>A pool that a command works on: the sender's own, or that of a bucket.</summary>
 public readonly record struct PoolArgument : IBcs<PoolArgument>
 {
     private PoolArgument(ObjectArgument target, bool isBucket, ObjectArgument? capability)

@@ -4,7 +4,7 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>One registration of a blob inside a storage pool, whose end is the pool's (control plane 1.7).</summary>
+/// <summary>One registration of a blob inside a storage pool, whose end is the pool's.</summary>
 /// <param name="Id">Its id, which confirmations of deletable blobs name.</param>
 /// <param name="RegisteredEpoch">When it was registered.</param>
 /// <param name="BlobId">What is stored.</param>

@@ -6,7 +6,7 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Pools;
 
-/// <summary>One reservation shared by many blobs, each blob id at most once (control plane 1.7). Immutable.</summary>
+/// <summary>One reservation shared by many blobs, each blob id at most once. Immutable.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Owner">The account that owns it; null when a bucket wraps it.</param>
 /// <param name="Storage">The wrapped reservation, which gives the pool its period and capacity.</param>

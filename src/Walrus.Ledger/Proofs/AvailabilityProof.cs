@@ -6,7 +6,7 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Ledger.Proofs;
 
 /// <summary>
-/// Proves, to a client that trusts one committee of the network, what the ledger says of a blob (ledger format 5):
+/// Proves, to a client that trusts one committee of the network, what the ledger says of a blob:
 /// <c>version u8 ‖ header ‖ certificate ‖ blob id ‖ option(value) ‖ path ‖ hand-overs</c>.
 /// </summary>
 /// <param name="Checkpoint">A header, and the certificate of its committee.</param>

@@ -52,7 +52,9 @@ internal sealed class LedgerIndexes
     /// <summary>Certified blobs, from the last event that certified one back.</summary>
     public IEnumerable<BlobId> NewestCertified() => _certifiedByPosition.Reverse().Select(static entry => entry.Blob);
 
-    /// <summary>Certified blobs by the position of the event that certified them, from the last before <paramref name="position"/> back.</summary>
+    /// <summary>
+    /// Certified blobs by the position of the event that certified them, from the last before <paramref name="position"/> back.
+    /// </summary>
     public IEnumerable<(ulong Position, BlobId Blob)> CertifiedBefore(ulong position)
     {
         (ulong, BlobId) end = (position, default);

@@ -3,7 +3,7 @@ using Walrus.Ledger.Staking;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>The stake behind a node, and what it earned (control plane 3.2). Amounts are FROST.</summary>
+/// <summary>The stake behind a node, and what it earned. Amounts are FROST.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="ActivationEpoch">First epoch with an exchange rate.</param>
 /// <param name="LatestEpoch">Last epoch the pool was taken into; it stands still while its node is in no committee.</param>

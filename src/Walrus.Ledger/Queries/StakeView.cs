@@ -2,7 +2,7 @@ using Walrus.Ledger.Objects;
 
 namespace Walrus.Ledger.Queries;
 
-/// <summary>A stake position as of now (control plane 3.3).</summary>
+/// <summary>A stake position as of now.</summary>
 /// <param name="Stake">The position.</param>
 /// <param name="Rewards">FROST it earned so far.</param>
 /// <param name="CanWithdrawEarly">Whether it is not counted yet and can be taken back at once.</param>

@@ -3,7 +3,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>The value of a pool's shares: <c>Wal</c> FROST for <c>Shares</c>, or one for one (control plane 3.4).</summary>
+/// <summary>The value of a pool's shares: <c>Wal</c> FROST for <c>Shares</c>, or one for one.</summary>
 public readonly record struct ExchangeRate
 {
     /// <summary>One share is one FROST.</summary>

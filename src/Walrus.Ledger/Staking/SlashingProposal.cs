@@ -5,7 +5,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Staking;
 
-/// <summary>Votes for burning a node's commission, of one epoch (control plane 7.4).</summary>
+/// <summary>Votes for burning a node's commission, of one epoch.</summary>
 /// <param name="Candidate">Whose commission.</param>
 /// <param name="Epoch">When the votes were cast.</param>
 /// <param name="Weight">Shards behind them.</param>

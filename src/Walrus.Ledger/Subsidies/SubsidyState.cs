@@ -5,14 +5,14 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Subsidies;
 
-/// <summary>How much the subsidy pool adds to what users pay (control plane 2.9).</summary>
+/// <summary>How much the subsidy pool adds to what users pay.</summary>
 /// <param name="UsageBp">Of everything paid into a bucket, in basis points.</param>
 /// <param name="Base">FROST to each member for each epoch.</param>
 /// <param name="PerShard">FROST to each member for each shard and epoch.</param>
 [BcsRecord]
 public sealed partial record SubsidyRates(uint UsageBp, ulong Base, ulong PerShard) : IBcs<SubsidyRates>;
 
-/// <summary>The subsidy module (control plane 2.9). Immutable.</summary>
+/// <summary>The subsidy module. Immutable.</summary>
 /// <param name="Pool">FROST it can pay from.</param>
 /// <param name="Rates">What it pays.</param>
 /// <param name="LatestEpoch">Last epoch whose committee got the fixed part.</param>

@@ -4,7 +4,7 @@ using Walrus.Ledger.Hashing;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Ids of the objects that a transaction, an epoch change or the genesis creates (ledger format 1).</summary>
+/// <summary>Ids of the objects that a transaction, an epoch change or the genesis creates.</summary>
 public static class ObjectIds
 {
     private const byte Flag = 0xF1;

@@ -7,7 +7,7 @@ using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Commands of one account that take effect together or not at all (ledger format 2).</summary>
+/// <summary>Commands of one account that take effect together or not at all.</summary>
 public sealed class Transaction : IBcs<Transaction>
 {
     /// <summary>Version of the layout.</summary>

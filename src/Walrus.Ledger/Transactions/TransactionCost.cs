@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>The cost of a transaction to its sender, in FROST (ledger format 2).</summary>
+/// <summary>The cost of a transaction to its sender, in FROST.</summary>
 /// <param name="Storage">For space.</param>
 /// <param name="Write">Write fees.</param>
 /// <param name="Other">Given away, burned, or put in funds.</param>

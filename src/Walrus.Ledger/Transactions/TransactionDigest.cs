@@ -7,7 +7,7 @@ using Walrus.Ledger.Hashing;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Hash that names a transaction and is what its sender signs; text form base58 (ledger format 1).</summary>
+/// <summary>Hash that names a transaction and is what its sender signs; text form base58.</summary>
 [JsonConverter(typeof(IdJsonConverter<TransactionDigest>)), TypeConverter(typeof(IdTypeConverter<TransactionDigest>))]
 public readonly record struct TransactionDigest(Bytes32 Bytes)
     : IComparable<TransactionDigest>, IBcs<TransactionDigest>, IParsable<TransactionDigest>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>The effects of an executed transaction (ledger format 2).</summary>
+/// <summary>The effects of an executed transaction.</summary>
 /// <param name="Digest">The transaction.</param>
 /// <param name="Height">The block that holds it.</param>
 /// <param name="Status">Whether it took effect; if not, the rest is empty.</param>

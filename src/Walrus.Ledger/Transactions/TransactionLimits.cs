@@ -1,6 +1,6 @@
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Bounds of a transaction (ledger format 2).</summary>
+/// <summary>Bounds of a transaction.</summary>
 public static class TransactionLimits
 {
     /// <summary>Most bytes of a transaction, without its signature.</summary>

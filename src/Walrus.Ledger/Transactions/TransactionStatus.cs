@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Transactions;
 
-/// <summary>Whether a transaction took effect (ledger format 2): <c>00</c>, or <c>01 ‖ reason ‖ command index u16</c>.</summary>
+/// <summary>Whether a transaction took effect: <c>00</c>, or <c>01 ‖ reason ‖ command index u16</c>.</summary>
 /// <param name="AbortReason">Reason name when it did not, see <see cref="Errors.Reason"/>.</param>
 /// <param name="CommandIndex">The command that aborted it.</param>
 public sealed record TransactionStatus(string? AbortReason, ushort CommandIndex) : IBcs<TransactionStatus>

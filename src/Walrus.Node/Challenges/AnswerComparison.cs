@@ -10,7 +10,7 @@ using Walrus.Node.Challenges;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Compares the answers that other members committed to with the node's own (proof of storage 4).</summary>
+/// <summary>Compares the answers that other members committed to with the node's own.</summary>
 public sealed class AnswerComparison(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, EpochAnswers answers, PairInquiry inquiry, NetworkClock clock)
 {

@@ -7,7 +7,9 @@ using Walrus.Grains.Nodes;
 
 namespace Walrus.Node.Challenges;
 
-/// <summary>Shows what a node's shards answered in the current epoch, once no round runs any more: earlier it would help those who lack the data.</summary>
+/// <summary>
+/// Shows what a node's shards answered in the current epoch, once no round runs any more: earlier it would help those who lack the data.
+/// </summary>
 public sealed class ChallengeDesk(LocalNode node, LedgerReplica replica, CommitteeDirectory committees, EpochAnswers answers, ReadPause pause)
 {
     /// <summary>The answers of a shard with all shards.</summary>
@@ -22,7 +24,8 @@ public sealed class ChallengeDesk(LocalNode node, LedgerReplica replica, Committ
     }
 
     /// <summary>The values behind the answer for a pair of shards.</summary>
-    /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, IndexOutOfRange, SliverNotFound.</exception>
+    /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, IndexOutOfRange,
+    /// SliverNotFound.</exception>
     public async ValueTask<ReadOnlyMemory<byte>> ShowValuesAsync(Epoch epoch, ShardIndex shard, ShardIndex other, CancellationToken cancellation)
     {
         if (other.Value >= committees.Current.Parameters.Shards)

@@ -15,8 +15,8 @@ using Walrus.Node.Challenges;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// One storage node's part in the epoch's storage challenge: it reveals its nonce, commits to its answers, and compares those of others
-/// (proof of storage 4). Its grain wakes it when the ledger moves; the work is done outside the grain's turns.
+/// One storage node's part in the epoch's storage challenge: it reveals its nonce, commits to its answers, and compares those of others.
+/// Its grain wakes it when the ledger moves; the work is done outside the grain's turns.
 /// </summary>
 public sealed partial class ChallengeMember(
     LocalNode node, LedgerReplica replica, AccountSubmitters submitters, EpochAnswers answers, AnswerComparison comparison, NetworkClock clock,
@@ -41,7 +41,9 @@ public sealed partial class ChallengeMember(
             Task.Run(RunAsync).Ignore();
     }
 
-    /// <summary>Has the node do what is due, and completes when only time or the ledger can bring more. Returns whether it waits for time.</summary>
+    /// <summary>
+    /// Has the node do what is due, and completes when only time or the ledger can bring more. Returns whether it waits for time.
+    /// </summary>
     public async Task<bool> SettleAsync()
     {
         long position = replica.Position;

@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// The values behind a node's answers to one challenge, for members that found others (proof of storage 4). Those of a shard are
+/// The values behind a node's answers to one challenge, for members that found others. Those of a shard are
 /// written to a file when they are first asked for; from then on, a request costs one read. The files go with this object.
 /// </summary>
 /// <param name="answerer">Computes them.</param>

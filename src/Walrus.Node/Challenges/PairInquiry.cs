@@ -15,10 +15,14 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Finds out which of two shards is right whose answers differ: has the other show its values, and prove those that differ (proof of storage 4).</summary>
+/// <summary>
+/// Finds out which of two shards is right whose answers differ: has the other show its values, and prove those that differ.
+/// </summary>
 public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNodeClients clients, NodeHealer healer)
 {
-    /// <summary>The verdict; null when the other node does not answer now. An own sliver that is proven wrong is dropped and recovered.</summary>
+    /// <summary>
+    /// The verdict; null when the other node does not answer now. An own sliver that is proven wrong is dropped and recovered.
+    /// </summary>
     /// <param name="own">The node's answers to the round.</param>
     /// <param name="mine">Those of the own shard.</param>
     /// <param name="theirs">Those of the other.</param>

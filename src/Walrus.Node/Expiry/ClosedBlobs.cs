@@ -18,7 +18,10 @@ internal sealed class ClosedBlobs(LocalNode node, LedgerReplica replica)
     private readonly HashSet<BlobId> _shown = [];
     private ulong? _cursor;
 
-    /// <summary>Deals with the events since the last look. Returns the blobs that were dropped, or null when events were missed: then the whole store has to be swept.</summary>
+    /// <summary>
+    /// Deals with the events since the last look. Returns the blobs that were dropped, or null when events were missed: then the whole
+    /// store has to be swept.
+    /// </summary>
     public async Task<IReadOnlyList<BlobId>?> FollowAsync()
     {
         (ulong first, ulong next) = replica.Read(static machine => (machine.FirstRetainedEvent, machine.NextEventPosition));

@@ -1,8 +1,9 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Expiry;
 
 /// <summary>
 /// The one place where a node deletes a blob. If others order the ledger, the blob waits until <see cref="LedgerRetention"/> allows it.

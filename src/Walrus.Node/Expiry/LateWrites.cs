@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
+using Walrus.Node.Expiry;
 
 namespace Walrus.Grains.Nodes;
 

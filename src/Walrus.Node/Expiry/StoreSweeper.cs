@@ -5,8 +5,8 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Deletes the data of blobs that have ended, once per epoch (control plane 5.6, second phase). Ended is what the ledger once had and has no
-/// more. What it does not know may be known to a ledger that comes back, and is kept for two epochs.
+/// Deletes the data of blobs that have ended, once per epoch (control plane 5.6, second phase). Ended is what the ledger once had and has
+/// no more. What it does not know may be known to a ledger that comes back, and is kept for two epochs.
 /// </summary>
 internal sealed class StoreSweeper(LocalNode node, LedgerReplica replica)
 {
@@ -48,7 +48,9 @@ internal sealed class StoreSweeper(LocalNode node, LedgerReplica replica)
         return (blob, machine.FindBlob(blob)?.IsClosed == true ? default : JudgeForgotten(node.Store.FindEnd(blob), machine.Epoch, restored));
     }).ToList());
 
-    /// <summary>The end that the store noted is the ledger's own word, or that of an earlier sweep that did not find the blob on it.</summary>
+    /// <summary>
+    /// The end that the store noted is the ledger's own word, or that of an earlier sweep that did not find the blob on it.
+    /// </summary>
     private static Verdict JudgeForgotten(Epoch? noted, Epoch now, bool restored)
     {
         Epoch latest = now.Plus(EpochsUnknown);

@@ -18,7 +18,7 @@ public sealed class InconsistencyNotCertifiedException(BlobId blob, int weight, 
 
 /// <summary>
 /// Has a blob declared invalid: shows the proof to the other nodes, collects their word until a correct one must be among them, and
-/// submits the certificate (control plane 6.3).
+/// submits the certificate.
 /// </summary>
 public sealed partial class InconsistencyReporter(
     StorageNodeClients clients, CommitteeDirectory committees, AccountSubmitters submitters, LedgerReplica replica, BoundedWork work,

@@ -47,7 +47,9 @@ public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory
     }
 }
 
-/// <summary>Symbols for lost slivers of one axis, computed from the node's own slivers of the other axis instead of being fetched.</summary>
+/// <summary>
+/// Symbols for lost slivers of one axis, computed from the node's own slivers of the other axis instead of being fetched.
+/// </summary>
 internal sealed class OwnSymbols
 {
     private const long ExpansionBytes = 64 << 20;

@@ -9,7 +9,7 @@ using Walrus.Node.Challenges;
 
 namespace Walrus.Node.Http;
 
-/// <summary>A node's answers in the epoch's storage challenge, for others to compare (proof of storage 4). An addition to the storage-node API.</summary>
+/// <summary>A node's answers in the epoch's storage challenge, for others to compare. An addition to the storage-node API.</summary>
 public static class ChallengeEndpoints
 {
     // Values are computed and written to disk when they are first asked for.

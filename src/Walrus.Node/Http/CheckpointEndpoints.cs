@@ -14,7 +14,7 @@ namespace Walrus.Node.Http;
 
 /// <summary>
 /// A node's signature under a block of the ledger, which others collect for a checkpoint: the committee may be spread over several clusters
-/// that reach each other's nodes by HTTP alone (interfaces 7.5). An addition to the storage-node API.
+/// that reach each other's nodes by HTTP alone. An addition to the storage-node API.
 /// </summary>
 public static class CheckpointEndpoints
 {

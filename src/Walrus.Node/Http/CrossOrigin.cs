@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Node.Http;
 
-/// <summary>Lets scripts of every origin use a storage node (HTTP API 3, 7).</summary>
+/// <summary>Lets scripts of every origin use a storage node.</summary>
 public static class CrossOrigin
 {
     /// <summary>

@@ -66,7 +66,9 @@ internal sealed partial class RefusalGuard(ILogger logger)
         }
     }
 
-    /// <summary>Whether the store, the ledger or the node's actor does not answer at the moment: nothing is wrong with the request.</summary>
+    /// <summary>
+    /// Whether the store, the ledger or the node's actor does not answer at the moment: nothing is wrong with the request.
+    /// </summary>
     private static bool IsSilence(Exception failure) =>
         failure is StoreUnreachableException or NodeUnavailableException or LedgerSilentException || LostActor.IsLost(failure);
 

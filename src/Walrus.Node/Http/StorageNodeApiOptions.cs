@@ -3,7 +3,7 @@ namespace Walrus.Node.Http;
 /// <summary>Limits of a storage node's HTTP API.</summary>
 public sealed record StorageNodeApiOptions
 {
-    /// <summary>Longest time that a request for a confirmation waits for the registration (HTTP API 7.3).</summary>
+    /// <summary>Longest time that a request for a confirmation waits for the registration.</summary>
     public TimeSpan ConfirmationWait { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How many requests may wait so at a time; beyond, the answer comes without waiting.</summary>
@@ -15,7 +15,7 @@ public sealed record StorageNodeApiOptions
     /// <summary>Longest time that a request waits for memory for its body before it is answered 429.</summary>
     public TimeSpan BodyMemoryWait { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Requests for recovery or decoding symbols that run at a time; more are answered 503 (HTTP API 7.5).</summary>
+    /// <summary>Requests for recovery or decoding symbols that run at a time; more are answered 503.</summary>
     public int SymbolRequests { get; init; } = 64;
 
     /// <summary>Proofs of inconsistency that are judged at a time; more are answered 503.</summary>

@@ -7,14 +7,17 @@ using Walrus.Client.Buffers;
 
 namespace Walrus.Node.Http;
 
-/// <summary>The routes of the storage-node HTTP API (HTTP API 7).</summary>
+/// <summary>The routes of the storage-node HTTP API.</summary>
 public static class StorageNodeEndpoints
 {
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
     private static readonly string[] Writing = [HttpMethods.Put];
     private static readonly string[] Asking = [HttpMethods.Post];
 
-    /// <summary>Maps the API of one node; the names in the templates are what metrics call the routes. The clock comes from the services, or is the system's.</summary>
+    /// <summary>
+    /// Maps the API of one node; the names in the templates are what metrics call the routes. The clock comes from the services, or is the
+    /// system's.
+    /// </summary>
     /// <param name="routes">Where the routes go.</param>
     /// <param name="node">The node behind them.</param>
     /// <param name="options">Limits; the defaults suit a node of a public network.</param>

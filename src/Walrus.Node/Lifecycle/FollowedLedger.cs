@@ -8,8 +8,8 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Makes sure that a node follows the ledger of its slivers and no other, before it deletes anything by it, and moves the bookmark that says
-/// how far it followed. A server compares both before it starts; this is for a ledger that could not be read then.
+/// Makes sure that a node follows the ledger of its slivers and no other, before it deletes anything by it, and moves the bookmark that
+/// says how far it followed. A server compares both before it starts; this is for a ledger that could not be read then.
 /// </summary>
 internal sealed partial class FollowedLedger(LocalNode node, LedgerReplica replica, LedgerArchive archive, TimeProvider time, ILogger logger)
 {
@@ -20,7 +20,9 @@ internal sealed partial class FollowedLedger(LocalNode node, LedgerReplica repli
     private long _moved;
     private bool _isStuck;
 
-    /// <summary>Whether the ledger has the block at the bookmark. Asked once the replica is at the journal's end, for before that it lacks blobs.</summary>
+    /// <summary>
+    /// Whether the ledger has the block at the bookmark. Asked once the replica is at the journal's end, for before that it lacks blobs.
+    /// </summary>
     /// <exception cref="IOException">The journal cannot be read now.</exception>
     public async Task<bool> IsOursAsync()
     {
@@ -40,7 +42,9 @@ internal sealed partial class FollowedLedger(LocalNode node, LedgerReplica repli
         return _isOurs.Value;
     }
 
-    /// <summary>Moves the bookmark to the replica's head, now and then, and always when an epoch begins or <paramref name="now"/> is set.</summary>
+    /// <summary>
+    /// Moves the bookmark to the replica's head, now and then, and always when an epoch begins or <paramref name="now"/> is set.
+    /// </summary>
     public async Task KeepAsync(bool now = false)
     {
         if (_isOurs != true)

@@ -269,7 +269,10 @@ internal sealed class OwedBlobs(LocalNode node, LedgerReplica replica, Committee
 {
     private readonly HashSet<BlobId> _blobs = [];
 
-    /// <summary>Event position up to which all blobs are owed, whenever they were certified: a node that lost its store has lost those of this epoch, too.</summary>
+    /// <summary>
+    /// Event position up to which all blobs are owed, whenever they were certified: a node that lost its store has lost those of this
+    /// epoch, too.
+    /// </summary>
     public ulong Until { get; set; }
 
     /// <summary>One that was found lacking.</summary>

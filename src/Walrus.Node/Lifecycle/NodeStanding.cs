@@ -5,7 +5,9 @@ using Walrus.Ledger.Nodes;
 
 namespace Walrus.Node.Lifecycle;
 
-/// <summary>Moves a node through its statuses (control plane 5.5); where it stands is in the node's memory, which is there once the grain is active.</summary>
+/// <summary>
+/// Moves a node through its statuses (control plane 5.5); where it stands is in the node's memory, which is there once the grain is active.
+/// </summary>
 internal sealed class NodeStanding(Func<NodeMemory> memory)
 {
     /// <summary>Where it stands.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus.Node.Pending;
 
-/// <summary>How much a node keeps of blobs whose registration it has not seen yet (HTTP API 7.2).</summary>
+/// <summary>How much a node keeps of blobs whose registration it has not seen yet.</summary>
 public sealed record PendingUploadOptions
 {
     /// <summary>How long it waits for the registration; zero: nothing is kept, and uploads are refused until then.</summary>

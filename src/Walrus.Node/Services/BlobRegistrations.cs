@@ -3,6 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Node.Expiry;
 using Walrus.Node.Pending;
 
 namespace Walrus.Node.Services;

@@ -250,7 +250,9 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         return new SliverKey(blob, Parameters.ShardOf(pair, blob), axis);
     }
 
-    /// <summary>Slivers that are held are served, even when their shard has moved on: the new owner may not have it yet (control plane 5.1).</summary>
+    /// <summary>
+    /// Slivers that are held are served, even when their shard has moved on: the new owner may not have it yet (control plane 5.1).
+    /// </summary>
     private SliverKey HeldOrAssigned(SliverKey key)
     {
         if (!_node.Store.ContainsSliver(key) && _committees.Current.HolderOf(key.Shard).Name != _node.Name)

@@ -32,7 +32,9 @@ internal sealed class ShardIntakes(LocalNodes nodes, LedgerReplica replica, Read
     }
 }
 
-/// <summary>The part of shard transfers that a node's shards share: the metadata that verify slivers, the store, and a limit on concurrency.</summary>
+/// <summary>
+/// The part of shard transfers that a node's shards share: the metadata that verify slivers, the store, and a limit on concurrency.
+/// </summary>
 internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ILogger logger)
     : IShardReceiver, IDisposable
 {
@@ -52,7 +54,7 @@ internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica,
 
     public bool IsFetchingMetadata => !_metadata.IsCompleted;
 
-    /// <summary>Fetches the metadata of all blobs of earlier epochs, which a new member needs to verify slivers (control plane 5.4).</summary>
+    /// <summary>Fetches the metadata of all blobs of earlier epochs, which a new member needs to verify slivers.</summary>
     public Task FetchMetadataAsync() => IsFetchingMetadata ? _metadata : _metadata = Task.Run(TryFetchMetadataAsync);
 
     /// <summary>Waits until one more shard may be transferred.</summary>
@@ -69,8 +71,8 @@ internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica,
     }
 
     /// <summary>
-    /// The first run of slivers after <paramref name="after"/> of which none is held; null when none is missing. What is held ends a run, so
-    /// that a shard which comes back after an epoch away is not read once more.
+    /// The first run of slivers after <paramref name="after"/> of which none is held; null when none is missing. What is held ends a run,
+    /// so that a shard which comes back after an epoch away is not read once more.
     /// </summary>
     public ShardSlice? FindMissingRun(ShardIndex shard, Axis axis, BlobId? after)
     {
@@ -187,7 +189,7 @@ internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica,
 public static class MovingBlobs
 {
     /// <summary>
-    /// Whether the blob is certified, and was so before this epoch (control plane 5.4). Later ones come to the new owners by the way of
+    /// Whether the blob is certified, and was so before this epoch. Later ones come to the new owners by the way of
     /// every write.
     /// </summary>
     public static bool MovesWithShards(this LedgerMachine machine, BlobId blob)

@@ -17,7 +17,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Migration;
 
 /// <summary>
-/// Gives a shard's slivers to the node that owns it in the current committee (HTTP API 7.8, control plane 5.4): those of blobs
+/// Gives a shard's slivers to the node that owns it in the current committee: those of blobs
 /// certified before the current epoch, in the order of their ids.
 /// </summary>
 internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplica replica, CommitteeDirectory committees, BoundedWork work)
@@ -26,7 +26,8 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
 
     /// <summary>The slivers that a signed request asks for.</summary>
     /// <exception cref="StorageNodeRefusalException">
-    /// SliverCountExceedsLimit, InvalidEpoch, RequestUnauthorized, MessageVerificationFailed; ShardNotAssigned when the node never had the shard.
+    /// SliverCountExceedsLimit, InvalidEpoch, RequestUnauthorized, MessageVerificationFailed; ShardNotAssigned when the node never had the
+    /// shard.
     /// </exception>
     public async ValueTask<ShardAnswer> OpenAsync(SignedMessage signed, BlsPublicKey sender, CancellationToken cancellationToken)
     {
@@ -125,7 +126,7 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
     private static StorageNodeRefusalException Refuse(StorageNodeReason reason, string message) => new(reason, message);
 }
 
-/// <summary>Slivers of a shard on their way to its new owner: listed, and read one by one while they are sent (data plane 7.6).</summary>
+/// <summary>Slivers of a shard on their way to its new owner: listed, and read one by one while they are sent.</summary>
 public sealed class ShardAnswer
 {
     private readonly Func<SliverKey, CancellationToken, ValueTask<IMemoryOwner<byte>?>> _read;
@@ -151,7 +152,8 @@ public sealed class ShardAnswer
     public long Length { get; }
 
     /// <summary>Writes the answer; one sliver at a time is in memory.</summary>
-    /// <exception cref="IOException">A sliver is gone since it was listed, deleted or damaged: the answer breaks off, and the next one is without it.</exception>
+    /// <exception cref="IOException">A sliver is gone since it was listed, deleted or damaged: the answer breaks off, and the next one is
+    /// without it.</exception>
     public async Task CopyToAsync(Stream destination, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);

@@ -23,7 +23,9 @@ namespace Walrus.Grains.Slivers;
 [Alias("walrus.own-shard")]
 internal interface IOwnShard : IGrainWithStringKey
 {
-    /// <summary>Starts to fetch the shard from its previous owner, unless a transfer is running. The node's last transfer wakes the node.</summary>
+    /// <summary>
+    /// Starts to fetch the shard from its previous owner, unless a transfer is running. The node's last transfer wakes the node.
+    /// </summary>
     [Alias("transfer")]
     Task StartTransferAsync();
 
@@ -35,7 +37,9 @@ internal interface IOwnShard : IGrainWithStringKey
     [Alias("answer"), AlwaysInterleave, ResponseTimeout("00:10:00")]
     Task AnswerAsync(Epoch epoch, byte round);
 
-    /// <summary>Deletes a shard that the node has lost, if it is no longer needed. Returns whether it did; the caller flushes the store.</summary>
+    /// <summary>
+    /// Deletes a shard that the node has lost, if it is no longer needed. Returns whether it did; the caller flushes the store.
+    /// </summary>
     /// <param name="lostSince">The first epoch in which neither the current nor the previous committee assigned it to the node.</param>
     /// <param name="restored">The epoch in which the ledger was last restored from a backup, or zero.</param>
     [Alias("release"), ResponseTimeout("01:00:00")]
@@ -84,7 +88,9 @@ internal sealed partial class SliverGrain(
         return Task.CompletedTask;
     }
 
-    /// <summary>A transfer continues into later epochs: the source keeps the shard until this node has attested (control plane 5.3).</summary>
+    /// <summary>
+    /// A transfer continues into later epochs: the source keeps the shard until this node has attested (control plane 5.3).
+    /// </summary>
     private async Task TransferAsync(CommitteeMember source, ShardIntake intake)
     {
         try

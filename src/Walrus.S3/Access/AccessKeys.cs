@@ -9,25 +9,25 @@ namespace Walrus.S3.Access;
 /// Creates access keys and opens their secrets. The root key is not in the catalog, so that it can restore one. Nothing is cached:
 /// a deleted key stops working at once.
 /// </summary>
-internal sealed class AccessKeys(S3Options options)
+internal sealed class AccessKeys(S3Setup setup)
 {
     public S3KeyBody Root { get; } =
-        new(options.RootKey.AccessKey, SecretKey: null, S3Options.RootUser, Bucket: null, ReadOnly: false, IsRoot: true, Created: null);
+        new(setup.RootKey.AccessKey, SecretKey: null, S3Setup.RootUser, Bucket: null, ReadOnly: false, IsRoot: true, Created: null);
 
     /// <summary>The key and its secret. <paramref name="stored"/> is the catalog's row for this id.</summary>
     public (S3KeyBody Key, string Secret) Open(string id, StoredKey? stored)
     {
         if (id == Root.AccessKey)
-            return (Root, options.RootKey.SecretKey);
+            return (Root, setup.RootKey.SecretKey);
         if (stored is null)
             throw new S3Exception(403, "InvalidAccessKeyId", "This server does not know the access key. 'walrus s3 env' prints one.");
-        return (Describe(stored), Encoding.UTF8.GetString(options.Key.Open(PurposeOf(id), stored.SealedSecret)));
+        return (Describe(stored), Encoding.UTF8.GetString(setup.Key.Open(PurposeOf(id), stored.SealedSecret)));
     }
 
     public (StoredKey Key, string Secret) Generate(string user, string? bucket, bool readOnly, DateTimeOffset now)
     {
         (string id, string secret) = S3Credentials.FromRandom(RandomNumberGenerator.GetBytes(32));
-        return (new StoredKey(id, user, bucket, readOnly, now, options.Key.Seal(PurposeOf(id), Encoding.UTF8.GetBytes(secret))), secret);
+        return (new StoredKey(id, user, bucket, readOnly, now, setup.Key.Seal(PurposeOf(id), Encoding.UTF8.GetBytes(secret))), secret);
     }
 
     public static S3KeyBody Describe(StoredKey key) =>

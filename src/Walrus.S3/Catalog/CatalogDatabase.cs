@@ -10,7 +10,7 @@ namespace Walrus.S3.Catalog;
 /// Runs transactions on the catalog, which it opens at the first use. Writes run one after the other, so each decides its conditions
 /// on the final state. Writes that wait together share one commit, and none is answered before that commit is durable.
 /// </summary>
-internal sealed class CatalogDatabase(ISqlEngine engine, S3Options options, LedgerFounding founding, NetworkClock clock, HealthBoard health)
+internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthBoard health)
 {
     private const int MaxWritesPerCommit = 60;
 
@@ -18,7 +18,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Options options, Ledg
     private static readonly Problem Unreadable = new("s3_database_down", Stops: ListenerRoles.S3);
     private static readonly Problem Unwritable = new("s3_database_read_only");
 
-    private readonly string _owner = $"account {options.Key.Account.Address} of network {NetworkId.Of(founding.Genesis)}";
+    private readonly string _owner = $"account {setup.Key.Account.Address} of network {NetworkId.Of(founding.Genesis)}";
     private readonly SilenceWatch _silence = new(engine, clock.Underlying);
     private readonly Lock _lock = new();
     private readonly List<PendingWrite> _pending = [];

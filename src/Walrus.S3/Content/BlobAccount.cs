@@ -12,13 +12,13 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.S3.Content;
 
 /// <summary>The account that owns and pays for the blobs of S3, as this process's replica of the ledger sees it.</summary>
-internal sealed class BlobAccount(S3Options options, LedgerReplica replica, AccountSubmitters submitters, LedgerFounding founding)
+internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountSubmitters submitters, LedgerFounding founding)
 {
     private const int PageSize = 500;
 
     private readonly ConcurrencyLimiter _funding = Limiters.Create(1, waiting: int.MaxValue);
 
-    public Address Address => options.Key.Account.Address;
+    public Address Address => setup.Key.Account.Address;
 
     /// <summary>The longest lifetime that the ledger sells.</summary>
     public uint MaxEpochs => founding.Genesis.MaxEpochsAhead;
@@ -103,7 +103,7 @@ internal sealed class BlobAccount(S3Options options, LedgerReplica replica, Acco
         : SubmitAsync(commands.Aggregate(new TransactionBuilder(), static (all, next) => all.Add(next)), cancellationToken);
 
     public Task SubmitAsync(TransactionBuilder commands, CancellationToken cancellationToken) =>
-        submitters.For(options.Key.Account).SubmitAsync(commands, cancellationToken);
+        submitters.For(setup.Key.Account).SubmitAsync(commands, cancellationToken);
 
     /// <summary>Refuses a store unless the account has this balance, for the given reason.</summary>
     public async ValueTask RequireFundsAsync(ulong balance, string reason)
@@ -120,7 +120,7 @@ internal sealed class BlobAccount(S3Options options, LedgerReplica replica, Acco
 
         using RateLimitLease turn = await _funding.AcquireAsync();
         await CatchUpAsync(CancellationToken.None);
-        if (Balance < balance && options.Sponsor is { } sponsor && BalanceOf(sponsor.Address) / 100 is var gift
+        if (Balance < balance && setup.Sponsor is { } sponsor && BalanceOf(sponsor.Address) / 100 is var gift
             && gift >= balance - Balance)
             await submitters.For(sponsor).SubmitAsync(new TransactionBuilder().Add(new TransferWal(Address, gift)));
         return Balance >= balance;

@@ -51,17 +51,17 @@ internal sealed class BlobNetwork
     private long _refusedBytes;
 
     public BlobNetwork(
-        IServiceProvider services, S3Options options, BlobAccount account, SpareSpace spare, LockTerms terms, LedgerFounding founding,
+        IServiceProvider services, S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, LedgerFounding founding,
         ILogger<Blocklist> logger)
     {
         (_account, _terms, _parameters) = (account, terms, new RedStuffParameters(founding.Genesis.Shards));
-        GatewayOptions gateway = new(options.Gateway)
+        GatewayOptions gateway = new(setup.Gateway)
         {
-            Account = options.Key.Account,
-            SpoolFolder = options.SpoolFolder,
+            Account = setup.Key.Account,
+            SpoolFolder = setup.SpoolFolder,
             Development = null,
             BurnsAfterStore = false,
-            Reading = options.Gateway.Reading with { MaxBlobSize = null },
+            Reading = setup.Gateway.Reading with { MaxBlobSize = null },
         };
         _blocked = gateway.Reading.Blocklist is { } file ? new Blocklist(file, logger) : null;
         StoreResources resources = services.GetRequiredService<StoreResources>();

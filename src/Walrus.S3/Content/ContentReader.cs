@@ -11,7 +11,7 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>Reads segments from wherever their extents are, and decrypts them.</summary>
-internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, BlobNetwork network, NetworkClock clock)
+internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, BlobNetwork network, NetworkClock clock)
 {
     private delegate Task ReadStored(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken);
 
@@ -24,7 +24,7 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
     /// it is locked: a lock must hold even against an intruder who has its key and runs a node.
     /// </summary>
     public ContentReader ForDownload(bool isLocked, Func<int, Memory<byte>> borrow) =>
-        new(options, catalog, network, clock) { TrustsTags = !isLocked, Borrow = borrow };
+        new(setup, catalog, network, clock) { TrustsTags = !isLocked, Borrow = borrow };
 
     public async Task CopyToAsync(
         IEnumerable<(Segment Segment, Extent Extent)> content, ByteSink sink, CancellationToken cancellationToken)
@@ -118,7 +118,7 @@ internal sealed class ContentReader(S3Options options, CatalogDatabase catalog, 
         long first = range.Offset / FrameCipher.FrameBytes, last = (range.End - 1) / FrameCipher.FrameBytes;
         long start = first * FrameCipher.SealedFrameBytes, end = Math.Min((last + 1) * FrameCipher.SealedFrameBytes, extent.Length);
         long position = first * FrameCipher.FrameBytes;
-        using var cipher = FrameCipher.CreateDecryptor(options.Key, extent.SealedKey!, first, frame =>
+        using var cipher = FrameCipher.CreateDecryptor(setup.Key, extent.SealedKey!, first, frame =>
         {
             int from = (int)Math.Max(range.Offset - position, 0), to = (int)Math.Min(range.End - position, frame.Length);
             position += frame.Length;

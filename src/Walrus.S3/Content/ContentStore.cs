@@ -13,7 +13,7 @@ namespace Walrus.S3.Content;
 /// at the same time. A large one is cut into blobs, each stored while the next arrives.
 /// </summary>
 internal sealed class ContentStore(
-    S3Options options, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, QuiltBatcher quilts,
+    S3Setup setup, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobNetwork network, QuiltBatcher quilts,
     LockTerms terms, SpoolSpace space, NetworkClock clock)
 {
     private const long MaxQuiltFileBytes = 16 << 20, MaxBodyBytes = 1L << 40;
@@ -24,7 +24,7 @@ internal sealed class ContentStore(
     // Later buffers wait for the store before them, which they can do on disk.
     private const int FirstBufferMemory = 32 << 20;
 
-    private readonly ConcurrencyLimiter _uploads = Limiters.Create(options.Gateway.Limits.Uploads);
+    private readonly ConcurrencyLimiter _uploads = Limiters.Create(setup.Gateway.Limits.Uploads);
 
     private DateTimeOffset Now => clock.GetUtcNow();
 
@@ -59,7 +59,7 @@ internal sealed class ContentStore(
         },
         cancellationToken);
 
-    private ExtentBuffer CreateBuffer(bool encrypts, int memoryBytes) => new(space, encrypts ? options.Key : null, memoryBytes);
+    private ExtentBuffer CreateBuffer(bool encrypts, int memoryBytes) => new(space, encrypts ? setup.Key : null, memoryBytes);
 
     private async Task<NewExtent> StoreFullAsync(Target target, ExtentBuffer buffer, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ namespace Walrus.S3.Content;
 /// Keeps new stores from starving what exists. They must leave enough WAL to pack the waiting files and to keep everything for
 /// 14 more days, and they must not fill the database. Usage is measured every few seconds; this process's stores are added at once.
 /// </summary>
-internal sealed class StoreBudget(S3Options options, CatalogDatabase catalog, BlobAccount account, BlobNetwork network)
+internal sealed class StoreBudget(S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobNetwork network)
 {
     public static readonly TimeSpan Reserve = TimeSpan.FromDays(14);
 
@@ -60,8 +60,8 @@ internal sealed class StoreBudget(S3Options options, CatalogDatabase catalog, Bl
     {
         lock (_lock)
         {
-            bool hasRoom = _usage!.PendingBytes + _usage.PendingFiles * RowBytes < options.MaxPendingBytes;
-            bool isInline = hasRoom && length <= options.Settings.InlineBytes;
+            bool hasRoom = _usage!.PendingBytes + _usage.PendingFiles * RowBytes < setup.MaxPendingBytes;
+            bool isInline = hasRoom && length <= setup.Settings.InlineBytes;
 
             // A lock cannot be taken back, so the funds for its record are checked first.
             long units = (isInline ? 0 : network.UnitsFor(length)) + (isLocked ? network.UnitsFor(0) : 0);

@@ -19,7 +19,7 @@ namespace Walrus.S3.Maintenance;
 /// snapshot also says which database speaks for the account: any other is refused.
 /// </summary>
 internal sealed class CatalogSnapshots(
-    S3Options options, CatalogDatabase catalog, SnapshotIndex index, BlobAccount account, BlobNetwork network, ContentReader reader,
+    S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, BlobAccount account, BlobNetwork network, ContentReader reader,
     SpoolSpace space, NetworkClock clock, HealthBoard health)
 {
     /// <summary>A ledger from a backup knows only the snapshots of its time, so superseded ones stay this long.</summary>
@@ -213,7 +213,7 @@ internal sealed class CatalogSnapshots(
         byte[] frame = new byte[FrameCipher.FrameBytes];
         while (true)
         {
-            await using ExtentBuffer buffer = new(space, options.Key);
+            await using ExtentBuffer buffer = new(space, setup.Key);
             while (buffer.Length < network.ExtentBytes && file.Position < file.Length)
             {
                 int count = await file.ReadAtLeastAsync(frame, frame.Length, throwOnEndOfStream: false, cancellationToken);

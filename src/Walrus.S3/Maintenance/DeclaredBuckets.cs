@@ -11,7 +11,7 @@ namespace Walrus.S3.Maintenance;
 /// <c>/health</c> and keeps trying.
 /// </summary>
 internal sealed class DeclaredBuckets(
-    S3Options options, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, NetworkClock clock)
     : BackgroundService
 {
     private const string TaskName = "create buckets";
@@ -36,7 +36,7 @@ internal sealed class DeclaredBuckets(
             async db =>
             {
                 Bucket? found = await db.FindBucketAsync(declared.Name);
-                Bucket bucket = found ?? new(Id: 0, declared.Name, S3Options.RootUser, IsPublic: false, clock.Underlying.GetUtcNow());
+                Bucket bucket = found ?? new(Id: 0, declared.Name, S3Setup.RootUser, IsPublic: false, clock.Underlying.GetUtcNow());
                 BucketSettings settings = declared.ApplyTo(bucket.Settings);
                 if (found is null)
                     await db.InsertBucketAsync(bucket with { Settings = settings });
@@ -57,7 +57,7 @@ internal sealed class DeclaredBuckets(
     {
         try
         {
-            foreach (DeclaredBucket bucket in options.Settings.Buckets)
+            foreach (DeclaredBucket bucket in setup.Settings.Buckets)
                 await ApplyAsync(bucket, cancellationToken);
             _exist = true;
             health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);

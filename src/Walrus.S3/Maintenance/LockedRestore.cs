@@ -15,7 +15,7 @@ namespace Walrus.S3.Maintenance;
 /// nothing, so it can be repeated. All versions can be read before any is paid for again, which works even with an empty account.
 /// </summary>
 internal sealed class LockedRestore(
-    S3Options options, CatalogDatabase catalog, CatalogSnapshots snapshots, ILedgerJournal journal, BlobAccount account,
+    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, ILedgerJournal journal, BlobAccount account,
     BlobNetwork network, PermanentBlobs permanent, LockTerms terms, VersionLocker locker, NetworkClock clock)
 {
     private const int MaxLines = 100;
@@ -32,7 +32,7 @@ internal sealed class LockedRestore(
     {
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
         Volatile.Write(ref _secured, 0);
-        MasterKey key = order.OldKey is { } old ? new MasterKey(old) : options.Key;
+        MasterKey key = order.OldKey is { } old ? new MasterKey(old) : setup.Key;
         SnapshotLabel? newer = await snapshots.FindNewerAsync(cancellationToken);
         if (newer is not null && !order.DiscardsSnapshot)
         {
@@ -101,7 +101,7 @@ internal sealed class LockedRestore(
         foreach ((RecordedExtent extent, Placement place) in found.Record.Extents.Zip(found.Placements))
         {
             db.KeepAgain(place.Location.Object);
-            Extent row = new(Id: 0, extent.Length, options.Key.TakeOver(extent.SealedKey, key), Data: null, Location: null);
+            Extent row = new(Id: 0, extent.Length, setup.Key.TakeOver(extent.SealedKey, key), Data: null, Location: null);
             extents[extent.Id] =
                 (await db.AddContentAsync(bucket.Id, new NewContent([new NewExtent(row, row.Length, place)], Shared: [])))[0];
         }

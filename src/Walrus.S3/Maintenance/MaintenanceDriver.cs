@@ -13,7 +13,7 @@ namespace Walrus.S3.Maintenance;
 /// when the process stops. Every S3 process runs one.
 /// </summary>
 internal sealed partial class MaintenanceDriver(
-    IServiceProvider services, S3Options options, ISqlEngine engine, BlobAccount account, IGrainFactory grains, LedgerReplica replica,
+    IServiceProvider services, S3Setup setup, ISqlEngine engine, BlobAccount account, IGrainFactory grains, LedgerReplica replica,
     NetworkClock clock, ILogger<MaintenanceDriver> logger) : BackgroundService, IHostedLifecycleService
 {
     private const string TaskName = "start";
@@ -73,7 +73,7 @@ internal sealed partial class MaintenanceDriver(
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
-        if (!options.SavesAtStop || !engine.MayExist || replica.Position == 0)
+        if (!setup.SavesAtStop || !engine.MayExist || replica.Position == 0)
             return;
 
         try

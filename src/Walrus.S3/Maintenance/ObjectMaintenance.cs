@@ -11,7 +11,7 @@ namespace Walrus.S3.Maintenance;
 /// that are no longer public. Ages go by the machine's clock, as the times of objects do.
 /// </summary>
 internal sealed class ObjectMaintenance(
-    S3Options options, CatalogDatabase catalog, ContentStore store, ContentReader reader, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, ContentStore store, ContentReader reader, NetworkClock clock)
 {
     private const int VersionsPerPage = 500;
 
@@ -71,11 +71,11 @@ internal sealed class ObjectMaintenance(
 
     /// <summary>A bucket is walked four times a day, and at once when its settings change.</summary>
     private bool IsDue(Bucket bucket) => _walks.GetValueOrDefault(bucket.Id) is not { Position: null } last
-        || last.Revision != bucket.Settings.Revision || (Now - last.Started).Duration() >= options.Settings.Day / 4;
+        || last.Revision != bucket.Settings.Revision || (Now - last.Started).Duration() >= setup.Settings.Day / 4;
 
     private async Task<Walk> ExpireAsync(Bucket bucket, List<ObjectSummary> page, Walk walk, CancellationToken cancellationToken)
     {
-        Lifecycle rules = new(bucket.Settings, options.Settings.Day);
+        Lifecycle rules = new(bucket.Settings, setup.Settings.Day);
         List<Task> deletions = [];
         (string key, long noncurrent) = walk.Last;
         foreach (ObjectSummary version in page)
@@ -94,7 +94,7 @@ internal sealed class ObjectMaintenance(
     private async Task DeleteIfDueAsync(SqlSession db, Bucket bucket, ObjectSummary seen, long newerNoncurrent)
     {
         KeyState state = await db.FindKeyAsync(bucket, seen.Key);
-        Lifecycle rules = new(state.Bucket.Settings, options.Settings.Day);
+        Lifecycle rules = new(state.Bucket.Settings, setup.Settings.Day);
         if (await db.FindVersionsAsync([seen.Id]) is not [var version] || !rules.IsDue(version.Summary, newerNoncurrent, Now))
             return;
 
@@ -162,7 +162,7 @@ internal sealed class ObjectMaintenance(
 
     private async Task AbortUploadsAsync(Bucket bucket, CancellationToken cancellationToken)
     {
-        Lifecycle rules = new(bucket.Settings, options.Settings.Day);
+        Lifecycle rules = new(bucket.Settings, setup.Settings.Day);
         KeyRange all = new(bucket, prefix: "", delimiter: "");
         (string key, string token) = ("", "");
         while (rules.HasRules && await catalog.ReadAsync(db => all.ListUploadsAsync(db, key, token, limit: 100)) is [.., var last] uploads)

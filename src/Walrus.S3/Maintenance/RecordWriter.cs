@@ -24,7 +24,7 @@ internal sealed record NewRecord(long Bucket, LockRecord Record, ObjectId[] Blob
 /// The result says whether a record counts. It does not if the version's bytes were replaced in the meantime.
 /// </summary>
 internal sealed class RecordWriter(
-    S3Options options, CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms,
+    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms,
     IHostApplicationLifetime lifetime) : Batcher<NewRecord, bool>
 {
     // The seal and the brackets of the list.
@@ -54,7 +54,7 @@ internal sealed class RecordWriter(
             .GroupBy(static need => need.Blob, static need => need.Epoch).ToDictionary(static blob => blob.Key, Enumerable.Max);
         await permanent.ExtendAsync(lockedEpochs, lifetime.ApplicationStopped);
 
-        byte[] records = LockRecord.Seal(options.Key, Array.ConvertAll(batch, static item => item.Record));
+        byte[] records = LockRecord.Seal(setup.Key, Array.ConvertAll(batch, static item => item.Record));
         Extent[] smallFiles = [.. batch.Select(static item => item.SmallFile).OfType<Extent>().DistinctBy(static file => file.Id)];
         QuiltInput[] files =
         [

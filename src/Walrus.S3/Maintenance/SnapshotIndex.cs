@@ -34,7 +34,7 @@ internal sealed record SnapshotLink(BlobObject Blob, SnapshotLabel Label)
 /// Finds the snapshots on the ledger. Their blobs form chains: each has a sealed label with its key and its predecessor, so
 /// <c>buckets.key</c> and the ledger are enough to restore.
 /// </summary>
-internal sealed class SnapshotIndex(S3Options options, BlobAccount account)
+internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
 {
     private const string LabelAttribute = "s3-snapshot", SuccessorAttribute = "s3-successor";
 
@@ -95,7 +95,7 @@ internal sealed class SnapshotIndex(S3Options options, BlobAccount account)
     /// <summary>Labels a blob. The last one of a snapshot also becomes the successor of the newest, in the same transaction.</summary>
     public async Task<SnapshotLink> AddAsync(ObjectId blob, SnapshotLabel label, CancellationToken cancellationToken)
     {
-        string value = Convert.ToBase64String(options.Key.Seal(PurposeOf(blob), JsonSerializer.SerializeToUtf8Bytes(label)));
+        string value = Convert.ToBase64String(setup.Key.Seal(PurposeOf(blob), JsonSerializer.SerializeToUtf8Bytes(label)));
         SnapshotLink link = new(account.Find(blob)!, label);
         List<Command> commands = [new SetAttribute(blob, LabelAttribute, value)];
         if (label.IsLast && await FindNewestAsync(cancellationToken) is { } newest && newest.Rank.CompareTo(link.Rank) < 0)
@@ -111,7 +111,7 @@ internal sealed class SnapshotIndex(S3Options options, BlobAccount account)
 
         try
         {
-            byte[] label = options.Key.Open(PurposeOf(blob.Id), Convert.FromBase64String(value));
+            byte[] label = setup.Key.Open(PurposeOf(blob.Id), Convert.FromBase64String(value));
             return JsonSerializer.Deserialize<SnapshotLabel>(label) is { } found ? new SnapshotLink(blob, found) : null;
         }
         catch (Exception forged) when (forged is CryptographicException or FormatException or JsonException)

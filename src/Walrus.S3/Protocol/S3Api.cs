@@ -24,7 +24,7 @@ namespace Walrus.S3.Protocol;
 
 /// <summary>The way of every S3 request: parse it, check its signature and rights, run it, and answer any failure in S3's terms.</summary>
 internal sealed partial class S3Api(
-    S3Options options, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Metrics metrics,
+    S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Metrics metrics,
     NetworkClock clock, ILogger<S3Api> logger)
 {
     private const string RequestIdHeader = "x-amz-request-id";
@@ -37,7 +37,7 @@ internal sealed partial class S3Api(
         try
         {
             http.Response.Headers[RequestIdHeader] = http.TraceIdentifier;
-            S3Request request = new(http, options.Settings.Domains, clock.Underlying.GetUtcNow());
+            S3Request request = new(http, setup.Settings.Domains, clock.Underlying.GetUtcNow());
             if (!HttpMethods.IsOptions(http.Request.Method))
                 http.Response.OnStarting(static state => CrossOrigin.AllowAsync((S3Request)state), request);
             S3Operation operation = routes.Find(request);
@@ -77,7 +77,7 @@ internal sealed partial class S3Api(
     {
         Authenticator.Claim? claim = authenticator.ReadClaim(request);
         bool reads = action == S3Action.GetObject;
-        if (action.NeedsBucket() || claim?.AccessKey != options.RootKey.AccessKey)
+        if (action.NeedsBucket() || claim?.AccessKey != setup.RootKey.AccessKey)
             request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.AccessKey ?? "", request.BucketName, request.Key, reads));
 
         SignatureChain? signatures = null;
@@ -94,7 +94,7 @@ internal sealed partial class S3Api(
 
         if (!operation.AsksPolicyItself || bucket?.Settings.Policy is null)
             RequestAccess.AuthorizeOn(request.Ask(action), request.Version, request.Found.Object);
-        request.Body = new RequestBody(request, signatures, options.Gateway.Limits.UploadSilence, clock.Underlying);
+        request.Body = new RequestBody(request, signatures, setup.Gateway.Limits.UploadSilence, clock.Underlying);
     }
 
     /// <summary>
@@ -131,7 +131,7 @@ internal sealed partial class S3Api(
         foreach ((string header, string value) in error.Headers)
             http.Response.Headers[header] = value;
         if (error.Status == StatusCodes.Status503ServiceUnavailable)
-            http.Response.Headers.RetryAfter = $"{(long)options.Gateway.Limits.RetryAfter.TotalSeconds}";
+            http.Response.Headers.RetryAfter = $"{(long)setup.Gateway.Limits.RetryAfter.TotalSeconds}";
 
         CloseIfExpecting(http);
         if (!HttpMethods.IsHead(http.Request.Method))

@@ -14,7 +14,9 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Sdk;
 
-/// <summary>A store without a publisher: the account registers the blob, the client sends the slivers and certifies with the nodes' confirmations.</summary>
+/// <summary>
+/// A store without a publisher: the account registers the blob, the client sends the slivers and certifies with the nodes' confirmations.
+/// </summary>
 internal sealed class DirectUpload(GatewayConnection gateway, VerifiedNetwork network, WalrusAccountClient account, PreparedBlob blob, StoreOrder order, string key)
 {
     // A gateway marks its stores in the same way.

@@ -101,7 +101,9 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         }
     }
 
-    /// <summary>Whether a proof shows this copy of a blob. A proof lists deletable objects, and of permanent ones only the latest end.</summary>
+    /// <summary>
+    /// Whether a proof shows this copy of a blob. A proof lists deletable objects, and of permanent ones only the latest end.
+    /// </summary>
     public static bool Shows(AvailabilityProof proof, WalrusBlob blob, bool permanent) => proof.Evidence.Value is { Invalid: false } value
         && (permanent ? value.PermanentEnd >= blob.EndEpoch : value.Deletable.Any(copy => copy.Object == blob.ObjectId && copy.End >= blob.EndEpoch));
 

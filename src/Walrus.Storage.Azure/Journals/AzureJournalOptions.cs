@@ -8,18 +8,22 @@ public sealed record AzureJournalOptions
     /// <summary>The prefix of the journal's blob names; one container can hold several journals.</summary>
     public string Prefix { get; init; } = "ledger/";
 
-    /// <summary>A segment is closed once it has reached this many bytes (4 MiB): as many are read before a writer appends, on a slow link too.</summary>
+    /// <summary>
+    /// A segment is closed once it has reached this many bytes (4 MiB): as many are read before a writer appends, on a slow link too.
+    /// </summary>
     public long SegmentBytes { get; init; } = 4 << 20;
 
     /// <summary>Blocks a segment may have; the service allows 50 000, of which one is kept for its end.</summary>
     public int SegmentBlocks { get; init; } = 49_999;
 
-    /// <summary>Most bytes sent at once (1 MiB); every version of the service takes 4 MiB, and a slow link takes longer than callers wait.</summary>
+    /// <summary>
+    /// Most bytes sent at once (1 MiB); every version of the service takes 4 MiB, and a slow link takes longer than callers wait.
+    /// </summary>
     public int BlockBytes { get; init; } = 1 << 20;
 
     /// <summary>
-    /// How soon a reader that is not the writer looks again whether the journal has grown. Each look costs a request, so that it doubles while nothing
-    /// comes.
+    /// How soon a reader that is not the writer looks again whether the journal has grown. Each look costs a request, so that it doubles
+    /// while nothing comes.
     /// </summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(200);
 

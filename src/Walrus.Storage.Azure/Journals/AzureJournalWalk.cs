@@ -2,14 +2,18 @@ using System.Security.Cryptography;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>Walks the records of a journal in Azure from segment to segment, verifying each, up to what is there now; may be called again later.</summary>
+/// <summary>
+/// Walks the records of a journal in Azure from segment to segment, verifying each, up to what is there now; may be called again later.
+/// </summary>
 internal sealed class AzureJournalWalk : IDisposable
 {
     private readonly AzureSegments _segments;
     private AzureJournalFile _file;
     private JournalWalk _walk;
 
-    /// <summary>Begins at the first record of a segment; with <paramref name="hashes"/> it checks what segments say of each other.</summary>
+    /// <summary>
+    /// Begins at the first record of a segment; with <paramref name="hashes"/> it checks what segments say of each other.
+    /// </summary>
     public AzureJournalWalk(AzureSegments segments, AzureSegmentHead head, long number, bool hashes = false)
         : this(segments, head, head.Start(number), new AzureJournalFile(segments.Blob(number)))
     {

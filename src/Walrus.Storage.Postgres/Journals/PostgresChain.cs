@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>Holds rows against their checksums, each of which covers all records up to it, so that a missing, moved or foreign row shows.</summary>
+/// <summary>
+/// Holds rows against their checksums, each of which covers all records up to it, so that a missing, moved or foreign row shows.
+/// </summary>
 internal sealed class PostgresChain(string location, long from)
 {
     private long _next = Math.Max(from - 1, 0);

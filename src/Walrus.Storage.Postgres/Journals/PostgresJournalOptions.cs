@@ -13,8 +13,8 @@ public sealed record PostgresJournalOptions
     public TimeSpan LockPatience { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long the writer may send nothing before another one may take its place: it is frozen or cut off, although its connection lives. The
-    /// writer sends something three times as often.
+    /// How long the writer may send nothing before another one may take its place: it is frozen or cut off, although its connection lives.
+    /// The writer sends something three times as often.
     /// </summary>
     public TimeSpan SilenceLimit { get; init; } = TimeSpan.FromSeconds(15);
 

@@ -48,7 +48,9 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         _writers = _pool.CreateSessions(session => (session.KeepAlive, session.CancellationTimeout) = (keepAlive, -1));
     }
 
-    /// <summary>Finds out whether the connection string leads to sessions that can hold the writer's lock, before anything depends on it.</summary>
+    /// <summary>
+    /// Finds out whether the connection string leads to sessions that can hold the writer's lock, before anything depends on it.
+    /// </summary>
     /// <exception cref="SharedSessionException">A pooler is in the way.</exception>
     /// <exception cref="IOException">The database cannot be reached.</exception>
     public async Task CheckConnectionAsync(CancellationToken cancellationToken = default)
@@ -289,8 +291,8 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
     }
 
     /// <summary>
-    /// A writer that has fallen silent is replaced. Who never was the writer waits for no other; who was one may find its own lost session still
-    /// alive at the server.
+    /// A writer that has fallen silent is replaced. Who never was the writer waits for no other; who was one may find its own lost session
+    /// still alive at the server.
     /// </summary>
     private async Task LockAsync(NpgsqlConnection session, CancellationToken cancellationToken)
     {
@@ -352,7 +354,9 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         return (records, chain.Value);
     }
 
-    /// <summary>The head, and the checksum over everything before it. Older records are verified when they are read, and by the scrub.</summary>
+    /// <summary>
+    /// The head, and the checksum over everything before it. Older records are verified when they are read, and by the scrub.
+    /// </summary>
     private async Task<(long Head, uint Chain)> FindTailAsync(NpgsqlConnection session, CancellationToken cancellationToken)
     {
         long head = await ReadHeadAsync(session, cancellationToken);

@@ -31,8 +31,8 @@ internal sealed class PostgresSchema
     public string TryLock => $"SELECT pg_try_advisory_lock({Key})";
 
     /// <summary>
-    /// Ends the session that holds the lock if its client has sent nothing for $1 seconds, in a statement or between two, and tells whether it did.
-    /// A writer that lives sends something more often; one that works on a statement or waits for a standby waits for no client.
+    /// Ends the session that holds the lock if its client has sent nothing for $1 seconds, in a statement or between two, and tells whether
+    /// it did. A writer that lives sends something more often; one that works on a statement or waits for a standby waits for no client.
     /// </summary>
     public string EndSilentHolder =>
         $"SELECT coalesce(bool_or(pg_terminate_backend(pid)), false) {Holders} AND wait_event = 'ClientRead' AND state_change < clock_timestamp() - $1 * interval '1 second'";
@@ -45,8 +45,8 @@ internal sealed class PostgresSchema
     public const string Process = "SELECT pg_backend_pid()";
 
     /// <summary>
-    /// The first statements of a writer's session. The server gives up a client whose machine is gone within seconds, not hours, and frees its lock. A frozen
-    /// process keeps its connection alive all the same: see <see cref="EndSilentHolder"/>.
+    /// The first statements of a writer's session. The server gives up a client whose machine is gone within seconds, not hours, and frees
+    /// its lock. A frozen process keeps its connection alive all the same: see <see cref="EndSilentHolder"/>.
     /// </summary>
     public const string BeginSession = """
         SET synchronous_commit = on;
@@ -70,8 +70,8 @@ internal sealed class PostgresSchema
         """;
 
     /// <summary>
-    /// Says which version there is, by a write that changes nothing: once a standby has it, it has everything before it too, so that nothing is
-    /// acknowledged that a writer before this one left behind and no standby ever got.
+    /// Says which version there is, by a write that changes nothing: once a standby has it, it has everything before it too, so that
+    /// nothing is acknowledged that a writer before this one left behind and no standby ever got.
     /// </summary>
     public string Confirm => $"UPDATE \"{Name}\".format SET version = version RETURNING version";
 

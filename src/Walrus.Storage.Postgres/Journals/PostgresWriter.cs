@@ -125,7 +125,9 @@ internal sealed class PostgresWriter : IAsyncDisposable
         return (int)(await ask.ExecuteScalarAsync(cancellationToken))!;
     }
 
-    /// <summary>A statement that takes long may wait for a standby, or its answer may never come: the database says which, or nothing.</summary>
+    /// <summary>
+    /// A statement that takes long may wait for a standby, or its answer may never come: the database says which, or nothing.
+    /// </summary>
     private async Task<bool> IsAnsweredAsync(Task answer)
     {
         do
@@ -159,7 +161,10 @@ internal sealed class PostgresWriter : IAsyncDisposable
     }
 }
 
-/// <summary>A pooler before the database shares its sessions among clients, so that a lock or a setting may belong to another one at the next statement.</summary>
+/// <summary>
+/// A pooler before the database shares its sessions among clients, so that a lock or a setting may belong to another one at the next
+/// statement.
+/// </summary>
 /// <param name="location">Which journal.</param>
 public sealed class SharedSessionException(string location)
     : StorageException($"The ledger needs a direct connection or session mode: a pooler shares the sessions of {location} among its clients.");

@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Bookmarks;
 
 /// <summary>
-/// The last block of the ledger that a sliver store followed, kept beside its slivers. A ledger that does not have this block is not the one
-/// of these slivers. Opaque bytes; for one caller at a time.
+/// The last block of the ledger that a sliver store followed, kept beside its slivers. A ledger that does not have this block is not the
+/// one of these slivers. Opaque bytes; for one caller at a time.
 /// </summary>
 public interface ILedgerBookmark
 {

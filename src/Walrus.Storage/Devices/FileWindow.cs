@@ -12,7 +12,9 @@ internal sealed class FileWindow(IStorageFile file) : IDisposable
     private long _start;
     private int _count;
 
-    /// <summary>The bytes at <paramref name="offset"/>, fewer than <paramref name="length"/> at the end of the file; valid until the next call.</summary>
+    /// <summary>
+    /// The bytes at <paramref name="offset"/>, fewer than <paramref name="length"/> at the end of the file; valid until the next call.
+    /// </summary>
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(long offset, int length, CancellationToken cancellationToken)
     {
         if (offset < _start || offset + length > _start + _count)

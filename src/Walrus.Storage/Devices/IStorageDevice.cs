@@ -13,7 +13,9 @@ public interface IStorageDevice
     /// <summary>Names of all files, in ordinal order.</summary>
     IReadOnlyList<string> List();
 
-    /// <summary>Creates an empty file that must not exist, for reading and writing. Its name is durable after <see cref="SyncNames"/>.</summary>
+    /// <summary>
+    /// Creates an empty file that must not exist, for reading and writing. Its name is durable after <see cref="SyncNames"/>.
+    /// </summary>
     IStorageFile Create(string name);
 
     /// <summary>Opens a file that exists.</summary>
@@ -23,7 +25,9 @@ public interface IStorageDevice
     /// <summary>Removes a file; open handles can still read it. Nothing happens when it does not exist.</summary>
     void Delete(string name);
 
-    /// <summary>Gives a file another name, at once or not at all; a file that had the name is gone. Durable after <see cref="SyncNames"/>.</summary>
+    /// <summary>
+    /// Gives a file another name, at once or not at all; a file that had the name is gone. Durable after <see cref="SyncNames"/>.
+    /// </summary>
     /// <exception cref="FileNotFoundException">It does not exist.</exception>
     void Rename(string name, string newName);
 

@@ -16,7 +16,9 @@ public interface IStorageFile : IDisposable
     /// <returns>How many bytes were read.</returns>
     ValueTask<int> ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
-    /// <summary>Writes all buffers, one after the other, beginning at <paramref name="offset"/>. A failure may leave any part written.</summary>
+    /// <summary>
+    /// Writes all buffers, one after the other, beginning at <paramref name="offset"/>. A failure may leave any part written.
+    /// </summary>
     ValueTask WriteAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers);
 
     /// <summary>
@@ -38,7 +40,8 @@ public interface IStorageFile : IDisposable
     void Truncate(long length);
 
     /// <summary>
-    /// Gives a range back to the file system; it reads as zeros afterwards and the length stays. Nothing may be written beside it during the call.
+    /// Gives a range back to the file system; it reads as zeros afterwards and the length stays. Nothing may be written beside it during
+    /// the call.
     /// </summary>
     /// <returns>False when this device cannot; nothing has changed then.</returns>
     bool TryPunch(long offset, long length);

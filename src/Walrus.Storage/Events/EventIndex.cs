@@ -1,6 +1,8 @@
 namespace Walrus.Storage.Events;
 
-/// <summary>Remembers a place every so many bytes of the segments that were walked, so that reading from the middle of one does not walk all of it.</summary>
+/// <summary>
+/// Remembers a place every so many bytes of the segments that were walked, so that reading from the middle of one does not walk all of it.
+/// </summary>
 internal sealed class EventIndex
 {
     private const long BytesBetweenPoints = 64 << 10;

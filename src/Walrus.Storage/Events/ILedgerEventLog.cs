@@ -13,16 +13,20 @@ public interface ILedgerEventLog : IAsyncDisposable
     ulong Next { get; }
 
     /// <summary>
-    /// Makes <paramref name="start"/> the place to continue from. Events from there on are dropped; when those before do not reach up to there,
-    /// they are dropped as well, and the log begins there.
+    /// Makes <paramref name="start"/> the place to continue from. Events from there on are dropped; when those before do not reach up to
+    /// there, they are dropped as well, and the log begins there.
     /// </summary>
     /// <exception cref="IOException">The device fails.</exception>
     /// <exception cref="StorageFormatException">The files were written by another version.</exception>
     ValueTask GoOnFromAsync(EventLogStart start, CancellationToken cancellationToken = default);
 
-    /// <summary>Appends runs, the first of which begins at <see cref="Next"/>, each other one where the one before ends. Durable after <see cref="FlushAsync"/>.</summary>
+    /// <summary>
+    /// Appends runs, the first of which begins at <see cref="Next"/>, each other one where the one before ends. Durable after
+    /// <see cref="FlushAsync"/>.
+    /// </summary>
     /// <exception cref="ArgumentException">They do not follow, or one is empty or longer than <see cref="EventRun.BytesMax"/>.</exception>
-    /// <exception cref="IOException">The device fails: nothing of them is readable, and the log takes no more until <see cref="GoOnFromAsync"/>.</exception>
+    /// <exception cref="IOException">The device fails: nothing of them is readable, and the log takes no more until
+    /// <see cref="GoOnFromAsync"/>.</exception>
     ValueTask AppendAsync(IReadOnlyList<EventRun> runs);
 
     /// <summary>Returns when everything appended is durable.</summary>

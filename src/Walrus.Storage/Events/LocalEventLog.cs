@@ -215,8 +215,8 @@ public sealed class LocalEventLog : ILedgerEventLog
     }
 
     /// <summary>
-    /// The segments that belong together, oldest first. A last one without a good header is a creation that was cut short; one in the middle
-    /// takes all before it with it. They are removed.
+    /// The segments that belong together, oldest first. A last one without a good header is a creation that was cut short; one in the
+    /// middle takes all before it with it. They are removed.
     /// </summary>
     private async ValueTask<List<EventSegment>> FindSegmentsAsync(CancellationToken cancellationToken)
     {
@@ -246,7 +246,9 @@ public sealed class LocalEventLog : ILedgerEventLog
         return EventSegment.Read(header.AsSpan(0, read), Path.Combine(_device.Location, name));
     }
 
-    /// <summary>Cuts the last segment at <paramref name="start"/> and continues there; false when its events do not reach up to there.</summary>
+    /// <summary>
+    /// Cuts the last segment at <paramref name="start"/> and continues there; false when its events do not reach up to there.
+    /// </summary>
     private async ValueTask<bool> CutAsync(List<EventSegment> segments, EventLogStart start, CancellationToken cancellationToken)
     {
         EventSegment last = segments[^1];
@@ -306,7 +308,9 @@ public sealed class LocalEventLog : ILedgerEventLog
     private sealed record Extent(IReadOnlyList<EventSegment> Segments, EventLogStart Start, ulong Next);
 }
 
-/// <summary>A log of events is not as it was written. Without its folder and that of the snapshots, the next start makes it again from the journal.</summary>
+/// <summary>
+/// A log of events is not as it was written. Without its folder and that of the snapshots, the next start makes it again from the journal.
+/// </summary>
 public sealed class EventLogDamagedException(string file, string what)
     : StorageException($"The log of events is damaged: {file}: {what}. Delete its folder and that of the snapshots: the next start makes it again from the journal.")
 {

@@ -71,8 +71,8 @@ public interface ILedgerJournal : IAsyncDisposable
     ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// The caller has heard that the journal has grown to <paramref name="position"/> records. One that is asked now and then whether it has grown is
-    /// asked at once.
+    /// The caller has heard that the journal has grown to <paramref name="position"/> records. One that is asked now and then whether it
+    /// has grown is asked at once.
     /// </summary>
     void Expect(long position) { }
 }

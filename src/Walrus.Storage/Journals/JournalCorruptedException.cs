@@ -1,6 +1,6 @@
 namespace Walrus.Storage.Journals;
 
-/// <summary>A record that had been acknowledged is damaged or missing. Nothing was changed; the journal has to be restored (interfaces 8.3).</summary>
+/// <summary>A record that had been acknowledged is damaged or missing. Nothing was changed; the journal has to be restored.</summary>
 /// <param name="file">The file, or table, that holds the damage.</param>
 /// <param name="offset">Where in it: a byte of the file, or a record of the table.</param>
 /// <param name="what">What is wrong there.</param>

@@ -11,7 +11,9 @@ internal sealed class JournalIndex
     private readonly Lock _gate = new();
     private readonly Dictionary<long, List<JournalPoint>> _segments = [];
 
-    /// <summary>Remembers the point when it is far enough from the others of its segment. Only durable points may come here: they never move.</summary>
+    /// <summary>
+    /// Remembers the point when it is far enough from the others of its segment. Only durable points may come here: they never move.
+    /// </summary>
     public void Add(JournalPoint point)
     {
         lock (_gate)

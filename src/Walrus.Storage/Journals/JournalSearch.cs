@@ -3,8 +3,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Finds a record in a segment that has not been walked yet. Every record's header tells its position, where the next record begins, and the
-/// chain up to there, so a look anywhere gives a point. Records are of similar length: the first look is mostly close enough.
+/// Finds a record in a segment that has not been walked yet. Every record's header tells its position, where the next record begins, and
+/// the chain up to there, so a look anywhere gives a point. Records are of similar length: the first look is mostly close enough.
 /// </summary>
 internal static class JournalSearch
 {

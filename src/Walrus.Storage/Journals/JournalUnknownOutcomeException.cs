@@ -2,7 +2,7 @@ namespace Walrus.Storage.Journals;
 
 /// <summary>
 /// An append failed at the device, so its records may or may not be durable. Until <see cref="ILedgerJournal.AcquireWriterAsync"/>
-/// has read the tail again, every further append fails the same way (interfaces 7.2).
+/// has read the tail again, every further append fails the same way.
 /// </summary>
 /// <param name="position">Position of the first record whose fate is unknown.</param>
 /// <param name="inner">What the device reported.</param>

@@ -22,7 +22,7 @@ public interface ISliverStore : IAsyncDisposable
 {
     /// <summary>
     /// Random identity, written when the store was created. Absent or different from the one the node remembers means that the
-    /// disk was wiped or belongs to another node (interfaces 8.2).
+    /// disk was wiped or belongs to another node.
     /// </summary>
     Guid StoreId { get; }
 
@@ -82,7 +82,9 @@ public interface ISliverStore : IAsyncDisposable
     /// </exception>
     ValueTask FlushAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>The blob's metadata, verified, in a pooled buffer of exactly its length that the caller disposes; null when not held.</summary>
+    /// <summary>
+    /// The blob's metadata, verified, in a pooled buffer of exactly its length that the caller disposes; null when not held.
+    /// </summary>
     /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
     ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken = default);
 
@@ -132,7 +134,7 @@ public interface ISliverStore : IAsyncDisposable
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default);
 
-    /// <summary>Forgets every sliver of a shard that has moved away (control plane 5.3); metadata stays.</summary>
+    /// <summary>Forgets every sliver of a shard that has moved away; metadata stays.</summary>
     /// <returns>How many slivers were held.</returns>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default);
@@ -171,7 +173,7 @@ public interface ISliverStore : IAsyncDisposable
 
     /// <summary>
     /// Slivers held of one shard and axis, ordered by blob, beginning after <paramref name="after"/> (null: with the first):
-    /// what shard synchronisation walks (data plane 7.6). Continue after the last; only an empty page ends.
+    /// what shard synchronisation walks. Continue after the last; only an empty page ends.
     /// </summary>
     IReadOnlyList<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit);
 

@@ -29,7 +29,8 @@ public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null
 
     /// <summary>Walks once over everything that is held when its turn comes.</summary>
     /// <param name="onDamaged">
-    /// Told of each damaged entry, which the store holds no more, so that it is repaired; the walk waits for it. What it throws ends the walk.
+    /// Told of each damaged entry, which the store holds no more, so that it is repaired; the walk waits for it. What it throws ends the
+    /// walk.
     /// </param>
     /// <param name="cancellationToken">Ends the walk early.</param>
     public async Task<ScrubReport> RunAsync(

@@ -1,8 +1,8 @@
 namespace Walrus.Storage.Spooling;
 
 /// <summary>
-/// The space that the spools of a folder may take together, in memory and on disk. Bodies take it as their bytes arrive, so that one announced and
-/// never sent blocks no others. Safe for concurrent use.
+/// The space that the spools of a folder may take together, in memory and on disk. Bodies take it as their bytes arrive, so that one
+/// announced and never sent blocks no others. Safe for concurrent use.
 /// </summary>
 /// <param name="folder">Where bodies go that memory has no room for; made when it is needed.</param>
 /// <param name="memoryBytes">Most bytes in memory.</param>
@@ -26,7 +26,9 @@ public sealed class SpoolSpace(string folder, long memoryBytes = long.MaxValue, 
     /// <summary>Whether the disk has no room for bodies, however few there are.</summary>
     public bool IsDiskFull => _freeBytes(folder) <= 0;
 
-    /// <summary>Refuses a body that has no chance: call it before so many bytes are sent. On a full disk, not even an empty one has.</summary>
+    /// <summary>
+    /// Refuses a body that has no chance: call it before so many bytes are sent. On a full disk, not even an empty one has.
+    /// </summary>
     /// <exception cref="SpoolFullException">There is no room for them now.</exception>
     public void RequireDisk(long bytes)
     {

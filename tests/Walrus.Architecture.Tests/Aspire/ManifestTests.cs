@@ -4,7 +4,9 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Architecture.Tests;
 
-/// <summary>The manifest in the repository describes processes that the server would start. AppHost's own tests hold it to what publishing prints.</summary>
+/// <summary>
+/// The manifest in the repository describes processes that the server would start. AppHost's own tests hold it to what publishing prints.
+/// </summary>
 public sealed class ManifestTests
 {
     public static TheoryData<string> ProcessNames => [.. Manifest.Processes.Keys];

@@ -7,7 +7,9 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Benchmarks.Encoding;
 
-/// <summary>Whole blobs at 1000 shards, one thread, slivers discarded. Decoding has none of the slivers that are slices of the blob.</summary>
+/// <summary>
+/// Whole blobs at 1000 shards, one thread, slivers discarded. Decoding has none of the slivers that are slices of the blob.
+/// </summary>
 [WarmupCount(3), IterationCount(15)]
 public class BlobBenchmarks
 {

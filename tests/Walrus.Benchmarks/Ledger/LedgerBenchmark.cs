@@ -4,7 +4,8 @@ namespace Walrus.Benchmarks.Ledger;
 
 /// <summary>
 /// <c>ledger [transactions] [--folder DIR]</c>: transactions a second through the real orderer with a journal on disk, latency at
-/// half of 20 000 a second, both without and with the second ledger that replays before nodes sign, processor time of each step; certifications apart. <c>ledger memory [blobs]</c>: what a live blob takes.
+/// half of 20 000 a second, both without and with the second ledger that replays before nodes sign, processor time of each step;
+/// certifications apart. <c>ledger memory [blobs]</c>: what a live blob takes.
 /// </summary>
 internal static class LedgerBenchmark
 {

@@ -36,7 +36,9 @@ internal sealed class SequencerRun : IAsyncDisposable
         return new SequencerRun(journal, replica, replay, sequencer);
     }
 
-    /// <summary>Keeps <paramref name="inFlight"/> transactions under way until all are durable, and the replica and the replay have them.</summary>
+    /// <summary>
+    /// Keeps <paramref name="inFlight"/> transactions under way until all are durable, and the replica and the replay have them.
+    /// </summary>
     public async Task<Cost> SaturateAsync(byte[][] load, int inFlight)
     {
         CostMeter meter = CostMeter.Start();

@@ -6,7 +6,8 @@ namespace Walrus.Benchmarks.Network;
 /// <summary>
 /// <c>network [--folder DIR] [--blobs N] [--in-flight K] [--rounds R] [--json]</c>: a whole network on one machine, ten nodes and 100
 /// shards in one server process, stores on disk. Stores of 20 MB blobs beside the same slivers put into ten sliver stores and
-/// written to ten plain files, in turns, and what the codec alone allows; then stores of smaller sizes, and reads of three sizes, with all nodes and with as many down as the network bears.
+/// written to ten plain files, in turns, and what the codec alone allows; then stores of smaller sizes, and reads of three sizes, with all
+/// nodes and with as many down as the network bears.
 /// </summary>
 internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
 {

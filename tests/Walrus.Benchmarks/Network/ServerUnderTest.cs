@@ -86,7 +86,9 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         await LaunchAsync();
     }
 
-    /// <summary>The time that the work takes, and the processor time until the server is quiet: a store continues after its answer.</summary>
+    /// <summary>
+    /// The time that the work takes, and the processor time until the server is quiet: a store continues after its answer.
+    /// </summary>
     public async Task<ServerCost> MeasureAsync(Func<Task> work)
     {
         (long start, TimeSpan cpu) = (Stopwatch.GetTimestamp(), _process.TotalProcessorTime);

@@ -20,7 +20,9 @@ public enum SharedJournal
     Azure,
 }
 
-/// <summary>A whole network in one process, with a long journal at its first start, which it reads by a link that counts bytes and can be slow.</summary>
+/// <summary>
+/// A whole network in one process, with a long journal at its first start, which it reads by a link that counts bytes and can be slow.
+/// </summary>
 internal sealed class OldNetwork : IAsyncDisposable
 {
     private const int Nodes = 4;

@@ -19,7 +19,9 @@ internal sealed record FailedAttempt(string What, int Gateway, TimeSpan At, Exce
     public override string ToString() => $"{At.TotalSeconds:F1} s: {What} at gateway {Gateway}: {Failure.Message}";
 }
 
-/// <summary>Clients that store and read blobs all the time, by all gateways in turn. One that fails tries the next gateway, as often as there are.</summary>
+/// <summary>
+/// Clients that store and read blobs all the time, by all gateways in turn. One that fails tries the next gateway, as often as there are.
+/// </summary>
 internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers, int seed)
 {
     private const int LargestBlob = 200_000;
@@ -56,7 +58,9 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
     /// <summary>Every client finishes what it does, and no more.</summary>
     public void End() => _isOver = true;
 
-    /// <summary>Stores a blob at each gateway and reads it at the next, without a second attempt: each mix of releases has to serve both.</summary>
+    /// <summary>
+    /// Stores a blob at each gateway and reads it at the next, without a second attempt: each mix of releases has to serve both.
+    /// </summary>
     public Task UseEveryGatewayAsync() => Task.WhenAll(Enumerable.Range(0, cluster.Gateways).Select(async gateway =>
     {
         int blob = Interlocked.Increment(ref _next);

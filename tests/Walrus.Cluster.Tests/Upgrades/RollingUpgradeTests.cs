@@ -5,7 +5,9 @@ using Walrus.Servers;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>The processes of a cluster are replaced by those of this release one by one, while clients store and read and epochs end.</summary>
+/// <summary>
+/// The processes of a cluster are replaced by those of this release one by one, while clients store and read and epochs end.
+/// </summary>
 [Trait("Category", "Campaign")]
 public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {

@@ -12,7 +12,8 @@ namespace Walrus.Core.Tests.Fuzzing;
 /// <summary>One reader of text from outside.</summary>
 /// <param name="Name">What it reads.</param>
 /// <param name="Honest">A text that it takes.</param>
-/// <param name="Rewrite">Reads a text and gives the canonical text of what was read; null or an exception of its contract, if it is refused.</param>
+/// <param name="Rewrite">Reads a text and gives the canonical text of what was read; null or an exception of its contract, if it is
+/// refused.</param>
 public sealed record TextForm(string Name, string Honest, Func<string, string?> Rewrite);
 
 /// <summary>Every reader of text in the library.</summary>

@@ -108,7 +108,9 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
         return JsonDocument.Parse(body).RootElement.GetProperty("nodes")[index].GetProperty("state").GetString();
     }
 
-    /// <summary>A network of its own, because these tests move its clock. Half of its nodes are in another process than the gateway.</summary>
+    /// <summary>
+    /// A network of its own, because these tests move its clock. Half of its nodes are in another process than the gateway.
+    /// </summary>
     public sealed class OwnNetwork : IAsyncLifetime
     {
         public WalrusNetwork Network { get; private set; } = null!;

@@ -62,7 +62,9 @@ internal sealed class ApiContract(JsonNode document)
     /// <summary>Whether the document has this call.</summary>
     public bool Knows(HttpMethod method, string path) => Find(method, path) is not null;
 
-    /// <summary>Notes whether the answer has this status, and the headers, content type and body that the document promises for it.</summary>
+    /// <summary>
+    /// Notes whether the answer has this status, and the headers, content type and body that the document promises for it.
+    /// </summary>
     public async Task CheckAsync(int status, HttpResponseMessage answer)
     {
         HttpRequestMessage request = answer.RequestMessage!;
@@ -74,7 +76,9 @@ internal sealed class ApiContract(JsonNode document)
             _faults.Add(faults);
     }
 
-    /// <summary>Fails the test unless an answer is as the document says. Calls that the document does not have may be answered anyhow.</summary>
+    /// <summary>
+    /// Fails the test unless an answer is as the document says. Calls that the document does not have may be answered anyhow.
+    /// </summary>
     public async Task RequireAsync(HttpResponseMessage answer)
     {
         if (!IsOfWebServer(answer) && await FindFaultsAsync(answer) is { } faults)

@@ -6,7 +6,9 @@ namespace Walrus.Gateway.Tests.Publishing;
 /// <summary>Names of form parts as clients send them: recorded from the programs, or read in their source.</summary>
 public sealed class PartNameTests
 {
-    /// <summary>Curl 7.81 and later, Chromium, Node's fetch, and requests with urllib3 2: a quotation mark is %22, and a backslash stays.</summary>
+    /// <summary>
+    /// Curl 7.81 and later, Chromium, Node's fetch, and requests with urllib3 2: a quotation mark is %22, and a backslash stays.
+    /// </summary>
     public static TheoryData<string, string> Browsers => new()
     {
         { @"name=""plain.txt""", "plain.txt" },

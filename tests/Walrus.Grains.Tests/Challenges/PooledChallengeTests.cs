@@ -16,7 +16,9 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Challenges;
 
-/// <summary>Nodes prove that they hold blobs of which the ledger has no object of their own: those in storage pools, and shared ones.</summary>
+/// <summary>
+/// Nodes prove that they hold blobs of which the ledger has no object of their own: those in storage pools, and shared ones.
+/// </summary>
 public sealed class PooledChallengeTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;

@@ -7,7 +7,8 @@ namespace Walrus.Grains.Tests.Upgrades;
 
 /// <summary>
 /// Processes of two releases talk to each other while a cluster is upgraded, and actors read state that earlier releases wrote: a
-/// recorded field keeps its number and its type. (What they can call is in the files <c>OrleansContracts.txt</c>, which the compiler checks.)
+/// recorded field keeps its number and its type. (What they can call is in the files <c>OrleansContracts.txt</c>, which the compiler
+/// checks.)
 /// </summary>
 public sealed class SerializedTypesTests
 {

@@ -15,7 +15,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>Has a blob certified whose primary sliver of one pair is other data than its columns say; each sliver verifies by itself.</summary>
+/// <summary>
+/// Has a blob certified whose primary sliver of one pair is other data than its columns say; each sliver verifies by itself.
+/// </summary>
 internal sealed class DishonestWriter
 {
     private readonly WalrusNetwork _network;

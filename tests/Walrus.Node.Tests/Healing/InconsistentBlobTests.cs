@@ -13,7 +13,9 @@ using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Healing;
 
-/// <summary>A certified blob that was encoded dishonestly: whoever finds it out proves it, and the whole network drops it (control plane 6.3).</summary>
+/// <summary>
+/// A certified blob that was encoded dishonestly: whoever finds it out proves it, and the whole network drops it (control plane 6.3).
+/// </summary>
 public sealed class InconsistentBlobTests
 {
     private const int Row = 2;

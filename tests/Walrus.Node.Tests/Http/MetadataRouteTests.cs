@@ -3,7 +3,9 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>When metadata are taken, and when they are given (HTTP API 7.1). What they must be like is in <see cref="Services.MetadataGuardTests"/>.</summary>
+/// <summary>
+/// When metadata are taken, and when they are given (HTTP API 7.1). What they must be like is in <see cref="Services.MetadataGuardTests"/>.
+/// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class MetadataRouteTests(NodeFixture fixture)
 {

@@ -6,7 +6,9 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>When slivers are taken, and when they are given (HTTP API 7.2). What they must be like is in <see cref="Services.SliverGuardTests"/>.</summary>
+/// <summary>
+/// When slivers are taken, and when they are given (HTTP API 7.2). What they must be like is in <see cref="Services.SliverGuardTests"/>.
+/// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class SliverRouteTests(NodeFixture fixture)
 {

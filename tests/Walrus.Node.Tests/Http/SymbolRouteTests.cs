@@ -5,7 +5,10 @@ using Walrus.Node.Tests.Support;
 
 namespace Walrus.Node.Tests.Http;
 
-/// <summary>Which symbols a node gives, and of which blobs (HTTP API 7.5). That they recover slivers is in <see cref="Recovery.SymbolLibraryTests"/>.</summary>
+/// <summary>
+/// Which symbols a node gives, and of which blobs (HTTP API 7.5). That they recover slivers is in
+/// <see cref="Recovery.SymbolLibraryTests"/>.
+/// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class SymbolRouteTests(NodeFixture fixture)
 {

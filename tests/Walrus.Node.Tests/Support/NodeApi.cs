@@ -8,7 +8,9 @@ using Walrus.Node.Documents;
 
 namespace Walrus.Node.Tests.Support;
 
-/// <summary>A storage node as its clients see it: requests in, bytes out, nothing interpreted. Every answer must be as the node's document says.</summary>
+/// <summary>
+/// A storage node as its clients see it: requests in, bytes out, nothing interpreted. Every answer must be as the node's document says.
+/// </summary>
 internal sealed class NodeApi(HttpClient http) : IDisposable
 {
     private static readonly ApiContract Contract = new(NodeDocument.Create());

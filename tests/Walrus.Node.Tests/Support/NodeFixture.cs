@@ -15,8 +15,8 @@ using Walrus.Testing;
 namespace Walrus.Node.Tests.Support;
 
 /// <summary>
-/// A small network in its third epoch, with a blob of the first epoch, one that has ended, and a blocked one. All tests share it: each stores blobs of its own, and
-/// leaves nodes and epoch as they were.
+/// A small network in its third epoch, with a blob of the first epoch, one that has ended, and a blocked one. All tests share it: each
+/// stores blobs of its own, and leaves nodes and epoch as they were.
 /// </summary>
 public sealed class NodeFixture : IAsyncLifetime
 {

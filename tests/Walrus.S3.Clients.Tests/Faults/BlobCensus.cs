@@ -7,7 +7,9 @@ namespace Walrus.S3.Clients.Tests;
 /// <summary>A blob that holds bytes of an object; with a patch, one file of a quilt.</summary>
 internal sealed record Piece(string Blob, string? Patch);
 
-/// <summary>Compares the blobs that S3's account pays for with those that keys name. It asks the ledger and the nodes, not S3's own records.</summary>
+/// <summary>
+/// Compares the blobs that S3's account pays for with those that keys name. It asks the ledger and the nodes, not S3's own records.
+/// </summary>
 internal static class BlobCensus
 {
     /// <summary>Returns a summary. <paramref name="locked"/> has the blobs that the receipts of locked versions name.</summary>

@@ -10,7 +10,9 @@ using Walrus.Server.Tests;
 
 namespace Walrus.S3.Clients.Tests;
 
-/// <summary>A development network of real processes that serves S3. A process that was killed starts again on its folder and its ports.</summary>
+/// <summary>
+/// A development network of real processes that serves S3. A process that was killed starts again on its folder and its ports.
+/// </summary>
 public abstract class Place : IAsyncLifetime
 {
     public const int Shards = 100;

@@ -119,7 +119,7 @@ public sealed class CapacityTests(Networks networks)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
-        bucket.Service<S3Options>().MaxPendingBytes = 100_000;
+        bucket.Service<S3Setup>().MaxPendingBytes = 100_000;
         List<bool> waiting = [];
         for (int file = 0; file < 3; file++)
         {

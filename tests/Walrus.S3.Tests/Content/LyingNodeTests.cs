@@ -82,7 +82,7 @@ public sealed class LyingNodeTests(Networks networks)
 
         void ForgeFirstFrame(Extent extent, Span<byte> data)
         {
-            using AesGcm cipher = new(bucket.Service<S3Options>().Key.OpenExtentKey(extent.SealedKey!), tagSizeInBytes: 16);
+            using AesGcm cipher = new(bucket.Service<S3Setup>().Key.OpenExtentKey(extent.SealedKey!), tagSizeInBytes: 16);
             cipher.Encrypt(nonce: new byte[12], forged, data[..forged.Length], data[forged.Length..FrameCipher.SealedFrameBytes]);
         }
     }

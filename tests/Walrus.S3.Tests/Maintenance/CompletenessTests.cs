@@ -27,7 +27,7 @@ public sealed class CompletenessTests(Networks networks)
 
         // All that follows the first snapshot is in an increment.
         (await bucket.SendAsync("POST /_walrus/snapshot")).Is("200");
-        S3Options options = bucket.Service<S3Options>();
+        S3Setup options = bucket.Service<S3Setup>();
         CatalogBackup backup = options.PostgresConnection is { } server ? CatalogBackup.ForPostgres(server) : CatalogBackup.ForSqlite(
             options.Folder);
         using MemoryStream rows = new();

@@ -66,7 +66,7 @@ public sealed class LockedRestoreTests(Networks networks)
         DateTimeOffset theft = bucket.Service<NetworkClock>().GetUtcNow();
         await bucket.PutAsync("planted", [2], Locks.Header(days: 9000));
 
-        MasterKey key = bucket.Service<S3Options>().Key;
+        MasterKey key = bucket.Service<S3Setup>().Key;
         (LockRecord real, LockRecord planted) = (await ReadRecordAsync("key"), await ReadRecordAsync("planted"));
         LockRecord[] forged =
         [

@@ -106,7 +106,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
         // The server's own key does not open the extent.
         Extent extent = (await bucket.Service<CatalogDatabase>().QueryAsync(
             static db => db.LookUpAsync("", "bucket", "key", withExtent: true))).FirstExtent!;
-        Assert.ThrowsAny<CryptographicException>(() => bucket.Service<S3Options>().Key.Open("extent", extent.SealedKey));
+        Assert.ThrowsAny<CryptographicException>(() => bucket.Service<S3Setup>().Key.Open("extent", extent.SealedKey));
 
         static string KeyHeaders(int seed, string prefix = "x-amz")
         {

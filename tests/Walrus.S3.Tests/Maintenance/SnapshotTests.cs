@@ -62,7 +62,7 @@ public sealed class SnapshotTests(Networks networks)
         using MemoryStream snapshot = new();
         await bucket.Service<CatalogDatabase>().ReadAsync(db => SnapshotFormat.SaveAsync(db, snapshot, onlyChanges: false));
         using PostgresEngine engine = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
-        S3Options right = bucket.Service<S3Options>(), wrong = new() { Key = new MasterKey(new byte[32]), Folder = "", SpoolFolder = "" };
+        S3Setup right = bucket.Service<S3Setup>(), wrong = new() { Key = new MasterKey(new byte[32]), Folder = "", SpoolFolder = "" };
 
         await Open(right).WriteAsync(db => SnapshotFormat.LoadAsync(db, new MemoryStream(snapshot.ToArray())), CancellationToken.None);
 
@@ -71,10 +71,10 @@ public sealed class SnapshotTests(Networks networks)
         await Open(right).WriteAsync(static db => db.Execute("INSERT INTO migration VALUES (99)"), CancellationToken.None);
         Assert.Contains("version 99", (await Assert.ThrowsAsync<S3Exception>(() => FindAsync(right))).Message, StringComparison.Ordinal);
 
-        CatalogDatabase Open(S3Options options) =>
+        CatalogDatabase Open(S3Setup options) =>
             ActivatorUtilities.CreateInstance<CatalogDatabase>(bucket.Network.Services(0), engine, options);
 
-        async Task<StoredObject> FindAsync(S3Options options) =>
+        async Task<StoredObject> FindAsync(S3Setup options) =>
             (await Open(options).ReadAsync(db => db.LookUpAsync("", bucket.Name, "key"))).Object!;
     }
 
@@ -190,7 +190,7 @@ public sealed class SnapshotTests(Networks networks)
     /// <summary>The process that has a SQLite file restarts. PostgreSQL is replaced under a running one.</summary>
     internal static async Task LoseDatabaseAsync(TestBucket bucket)
     {
-        S3Options options = bucket.Service<S3Options>();
+        S3Setup options = bucket.Service<S3Setup>();
         if (options.PostgresConnection is null)
         {
             await bucket.Network.KillSiloAsync(0);

@@ -4,8 +4,8 @@ using Walrus.Testing;
 namespace Walrus.Server.Tests;
 
 /// <summary>
-/// The table of points on a blob's way through the server at which it is killed; those inside stores and journals have a table of their own.
-/// Nothing acknowledged is lost, nothing is half there, no WAL appears or disappears, and the next start goes on.
+/// The table of points on a blob's way through the server at which it is killed; those inside stores and journals have a table of their
+/// own. Nothing acknowledged is lost, nothing is half there, no WAL appears or disappears, and the next start goes on.
 /// </summary>
 public sealed class KillPointTests
 {

@@ -62,7 +62,9 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
         await AssertGoesOnFromBackupAsync(network, place, blobs);
     }
 
-    /// <summary>The newest ledger is lost: the operator says so once, and the network goes on with the blobs that the backup knows.</summary>
+    /// <summary>
+    /// The newest ledger is lost: the operator says so once, and the network goes on with the blobs that the backup knows.
+    /// </summary>
     private static async Task AssertGoesOnFromBackupAsync(MistakenNetwork network, LedgerPlace place, List<BlobId> blobs)
     {
         await place.RestoreAsync("older");

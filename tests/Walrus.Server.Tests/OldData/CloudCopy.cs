@@ -4,7 +4,9 @@ using Azure.Storage.Blobs.Specialized;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Copies a storage account to a folder and back: <c>KIND/CONTAINER/NAME</c>, where the kind of a blob is <c>Append</c> or <c>Block</c>.</summary>
+/// <summary>
+/// Copies a storage account to a folder and back: <c>KIND/CONTAINER/NAME</c>, where the kind of a blob is <c>Append</c> or <c>Block</c>.
+/// </summary>
 internal static class CloudCopy
 {
     public static async Task SaveAsync(string connection, string folder)

@@ -188,7 +188,9 @@ internal sealed class DataRecorder(string server, string output)
         await File.WriteAllBytesAsync(network.UploadBody, bytes);
     }
 
-    /// <summary>What people keep outside a network, and a journal of several segments, which would take 64 MiB with the server's own settings.</summary>
+    /// <summary>
+    /// What people keep outside a network, and a journal of several segments, which would take 64 MiB with the server's own settings.
+    /// </summary>
     private async Task RecordFilesAsync(OldNetwork source)
     {
         using OldNetwork files = OldNetwork.Create(OldNetwork.Files);

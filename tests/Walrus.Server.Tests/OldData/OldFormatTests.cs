@@ -74,7 +74,9 @@ public sealed class OldFormatTests
         Assert.True(voucher.DeliveredBytes > 0);
     }
 
-    /// <summary>The state names the types that it is read into: they may move only together with a migration. Nobody reads that of blobs.</summary>
+    /// <summary>
+    /// The state names the types that it is read into: they may move only together with a migration. Nobody reads that of blobs.
+    /// </summary>
     [Theory]
     [InlineData("v1", OldNetwork.Stopped)]
     [InlineData("v1", OldNetwork.Killed)]

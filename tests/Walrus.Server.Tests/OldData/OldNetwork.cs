@@ -30,7 +30,8 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
-    // The ledger names the nodes by their ports. These are behind those that ServerPorts comes to, and below those that the system hands out.
+    // The ledger names the nodes by their ports. These are behind those that ServerPorts comes to, and below those that the system hands
+    // out.
     private const int FirstPort = 31_900;
     private const int NodesAtMost = 10;
 

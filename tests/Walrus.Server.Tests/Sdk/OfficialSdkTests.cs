@@ -41,7 +41,8 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
     [Fact]
     public async Task Quilts_of_the_gateway_are_read_by_the_sdk()
     {
-        // As many files as the quilt has columns: this version of the SDK reads one column too few of files that end in a column that they do not begin in.
+        // As many files as the quilt has columns: this version of the SDK reads one column too few of files that end in a column that they
+        // do not begin in.
         using MultipartFormDataContent form = [];
         foreach (char name in "abcdef")
             form.Add(new StringContent(new string(name, 500)), $"{name}");

@@ -7,7 +7,10 @@ using Walrus.Storage.Tests;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
-/// <summary>Whatever way the real client has of saying that the service is away, the journal calls it an <see cref="IOException"/> and goes on later.</summary>
+/// <summary>
+/// Whatever way the real client has of saying that the service is away, the journal calls it an <see cref="IOException"/> and goes on
+/// later.
+/// </summary>
 public sealed class AzureFailureTests(AzuriteServer server)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

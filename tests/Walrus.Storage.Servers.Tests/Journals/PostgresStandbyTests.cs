@@ -6,8 +6,8 @@ using Walrus.Storage.Tests;
 namespace Walrus.Storage.Servers.Tests.Journals;
 
 /// <summary>
-/// A database that promises a copy on a standby, while the standby is away: nothing is acknowledged that is on one machine only. The setting is
-/// that of a whole server, so these tests have one of their own.
+/// A database that promises a copy on a standby, while the standby is away: nothing is acknowledged that is on one machine only. The
+/// setting is that of a whole server, so these tests have one of their own.
 /// </summary>
 public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<PostgresServer>, IAsyncLifetime
 {

@@ -4,7 +4,9 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>The index spares the walk over the segments; lost, damaged or behind, it is made anew from them and nothing is missed.</summary>
+/// <summary>
+/// The index spares the walk over the segments; lost, damaged or behind, it is made anew from them and nothing is missed.
+/// </summary>
 public sealed class EmbeddedIndexTests : IDisposable
 {
     private const int Count = 60;

@@ -5,7 +5,9 @@ using Walrus.Storage.Tests.Devices;
 
 namespace Walrus.Storage.Tests.Slivers;
 
-/// <summary>Whatever moment the machine stops at, what was flushed is there, what was deleted and flushed is not, and nothing is wrong.</summary>
+/// <summary>
+/// Whatever moment the machine stops at, what was flushed is there, what was deleted and flushed is not, and nothing is wrong.
+/// </summary>
 public sealed class EmbeddedStoreCrashTests
 {
     private const int ByteStep = 7;

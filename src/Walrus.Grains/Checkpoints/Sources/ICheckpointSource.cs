@@ -5,7 +5,9 @@ using Walrus.Ledger.Checkpoints;
 
 namespace Walrus.Grains.Checkpoints;
 
-/// <summary>Where a process gets the committee's signatures from. Nothing that it gives is verified: <see cref="CheckpointKeeper"/> does that.</summary>
+/// <summary>
+/// Where a process gets the committee's signatures from. Nothing that it gives is verified: <see cref="CheckpointKeeper"/> does that.
+/// </summary>
 public interface ICheckpointSource
 {
     /// <summary>The checkpoint of the block at a height; null when there is none to be had now.</summary>

@@ -6,7 +6,7 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Signatures that the cluster gathers which orders the ledger (interfaces 7.5): its gateway has the newest checkpoint, and every hand-over. A
+/// Signatures that the cluster gathers which orders the ledger: its gateway has the newest checkpoint, and every hand-over. A
 /// gateway that does not answer now has nothing now.
 /// </summary>
 public sealed partial class RemoteCheckpoints(LedgerClient ledger, ILogger<RemoteCheckpoints> logger) : ICheckpointSource

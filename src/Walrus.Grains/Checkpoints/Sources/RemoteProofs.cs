@@ -12,7 +12,9 @@ namespace Walrus.Grains.Checkpoints;
 /// </summary>
 public sealed class RemoteProofs(LedgerClient ledger, CheckpointKeeper keeper)
 {
-    /// <summary>Checkpoint and path of a blob, of a height of at least <paramref name="minHeight"/>, verified against what this process executed.</summary>
+    /// <summary>
+    /// Checkpoint and path of a blob, of a height of at least <paramref name="minHeight"/>, verified against what this process executed.
+    /// </summary>
     /// <exception cref="ProofUnavailableException">There is none, or it does not hold.</exception>
     public async Task<(Checkpoint Checkpoint, AvailabilityEvidence Evidence)> ProveAsync(
         BlobId blob, ulong minHeight, Epoch epoch, CancellationToken cancellation)

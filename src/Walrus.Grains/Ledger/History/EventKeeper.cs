@@ -22,7 +22,9 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
     /// <summary>Why no more events are kept; null while they are.</summary>
     public string? Failure => _failure;
 
-    /// <summary>Appends the events that the log does not have yet. Called with a machine that has just started, and then after every block.</summary>
+    /// <summary>
+    /// Appends the events that the log does not have yet. Called with a machine that has just started, and then after every block.
+    /// </summary>
     public async ValueTask FollowAsync(LedgerMachine machine)
     {
         if (_failure is not null)

@@ -20,7 +20,9 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
         }
     }
 
-    /// <summary>Up to <paramref name="limit"/> events from a position on, fewer when they are long; none only when none has happened there yet.</summary>
+    /// <summary>
+    /// Up to <paramref name="limit"/> events from a position on, fewer when they are long; none only when none has happened there yet.
+    /// </summary>
     /// <exception cref="EventsNotKeptException">This process has none as old.</exception>
     /// <exception cref="EventsUnreadableException">The log is damaged, or its device fails.</exception>
     public async Task<IReadOnlyList<LedgerEvent>> ReadAsync(ulong from, int limit, CancellationToken cancellation = default)

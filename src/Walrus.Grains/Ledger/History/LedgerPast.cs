@@ -9,8 +9,8 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The ledger as it was after a block of the past: it begins with the nearest state that is kept, a snapshot or the genesis, and executes the
-/// blocks from there on again. Both are bounded: one state at a time, and no more than <see cref="MostBlocks"/>.
+/// The ledger as it was after a block of the past: it begins with the nearest state that is kept, a snapshot or the genesis, and executes
+/// the blocks from there on again. Both are bounded: one state at a time, and no more than <see cref="MostBlocks"/>.
 /// </summary>
 /// <param name="founding">The network.</param>
 /// <param name="journal">Its blocks.</param>

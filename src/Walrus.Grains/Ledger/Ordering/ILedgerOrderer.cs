@@ -7,7 +7,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>The ledger's orderer: the actor of this cluster, or another cluster (interfaces 7.5).</summary>
+/// <summary>The ledger's orderer: the actor of this cluster, or another cluster.</summary>
 public interface ILedgerOrderer
 {
     /// <summary>Where the orderer was when it last answered, for messages; null if that is unknown.</summary>

@@ -18,7 +18,7 @@ public sealed record LedgerSequencerOptions
     /// <summary>Most bytes of transactions in one block.</summary>
     public long BytesPerBlock { get; init; } = 8 << 20;
 
-    /// <summary>Transactions of one account that may wait for an earlier nonce (ledger format 2).</summary>
+    /// <summary>Transactions of one account that may wait for an earlier nonce.</summary>
     public int EarlyPerAccount { get; init; } = 64;
 
     /// <summary>How long an early nonce waits for the ones before it.</summary>

@@ -31,7 +31,9 @@ internal sealed class PendingSubmission(byte[] bytes, long arrived)
 
     public ulong Nonce => Transaction.Transaction.Nonce;
 
-    /// <summary>Decodes the transaction and checks its signature, which is most of what it costs: on any thread, before it is ordered.</summary>
+    /// <summary>
+    /// Decodes the transaction and checks its signature, which is most of what it costs: on any thread, before it is ordered.
+    /// </summary>
     /// <returns>The reason to refuse it, or null.</returns>
     public string? Check()
     {
@@ -54,7 +56,9 @@ internal sealed class PendingSubmission(byte[] bytes, long arrived)
 
     public void Fail(Exception exception) => _reply.TrySetException(exception);
 
-    /// <summary>It is a transaction that already waits, sent once more: what becomes of <paramref name="first"/> is the answer to both.</summary>
+    /// <summary>
+    /// It is a transaction that already waits, sent once more: what becomes of <paramref name="first"/> is the answer to both.
+    /// </summary>
     public void ReplyAs(PendingSubmission first) => ReplyAsAsync(first).Ignore();
 
     private async Task ReplyAsAsync(PendingSubmission first)

@@ -68,7 +68,9 @@ internal sealed class SubmissionIntake
         await ((Task)work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Puts what is there into a batch, as far as a block holds it, and refuses what waited too long for an earlier nonce.</summary>
+    /// <summary>
+    /// Puts what is there into a batch, as far as a block holds it, and refuses what waited too long for an earlier nonce.
+    /// </summary>
     /// <param name="machine">The ledger at the head.</param>
     /// <param name="batch">An empty batch.</param>
     public void Collect(LedgerMachine machine, BlockBatch batch)

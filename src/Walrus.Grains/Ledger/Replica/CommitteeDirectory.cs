@@ -48,7 +48,8 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
         return _current;
     }
 
-    // The committee before stays in sight for the whole epoch: after a forced end of sync, shards may still be on their way (control plane 5.1).
+    // The committee before stays in sight for the whole epoch: after a forced end of sync, shards may still be on their way (control plane
+    // 5.1).
     private static CommitteeSnapshot Snapshot(LedgerMachine machine)
     {
         RedStuffParameters parameters = new(machine.Genesis.Shards);

@@ -37,7 +37,9 @@ internal sealed class LedgerCondition(string part, TroubleLog log)
     }
 }
 
-/// <summary>Writes one line when trouble begins and one when it is over, however often and by however many parts it is met in between.</summary>
+/// <summary>
+/// Writes one line when trouble begins and one when it is over, however often and by however many parts it is met in between.
+/// </summary>
 internal sealed partial class TroubleLog(ILogger logger)
 {
     private readonly Lock _lock = new();

@@ -9,9 +9,9 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Executes again what this process's orderer made, from the journal's bytes, on a state of its own, so that the process's nodes sign nothing
-/// that was not replayed (ledger format 5). Begins when the orderer does, from the last snapshot; signatures that were checked before a
-/// transaction was ordered are not checked again. It costs a second ledger in memory, and is of use only where nodes are.
+/// Executes again what this process's orderer made, from the journal's bytes, on a state of its own, so that the process's nodes sign
+/// nothing that was not replayed. Begins when the orderer does, from the last snapshot; signatures that were checked before a transaction
+/// was ordered are not checked again. It costs a second ledger in memory, and is of use only where nodes are.
 /// </summary>
 public sealed class LedgerReplay : BackgroundService
 {
@@ -28,7 +28,10 @@ public sealed class LedgerReplay : BackgroundService
         _second = new LedgerReplica(journal, founding, clock, snapshots, _signatures, logger);
     }
 
-    /// <summary>The header that the bytes of the block at <paramref name="height"/> give; null when it was not reached within <paramref name="limit"/>.</summary>
+    /// <summary>
+    /// The header that the bytes of the block at <paramref name="height"/> give; null when it was not reached within
+    /// <paramref name="limit"/>.
+    /// </summary>
     public async Task<BlockHeader?> FindAsync(ulong height, TimeSpan limit)
     {
         using CancellationTokenSource deadline = new(limit, _time);

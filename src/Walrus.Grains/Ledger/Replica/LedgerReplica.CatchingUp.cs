@@ -50,7 +50,7 @@ public sealed partial class LedgerReplica
 
     /// <summary>
     /// Call this before answering "not found". If it fails, the answer is "not known yet", which callers answer with 503 and
-    /// <c>Retry-After</c> (interfaces 7.3).
+    /// <c>Retry-After</c>.
     /// </summary>
     /// <exception cref="LedgerBehindException">It has not caught up within a second.</exception>
     public async Task RequireCaughtUpAsync(CancellationToken cancellation = default)

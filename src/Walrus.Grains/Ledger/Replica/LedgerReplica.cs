@@ -15,9 +15,9 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// This process's copy of the ledger: it follows the journal, executes every block again, and answers all reads
-/// (interfaces 7.3). Where the orderer runs in this process, its blocks are made on this copy, and taken up once they are durable
-/// (<see cref="LedgerLead"/>). Queries run under a lock, so they are short and copy what they return.
+/// This process's copy of the ledger: it follows the journal, executes every block again, and answers all reads. Where the orderer runs in
+/// this process, its blocks are made on this copy, and taken up once they are durable (<see cref="LedgerLead"/>). Queries run under a lock,
+/// so they are short and copy what they return.
 /// </summary>
 public sealed partial class LedgerReplica : BackgroundService
 {
@@ -126,7 +126,9 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Measures the blocks that are made in this process; null without metrics.</summary>
     internal BlockMetrics? Blocks { get; }
 
-    /// <summary>Runs a query on the present state. Throws before the genesis was read (<see cref="WaitForPositionAsync"/> with 1).</summary>
+    /// <summary>
+    /// Runs a query on the present state. Throws before the genesis was read (<see cref="WaitForPositionAsync"/> with 1).
+    /// </summary>
     public T Read<T>(Func<LedgerMachine, T> query)
     {
         lock (_state)
@@ -134,7 +136,8 @@ public sealed partial class LedgerReplica : BackgroundService
     }
 
     /// <summary>Completes when <paramref name="position"/> entries are applied.</summary>
-    /// <exception cref="Exception">What stopped the replica: a corrupted journal, a block that does not follow, another network.</exception>
+    /// <exception cref="Exception">What stopped the replica: a corrupted journal, a block that does not follow, another
+    /// network.</exception>
     public async Task WaitForPositionAsync(long position, CancellationToken cancellation = default)
     {
         while (true)
@@ -343,7 +346,9 @@ public sealed partial class LedgerReplica : BackgroundService
         Answering.Clear();
     }
 
-    /// <summary>Events go to the log, and a snapshot is made if one is due; in this order, because what a snapshot skips must be in the log.</summary>
+    /// <summary>
+    /// Events go to the log, and a snapshot is made if one is due; in this order, because what a snapshot skips must be in the log.
+    /// </summary>
     private async ValueTask KeepAsync(long blockBytes)
     {
         if (_events is not null)

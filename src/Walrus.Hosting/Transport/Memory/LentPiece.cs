@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace Walrus.Hosting.Transport.Memory;
 
-/// <summary>One write on its way through a <see cref="LendingPipe"/>: in the writer's memory, which waits for it to be returned, or a copy.</summary>
+/// <summary>
+/// One write on its way through a <see cref="LendingPipe"/>: in the writer's memory, which waits for it to be returned, or a copy.
+/// </summary>
 internal sealed class LentPiece : ReadOnlySequenceSegment<byte>
 {
     private readonly IMemoryOwner<byte>? _copy;

@@ -34,7 +34,9 @@ internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe req
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Ends calls under way and refuses others. The server reads what it has been sent, then the reason, or the end when there is none.</summary>
+    /// <summary>
+    /// Ends calls under way and refuses others. The server reads what it has been sent, then the reason, or the end when there is none.
+    /// </summary>
     public void Close(Exception? reason)
     {
         if (Interlocked.Exchange(ref _isClosed, 1) != 0)
@@ -112,7 +114,8 @@ internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe req
 }
 
 /// <summary>
-/// Whether one end of a pipe is in use. It may be closed at any moment, but its memory goes back only when no call is copying from or to it.
+/// Whether one end of a pipe is in use. It may be closed at any moment, but its memory goes back only when no call is copying from or to
+/// it.
 /// </summary>
 internal struct PipeUse
 {

@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace Walrus.Hosting.Transport.Memory;
 
-/// <summary>Where a listener of this process is reached in memory: by the host and port under which other processes reach it by TCP.</summary>
+/// <summary>
+/// Where a listener of this process is reached in memory: by the host and port under which other processes reach it by TCP.
+/// </summary>
 /// <param name="authority">Host and port.</param>
 internal sealed class MemoryEndPoint(string authority) : EndPoint
 {

@@ -11,9 +11,9 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Lists, creates and deletes buckets.</summary>
-internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Options options)
+internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
 {
-    private string Region => options.Settings.Region;
+    private string Region => setup.Settings.Region;
 
     public async Task ListAsync(S3Request request)
     {

@@ -27,14 +27,14 @@ internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerA
 /// <summary>
 /// The settings of buckets. Each is one entry of a table; a change is made on the settings as its transaction finds them.
 /// </summary>
-internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Options options)
+internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup setup)
 {
     private const int MaxDocumentBytes = 256 << 10;
 
     private readonly Dictionary<string, BucketSetting> _settings = new()
     {
         ["location"] = new(S3Action.GetBucketLocation, request => request.AnswerAsync(
-            "LocationConstraint", options.Settings.Region == "us-east-1" ? null : options.Settings.Region)),
+            "LocationConstraint", setup.Settings.Region == "us-east-1" ? null : setup.Settings.Region)),
         ["requestPayment"] = new(S3Action.GetBucketRequestPayment, static request => request.AnswerAsync(
             "RequestPaymentConfiguration", Field("Payer", "BucketOwner"))),
         ["website"] = new(S3Action.GetBucketWebsite, Answer("website", "NoSuchWebsiteConfiguration", static _ => null)),
@@ -145,7 +145,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Options 
     {
         if (acl is null)
             return;
-        foreach (string? user in acl.Select(static grant => grant.User).Except([null, S3Options.RootUser, .. known]))
+        foreach (string? user in acl.Select(static grant => grant.User).Except([null, S3Setup.RootUser, .. known]))
         {
             if (!await db.HasUserAsync(user!))
                 throw S3Exception.InvalidArgument($"The ACL names the unknown user '{user}'.");

@@ -19,7 +19,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// Uploads by HTML form. The fields take the place of the request's key, signature and headers; then it is a store like any other.
 /// </summary>
 internal sealed class FormEndpoint(
-    S3Options options, CatalogDatabase catalog, Authenticator authenticator, WriteEndpoints writes, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, Authenticator authenticator, WriteEndpoints writes, NetworkClock clock)
 {
     private const int MaxFieldBytes = 64 << 10, BufferBytes = 64 << 10;
 
@@ -38,7 +38,7 @@ internal sealed class FormEndpoint(
         AccessRules.Authorize(request.Ask(S3Action.PutObject));
 
         var content = PipeReader.Create(file.Body, new StreamPipeReaderOptions(bufferSize: BufferBytes));
-        request.Body = new RequestBody(request, signatures: null, options.Gateway.Limits.UploadSilence, clock.Underlying, content);
+        request.Body = new RequestBody(request, signatures: null, setup.Gateway.Limits.UploadSilence, clock.Underlying, content);
         try
         {
             await AnswerAsync(request, fields, await writes.StoreAsync(request, policy?.Length ?? (0, long.MaxValue)));
@@ -56,7 +56,7 @@ internal sealed class FormEndpoint(
             || type.Boundary.Length is 0 or > 200)
             throw new S3Exception(412, "PreconditionFailed", "A POST to a bucket must be a form of the type multipart/form-data.");
 
-        using CancellationTokenSource silence = new(options.Gateway.Limits.UploadSilence, clock.Underlying);
+        using CancellationTokenSource silence = new(setup.Gateway.Limits.UploadSilence, clock.Underlying);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(silence.Token, request.Aborted);
         MultipartReader form =
             new($"{HeaderUtilities.RemoveQuotes(type.Boundary)}", request.Http.Request.Body, BufferBytes) { BodyLengthLimit = null };

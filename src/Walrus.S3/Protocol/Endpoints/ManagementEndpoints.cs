@@ -65,7 +65,7 @@ internal sealed class ManagementEndpoints(
 
         string? bucket = request.Parameter("bucket") is { } name ? Bucket.RequireValidName(name) : null;
         string? owner = bucket is null ? null : (await catalog.QueryAsync(db => db.FindBucketAsync(bucket)))?.Owner;
-        string user = request.Parameter("user") ?? owner ?? S3Options.RootUser;
+        string user = request.Parameter("user") ?? owner ?? S3Setup.RootUser;
         if (user.Length is 0 or > 128 || user.Visible() != user || user.Trim() != user)
             throw S3Exception.InvalidValue("user", user, "1 to 128 visible characters");
         if ((owner ?? user) != user)

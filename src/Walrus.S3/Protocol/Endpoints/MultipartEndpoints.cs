@@ -15,7 +15,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Multipart uploads. Each part is stored when it arrives, at any gateway; completing only moves rows.</summary>
 internal sealed class MultipartEndpoints(
-    S3Options options, CatalogDatabase catalog, PartReceiver receiver, VersionLocker locker, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, PartReceiver receiver, VersionLocker locker, NetworkClock clock)
 {
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
@@ -96,7 +96,7 @@ internal sealed class MultipartEndpoints(
         AuthorizeUpload(request);
         PartList list = new(Parse(await request.Body.ReadDocumentAsync(checksumCoversBody: false), "CompleteMultipartUpload"));
         ObjectSummary stored = await catalog.WriteAsync(db => CompleteAsync(db, request, list), request.Aborted);
-        NewObject.Describe(request, stored, options.Settings.Day);
+        NewObject.Describe(request, stored, setup.Settings.Day);
         await request.KeepAliveAsync(locker.SecureAsync(stored, request.Aborted), clock.Underlying);
         await request.AnswerAsync(
             "CompleteMultipartUploadResult",

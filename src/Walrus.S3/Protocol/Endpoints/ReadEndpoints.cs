@@ -17,7 +17,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>GetObject, HeadObject, and the other questions about one object.</summary>
-internal sealed class ReadEndpoints(S3Options options, CatalogDatabase catalog, ContentReader reader)
+internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, ContentReader reader)
 {
     private const int FlushBytes = 256 << 10;
 
@@ -143,7 +143,7 @@ internal sealed class ReadEndpoints(S3Options options, CatalogDatabase catalog, 
         (ObjectSummary summary, IHeaderDictionary headers) = (found.Summary, request.Response.Headers);
         EncryptionHeaders.RequireCustomerKey(request, summary.Attributes);
         ObjectHeaders.Write(request, found.Headers);
-        NewObject.Describe(request, summary, options.Settings.Day);
+        NewObject.Describe(request, summary, setup.Settings.Day);
         DescribeAttributes(request, summary);
         if (!SetValidators(request, summary))
             return null;

@@ -14,7 +14,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// in compliance mode reaches the network last, so that a store that is refused leaves no record.
 /// </summary>
 internal sealed class WriteEndpoints(
-    S3Options options, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
 {
     private const string MetadataDirective = "x-amz-metadata-directive", TaggingDirective = "x-amz-tagging-directive";
 
@@ -34,7 +34,7 @@ internal sealed class WriteEndpoints(
         NewPart part = await parts.ReceiveAsync(request, metadata.Attributes, algorithm, lengths);
         ObjectSummary stored = await SecureAsync(request, CommitAsync(request, part, algorithm, metadata));
 
-        NewObject.Describe(request, stored, options.Settings.Day);
+        NewObject.Describe(request, stored, setup.Settings.Day);
         request.Response.Headers.ETag = stored.ETag;
         request.Response.Headers[algorithm.Header] = stored.Checksum;
         request.Response.Headers["x-amz-checksum-type"] = stored.ChecksumType;
@@ -61,7 +61,7 @@ internal sealed class WriteEndpoints(
             : StoreCopyAsync();
         ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, copying), clock.Underlying);
         if (!request.Response.HasStarted)
-            NewObject.Describe(request, stored, options.Settings.Day);
+            NewObject.Describe(request, stored, setup.Settings.Day);
         XElement?[] checksum = [Field(algorithm.Element, stored.Checksum), Field("ChecksumType", stored.ChecksumType)];
         await request.AnswerAsync("CopyObjectResult", Field("LastModified", stored.ModifiedSecond), Field("ETag", stored.ETag), checksum);
 

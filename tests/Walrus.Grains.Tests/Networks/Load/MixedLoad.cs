@@ -4,7 +4,9 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Networks.Load;
 
-/// <summary>Stores blobs and reads those that are stored, at given rates, until it is told to stop. Every byte that is read is compared.</summary>
+/// <summary>
+/// Stores blobs and reads those that are stored, at given rates, until it is told to stop. Every byte that is read is compared.
+/// </summary>
 internal sealed class MixedLoad(WalrusNetwork network, LoadPlan plan, TimeProvider time)
 {
     private readonly ConcurrentQueue<string> _failedReads = new();

@@ -61,7 +61,9 @@ public sealed class MovingShardsTests
         Assert.True(load.Reads > 0 && load.Writes > 0);
     }
 
-    /// <summary>To the next epoch, until a quorum has its new shards. The clock's own patience is for networks that are not loaded.</summary>
+    /// <summary>
+    /// To the next epoch, until a quorum has its new shards. The clock's own patience is for networks that are not loaded.
+    /// </summary>
     private static async Task<TimeSpan> ChangeEpochAsync(WalrusNetwork network)
     {
         long start = TimeProvider.System.GetTimestamp();

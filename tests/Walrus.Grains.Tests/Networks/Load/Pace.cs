@@ -1,6 +1,9 @@
 namespace Walrus.Grains.Tests.Networks.Load;
 
-/// <summary>Hands out turns at a rate to any number of workers. Who is late goes at once: what is not done in time is done later, and shows as a lower rate.</summary>
+/// <summary>
+/// Hands out turns at a rate to any number of workers. Who is late goes at once: what is not done in time is done later, and shows as a
+/// lower rate.
+/// </summary>
 internal sealed class Pace(double perSecond, TimeProvider time)
 {
     private readonly long _start = time.GetTimestamp();

@@ -4,7 +4,9 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Networks.Load;
 
-/// <summary>What one write and one read cost in a whole network, in processor time of all its parts, and how long they take alone.</summary>
+/// <summary>
+/// What one write and one read cost in a whole network, in processor time of all its parts, and how long they take alone.
+/// </summary>
 public sealed class RequestCostTests
 {
     private const int Shards = 31;

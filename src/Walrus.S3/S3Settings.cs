@@ -43,7 +43,7 @@ public sealed record S3Credentials(string AccessKey, string SecretKey)
 }
 
 /// <summary>The settings, with the key and the places that the process opened for S3.</summary>
-internal sealed class S3Options
+internal sealed class S3Setup
 {
     /// <summary>The user of the root key.</summary>
     public const string RootUser = "admin";
