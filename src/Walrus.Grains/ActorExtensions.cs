@@ -54,6 +54,9 @@ public sealed record ActorParts
     /// <summary>Where the snapshots for new operators are kept; null to offer none.</summary>
     internal EpochSnapshotStores? EpochSnapshots { get; init; }
 
+    /// <summary>How long <see cref="LedgerWakeUps"/> collects blocks that only store blobs.</summary>
+    internal TimeSpan WakeUpPause { get; init; }
+
     /// <summary>The surroundings for ordering by the committee.</summary>
     internal ConsensusParts Consensus { get; init; } = new();
 
@@ -126,6 +129,8 @@ public static class ActorExtensions
 
         services.AddSingleton(parts.Events);
         services.AddSingleton<LedgerReplica>();
+        services.AddSingleton(provider =>
+            new LedgerWakeUps(provider.GetRequiredService<LedgerReplica>(), parts.WakeUpPause, TimeProvider.System));
         services.AddSingleton<LedgerHistory>();
         services.AddSingleton<CommitteeDirectory>();
         services.AddSingleton<ReadingCommittees>();

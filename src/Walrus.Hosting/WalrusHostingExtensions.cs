@@ -52,6 +52,7 @@ public static class WalrusHostingExtensions
             EpochSnapshots = parts.EpochSnapshots,
             SignedNote = parts.SignedNote,
             ConfirmedNote = parts.ConfirmedNote,
+            WakeUpPause = parts.WakeUpPause,
             Snapshots = parts.Snapshots,
             Events = parts.Events,
             Checkpoints = parts.Checkpoints,

@@ -192,6 +192,7 @@ public sealed class BlobUploader(
 internal sealed class RunningUpload : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _firstAnswer = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly UploadJob _job;
     private readonly UploadQuorum _quorum;
     private readonly SliverBatch? _atOnce;
@@ -207,7 +208,16 @@ internal sealed class RunningUpload : IAsyncDisposable
     {
         NodeUpload[] nodes = [.. committee.Members.Select(
             member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member)))];
-        Finished = Task.WhenAll(nodes.Select((node, member) => ServeAsync(member, node, _stop.Token)));
+        // Nodes of one process share its processors. Those beyond a quorum would delay it, so they wait for the first answer.
+        bool sharesProcess = _atOnce is not null && Array.TrueForAll(nodes, node => node.TakesDirectly(_atOnce));
+        var served = new Task[nodes.Length];
+        for (int member = 0, weight = 0; member < nodes.Length; weight += committee.Members[member++].Weight)
+        {
+            bool isSpare = sharesProcess && ShardWeights.IsQuorum(weight, committee.Parameters.Shards);
+            served[member] = ServeAsync(member, nodes[member], isSpare ? _firstAnswer.Task : Task.CompletedTask, _stop.Token);
+        }
+
+        Finished = Task.WhenAll(served);
     }
 
     /// <summary>Stops, and waits until neither the source nor the slivers are being read.</summary>
@@ -221,12 +231,13 @@ internal sealed class RunningUpload : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task ServeAsync(int member, NodeUpload node, CancellationToken stop)
+    private async Task ServeAsync(int member, NodeUpload node, Task turn, CancellationToken stop)
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("upload to node");
         trace?.SetTag("walrus.node", node.Name);
         try
         {
+            await turn.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             Backoff backoff = _job.NewBackoff();
             for (bool isFirst = true; !await TryServeAsync(member, node, isFirst, stop).ConfigureAwait(false); isFirst = false)
             {
@@ -263,6 +274,10 @@ internal sealed class RunningUpload : IAsyncDisposable
             _encoding.StopWaitingFor(member);
             _quorum.Fail(member, e);
             return !UploadFailure.MayRecover(e);
+        }
+        finally
+        {
+            _firstAnswer.TrySetResult();
         }
     }
 

@@ -31,16 +31,22 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
 
     private BlobId Blob => job.Metadata.BlobId;
 
+    /// <summary>Whether the node runs in this process, and takes its share in one call.</summary>
+    public bool TakesDirectly(SliverBatch slivers) => client.FindInProcess() is not null && BundleLength(slivers) <= BundleBytes;
+
     /// <summary>
     /// Does the whole upload in one request and returns the confirmation; null when it is too large or the node cannot do that.
     /// </summary>
     public async Task<SignedMessage?> TrySendAtOnceAsync(SliverBatch slivers, CancellationToken cancellationToken)
     {
-        // A node in this process would have to copy the pieces together, which costs more than the requests that it saves.
-        int limit = client.FindInProcess() is null ? SliverBundle.MaxBytes : BundleBytes;
-        if (job.MetadataEntry.Length + _share.Sum(slot => (long)slivers.EntryLength(slot)) > limit)
+        // A node in this process copies the pieces together. For a large share, that costs more than the requests that it saves.
+        IInProcessNode? own = client.FindInProcess();
+        if (BundleLength(slivers) > (own is null ? SliverBundle.MaxBytes : BundleBytes))
             return null;
         ReadOnlyMemory<byte>[] body = [job.MetadataEntry, .. slivers.Entries(_share)];
+        Task<SignedMessage?>? direct = own?.TryStoreAsync(job.Metadata, body, job.Persistence);
+        if (direct is not null && await direct.WaitAsync(cancellationToken).ConfigureAwait(false) is { } confirmation)
+            return RequireEpoch(confirmation);
         return await OnceRegisteredAsync(SendAsync, cancellationToken).ConfigureAwait(false);
 
         async Task<SignedMessage?> SendAsync(CancellationToken token) =>
@@ -90,6 +96,8 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     public Task<SignedMessage> ConfirmAsync(CancellationToken cancellationToken) => RetryAsync(
         async token => RequireEpoch(await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false)),
         cancellationToken);
+
+    private long BundleLength(SliverBatch slivers) => job.MetadataEntry.Length + _share.Sum(slot => (long)slivers.EntryLength(slot));
 
     private SignedMessage RequireEpoch(SignedMessage confirmation)
     {

@@ -8,8 +8,9 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Epochs;
 
-/// <summary>Wakes the grain of the current epoch at start, on every block, and when its next step is due (control plane 4.4).</summary>
-internal sealed partial class EpochDriver(LedgerReplica replica, IGrainFactory grains, NetworkClock clock, ILogger<EpochDriver> logger) : BackgroundService
+/// <summary>Wakes the grain of the current epoch at start, when the ledger moves, and when its next step is due (control plane 4.4).</summary>
+internal sealed partial class EpochDriver(
+    LedgerReplica replica, LedgerWakeUps wakeUps, IGrainFactory grains, NetworkClock clock, ILogger<EpochDriver> logger) : BackgroundService
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
@@ -25,7 +26,7 @@ internal sealed partial class EpochDriver(LedgerReplica replica, IGrainFactory g
         await replica.WaitForPositionAsync(1, stoppingToken);
         while (!stoppingToken.IsCancellationRequested)
         {
-            Task moved = replica.NextMove();
+            Task moved = wakeUps.Next();
             TimeSpan wait = await WakeAsync(stoppingToken);
             using CancellationTokenSource awake = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
             await Task.WhenAny(moved, Task.Delay(wait, clock, awake.Token));

@@ -42,6 +42,9 @@ public sealed record ProcessParts
     /// <summary>Keeps the time of this process's last confirmation in each epoch.</summary>
     internal ILedgerBookmark ConfirmedNote { get; init; } = new MemoryLedgerBookmark();
 
+    /// <summary>How long the grains may lag behind blocks that only store blobs.</summary>
+    internal TimeSpan WakeUpPause { get; init; }
+
     /// <summary>Where the snapshots for new operators are kept; null to offer none.</summary>
     internal EpochSnapshotStores? EpochSnapshots { get; init; }
 

@@ -135,6 +135,7 @@ public sealed class ServerProcess : IAsyncDisposable
             Snapshots = LedgerFolder is null ? null : new LocalLedgerSnapshots(Path.Combine(LedgerFolder, "snapshots")),
             EpochSnapshots = LedgerFolder is null || nodes.Count == 0 ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
             Consensus = PlanConsensus(),
+            WakeUpPause = TimeSpan.FromMilliseconds(250),
             Events = _events,
             Checkpoints = _checkpoints,
             Clock = new NetworkClock(time),

@@ -56,6 +56,8 @@ internal sealed class NodeGrain : Grain, INodeGrain
 
     public async Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject)
     {
+        StorageConfirmation confirmation = new(blob, new BlobPersistence(deletableObject));
+        Task<SignedMessage> signing;
         Epoch epoch;
         do
         {
@@ -66,7 +68,10 @@ internal sealed class NodeGrain : Grain, INodeGrain
                 return new ConfirmationReply(refusal, null, null);
             if (!_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob))
                 return new ConfirmationReply(ConfirmationRefusal.MissingSlivers, null, null);
-            await _node.Store.FlushAsync();
+            // The signature is computed while the disk syncs. It leaves the node only afterwards.
+            ValueTask flush = _node.Store.FlushAsync();
+            signing = SignAsync(epoch, confirmation);
+            await flush;
         }
         // The check covers the shards of one epoch, so it cannot be signed for another.
         while (_replica.Read(static machine => machine.Epoch) != epoch);
@@ -77,8 +82,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
         }
 
         _healer.NoteHeld(blob);
-        StorageConfirmation confirmation = new(blob, new BlobPersistence(deletableObject));
-        SignedMessage signed = await Task.Run(() => SignedMessage.Sign(_node.ProtocolKey, epoch, confirmation));
+        SignedMessage signed = await signing;
         return new ConfirmationReply(ConfirmationRefusal.None, signed.SerializedMessage.ToArray(), signed.Signature.ToArray());
     }
 
@@ -133,6 +137,11 @@ internal sealed class NodeGrain : Grain, INodeGrain
         });
     }
 
+    /// <summary>Queues behind other work, so that the syncs start first.</summary>
+    private Task<SignedMessage> SignAsync(Epoch epoch, StorageConfirmation confirmation) => Task.Factory.StartNew(
+        () => SignedMessage.Sign(_node.ProtocolKey, epoch, confirmation), CancellationToken.None, TaskCreationOptions.PreferFairness,
+        TaskScheduler.Default);
+
     private bool AllShardsHold(BlobId blob)
     {
         CommitteeSnapshot committee = _committees.Current;
@@ -151,7 +160,8 @@ internal sealed class NodeGrain : Grain, INodeGrain
 
 /// <summary>Wakes the grains of this process's storage nodes at start and whenever the ledger moves.</summary>
 internal sealed partial class NodeDriver(
-    LocalNodes nodes, LedgerReplica replica, IGrainFactory grains, NetworkClock clock, ILogger<NodeDriver> logger) : BackgroundService
+    LocalNodes nodes, LedgerReplica replica, LedgerWakeUps wakeUps, IGrainFactory grains, NetworkClock clock, ILogger<NodeDriver> logger)
+    : BackgroundService
 {
     public static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
@@ -186,7 +196,7 @@ internal sealed partial class NodeDriver(
         INodeGrain? grain = null;
         while (!cancellationToken.IsCancellationRequested)
         {
-            Task moved = replica.NextMove();
+            Task moved = wakeUps.Next();
             // Placement fails while the silo is still joining.
             if (await TryWakeAsync(() => grain ??= grains.GetGrain<INodeGrain>(node.Name), node, logger))
                 await moved.WaitAsync(cancellationToken);

@@ -3,6 +3,7 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Bcs;
+using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -71,8 +72,22 @@ internal sealed partial class SliverIntake
         return await CompleteAsync(key.Blob, await put, cancellationToken);
     }
 
+    /// <summary>Takes a bundle straight from this process's encoder, with the metadata that the encoder computed.</summary>
+    public async ValueTask PutOwnBundleAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] pieces)
+    {
+        using NativeMemoryBlock body = NativePool.Rent(pieces.Sum(static piece => piece.Length));
+        int length = 0;
+        foreach (ReadOnlyMemory<byte> piece in pieces)
+        {
+            piece.Span.CopyTo(body.Span(length, piece.Length));
+            length += piece.Length;
+        }
+
+        await PutBundleAsync(metadata.BlobId, body.Slice(0, length), isOwn: true, metadata, CancellationToken.None);
+    }
+
     public async ValueTask<StoreOutcome> PutBundleAsync(
-        BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken)
+        BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, VerifiedBlobMetadata? encoded, CancellationToken cancellationToken)
     {
         SliverBundle bundle = ParseBundle(body);
         await Registrations.RequireRegisteredAsync(blob, cancellationToken);
@@ -89,7 +104,7 @@ internal sealed partial class SliverIntake
 
         ValueTask<int> VerifyAndPut()
         {
-            Verify(slivers, known ?? VerifyMetadata(blob, bundle.Metadata), isOwn);
+            Verify(slivers, known ?? encoded ?? VerifyMetadata(blob, bundle.Metadata), isOwn);
             return _node.Store.PutSliversAsync(blob, known is null ? bundle.Metadata : default, payloads, cancellationToken);
         }
     }

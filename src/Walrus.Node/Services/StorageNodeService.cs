@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Watching;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -117,7 +119,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
 
     ValueTask<StoreOutcome> IBundleNode.PutBundleAsync(
         BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken) =>
-        _intake.PutBundleAsync(blob, body, isOwn, cancellationToken);
+        _intake.PutBundleAsync(blob, body, isOwn, encoded: null, cancellationToken);
 
     async ValueTask<IMemoryOwner<byte>> IBundleNode.GetBundleAsync(
         BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken)
@@ -127,6 +129,23 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         if (await _registrations.IsServedAsync(blob, cancellationToken) && await _held.ReadBundleAsync(keys, cancellationToken) is { } bytes)
             return bytes;
         throw Refuse(StorageNodeReason.SliverNotFound, $"this node has none of these {axis.WireName()} slivers of blob {blob}");
+    }
+
+    async Task<SignedMessage?> IInProcessNode.TryStoreAsync(
+        VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
+    {
+        using Activity? trace = WalrusTelemetry.Activities.StartActivity("store at node");
+        try
+        {
+            await _intake.PutOwnBundleAsync(metadata, bundle);
+            return await ConfirmAsync(metadata.BlobId, persistence, TimeSpan.Zero, CancellationToken.None);
+        }
+        catch (Exception failure)
+        {
+            // The uploader repeats the store over HTTP, which logs the failure and answers with its cause.
+            trace?.SetStatus(ActivityStatusCode.Error, failure.Message);
+            return null;
+        }
     }
 
     async ValueTask<LentSlivers?> IInProcessNode.TryLendAsync(

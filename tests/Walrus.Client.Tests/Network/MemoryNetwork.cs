@@ -10,7 +10,7 @@ using Walrus.Core.Signatures;
 namespace Walrus.Client.Tests.Network;
 
 /// <summary>A committee of memory nodes behind the real endpoints, each reached by a way with a fault switch.</summary>
-internal sealed class MemoryNetwork : IStorageNodeConnector, IAsyncDisposable
+internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IAsyncDisposable
 {
     private readonly List<NodeHost> _hosts = [];
     private readonly Dictionary<Uri, FaultyWay> _byUrl = [];
@@ -34,6 +34,9 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IAsyncDisposable
 
     public List<FaultyWay> Ways { get; } = [];
 
+    /// <summary>Stand-ins for direct calls, one for each node; empty if the nodes count as remote.</summary>
+    public IReadOnlyList<IInProcessNode> InProcess { get; set; } = [];
+
     public StorageNodeClients Clients { get; }
 
     public BoundedWork Work { get; } = new(2);
@@ -49,6 +52,9 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IAsyncDisposable
     }
 
     public HttpMessageHandler HandlerFor(Uri nodeUrl) => _byUrl[nodeUrl];
+
+    public IInProcessNode? Find(Uri nodeUrl, ReadOnlyMemory<byte> networkKey) =>
+        InProcess.ElementAtOrDefault(Ways.IndexOf(_byUrl.GetValueOrDefault(nodeUrl)!));
 
     public void Break(NodeFault fault, params IEnumerable<int> nodes)
     {

@@ -5,6 +5,7 @@ using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Core.Metadata;
 
 namespace Walrus.Client.Tests.Writing;
 
@@ -128,6 +129,25 @@ public sealed class BundledUploadTests : IAsyncLifetime
         await AllMemoryAsync();
     }
 
+    [Fact]
+    public async Task In_one_process_a_spare_node_waits_for_the_first_answer_and_replaces_a_stuck_one()
+    {
+        RefusingNode[] nodes = [new(), new(), new(), new()];
+        _network.InProcess = nodes;
+        Task<UploadResult> upload = UploadAsync(Uploader(InBackground));
+        await Task.WhenAll(nodes[..3].Select(static node => node.Called.Task)).WaitAsync(Test);
+        Assert.False(nodes[3].Called.Task.IsCompleted);
+
+        nodes[0].Answer.SetResult(null);
+        await nodes[3].Called.Task.WaitAsync(Test);
+        nodes[2].Answer.SetResult(null);
+        nodes[3].Answer.SetResult(null);
+        Assert.Equal<ushort>([0, 2, 3], (await upload).Certificate.Signers);
+        Assert.Equal([1, 0, 1, 1], _network.Ways.Select(static way => way.Requests));
+        _network.Time.Advance(InBackground.BackgroundTimeout);
+        await AllMemoryAsync();
+    }
+
     private BlobUploader Uploader(BlobUploaderOptions? options = null) => new(_network.Clients, _memory, _network.Work, _network.Time, options);
 
     private async Task<UploadResult> UploadAsync(BlobUploader uploader, int length = 20_000)
@@ -145,5 +165,22 @@ public sealed class BundledUploadTests : IAsyncLifetime
     {
         (BlobId blob, _) = ProtocolMessage.Parse<StorageConfirmation>(result.Certificate.SerializedMessage.Span).Body;
         return _network.Nodes.Where(node => node.HoldsAll(blob)).Select(static node => node.Index);
+    }
+
+    /// <summary>Refuses a direct store when the test says so, which sends the uploader to HTTP.</summary>
+    private sealed class RefusingNode : IInProcessNode
+    {
+        public TaskCompletionSource Called { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource<SignedMessage?> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task<SignedMessage?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
+        {
+            Called.SetResult();
+            return Answer.Task;
+        }
+
+        public ValueTask<LentSlivers?> TryLendAsync(
+            BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, CancellationToken cancellationToken) => default;
     }
 }

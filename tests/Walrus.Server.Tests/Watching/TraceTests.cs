@@ -51,7 +51,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
         HashSet<ByteString> known = [.. store.Select(static span => span.Id)];
         bool Has(string source, string name) => store.Any(span => span.Source == source && span.Name.Contains(name, StringComparison.Ordinal) && known.Contains(span.Parent));
         string?[] sent = [.. store.Where(static span => span is { Source: "Walrus", Name: "upload to node" }).Select(static span => span.Text("walrus.node")).Distinct()];
-        int served = store.Where(static span => span.Source == "Microsoft.AspNetCore" && span.Name.StartsWith("PUT", StringComparison.Ordinal) && span.Text("url.path")?.EndsWith("/slivers/bundle", StringComparison.Ordinal) == true).Count(span => known.Contains(span.Parent));
+        int served = store.Count(span => span is { Source: "Walrus", Name: "store at node" } && known.Contains(span.Parent));
         (string Step, bool IsThere)[] steps =
         [
             ("the blob actor", Has("Microsoft.Orleans.Application", "IBlobStoreGrain/FinishAsync")),

@@ -1,0 +1,62 @@
+using Walrus.Ledger;
+using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Events;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// Tells the drivers of grains when to wake them. Every store adds two blocks, and waking all grains for each would slow the store down.
+/// So blocks that only store blobs are collected for a moment; any other change wakes the grains at once.
+/// </summary>
+/// <param name="replica">The ledger.</param>
+/// <param name="pause">How long such blocks are collected.</param>
+/// <param name="time">The clock of the pause.</param>
+internal sealed class LedgerWakeUps(LedgerReplica replica, TimeSpan pause, TimeProvider time)
+{
+    private const int PageSize = 256;
+
+    private readonly Lock _gate = new();
+    private Task _next = Task.CompletedTask;
+
+    /// <summary>Completes at most one pause after the ledger's next move. It may also complete without one.</summary>
+    public Task Next()
+    {
+        if (pause == TimeSpan.Zero)
+            return replica.NextMove();
+        lock (_gate)
+            return _next.IsCompleted ? _next = CollectAsync() : _next;
+    }
+
+    private async Task CollectAsync()
+    {
+        Task moved = replica.NextMove();
+        Mark seen = replica.Read(Mark.Of);
+        await moved;
+        Task due = Task.Delay(pause, time);
+        do
+        {
+            moved = replica.NextMove();
+            if (replica.HasFailed || replica.Read(seen.AfterStores) is not { } later)
+                return;
+            seen = later;
+        }
+        while (await Task.WhenAny(due, moved) != due);
+    }
+
+    private sealed record Mark(ulong NextEvent, EpochStatus Status, EpochChallenge Challenge)
+    {
+        public static Mark Of(LedgerMachine machine) => new(machine.NextEventPosition, machine.EpochStatus, machine.Challenge);
+
+        /// <summary>The mark of now, if blobs were stored since this one and nothing else has happened.</summary>
+        public Mark? AfterStores(LedgerMachine machine) =>
+            machine.NextEventPosition - NextEvent is > 0 and <= PageSize && NextEvent >= machine.FirstRetainedEvent
+            && machine.EpochStatus == Status && ReferenceEquals(machine.Challenge, Challenge)
+            && machine.Events(NextEvent, PageSize).All(static entry => IsOfStore(entry.Body))
+                ? this with { NextEvent = machine.NextEventPosition }
+                : null;
+
+        private static bool IsOfStore(EventBody body) =>
+            body is StorageReserved or StorageSplit or BlobRegistered or BlobCertified or BlobAttributesChanged;
+    }
+}
