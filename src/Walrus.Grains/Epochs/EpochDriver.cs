@@ -8,7 +8,7 @@ using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Epochs;
 
-/// <summary>Wakes the grain of the current epoch at start, when the ledger moves, and when its next step is due (control plane 4.4).</summary>
+/// <summary>Wakes the grain of the current epoch at start, when the ledger moves, and when its next step is due.</summary>
 internal sealed partial class EpochDriver(
     LedgerReplica replica, LedgerWakeUps wakeUps, IGrainFactory grains, NetworkClock clock, ILogger<EpochDriver> logger) : BackgroundService
 {
