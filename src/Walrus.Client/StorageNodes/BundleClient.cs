@@ -33,14 +33,16 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     public Task<SignedMessage?> TryPutAndConfirmAsync(BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)
     {
         string path = $"{PathOf(blob)}?confirm={persistence.DeletableObject?.ToString() ?? "permanent"}";
-        // This is an upload's first request: a silent node must be noticed about as early as by a request without slivers.
-        double fill = (double)body.Sum(static piece => piece.Length) / SliverBundle.MaxBytes;
         return TryAsync(
             () => channel.SendAsync(
-                HttpMethod.Put, path, new UploadContent(body), options.RequestTimeout + options.TransferTimeout * fill,
+                HttpMethod.Put, path, new UploadContent(body), ConfirmTimeout(body),
                 (response, token) => channel.ReadJsonBodyAsync(response, StorageNodeClient.ReadConfirmation, token), cancellationToken),
             hasBody: true);
     }
+
+    /// <summary>The limit for an upload's first call, which must notice a silent node about as early as a call without slivers.</summary>
+    public TimeSpan ConfirmTimeout(ReadOnlyMemory<byte>[] body) =>
+        options.RequestTimeout + options.TransferTimeout * body.Sum(static piece => piece.Length) / SliverBundle.MaxBytes;
 
     /// <summary>
     /// A bundle of at most <paramref name="limit"/> bytes with those of the slivers that the node holds; null when it lacks the route.

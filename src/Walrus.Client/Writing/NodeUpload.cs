@@ -44,8 +44,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
         if (BundleLength(slivers) > (own is null ? SliverBundle.MaxBytes : BundleBytes))
             return null;
         ReadOnlyMemory<byte>[] body = [job.MetadataEntry, .. slivers.Entries(_share)];
-        Task<SignedMessage?>? direct = own?.TryStoreAsync(job.Metadata, body, job.Persistence);
-        if (direct is not null && await direct.WaitAsync(cancellationToken).ConfigureAwait(false) is { } confirmation)
+        if (own is not null && await TryStoreDirectlyAsync(own, body, cancellationToken).ConfigureAwait(false) is { } confirmation)
             return RequireEpoch(confirmation);
         return await OnceRegisteredAsync(SendAsync, cancellationToken).ConfigureAwait(false);
 
@@ -96,6 +95,20 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     public Task<SignedMessage> ConfirmAsync(CancellationToken cancellationToken) => RetryAsync(
         async token => RequireEpoch(await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false)),
         cancellationToken);
+
+    /// <summary>Null if the node fails or hangs. The request over HTTP then names the cause.</summary>
+    private async Task<SignedMessage?> TryStoreDirectlyAsync(IInProcessNode node, ReadOnlyMemory<byte>[] body, CancellationToken stop)
+    {
+        try
+        {
+            return await node.TryStoreAsync(job.Metadata, body, job.Persistence)
+                .WaitAsync(client.Bundles.ConfirmTimeout(body), job.Time, stop).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
 
     private long BundleLength(SliverBatch slivers) => job.MetadataEntry.Length + _share.Sum(slot => (long)slivers.EntryLength(slot));
 

@@ -148,6 +148,14 @@ public sealed class BundledUploadTests : IAsyncLifetime
         await AllMemoryAsync();
     }
 
+    [Fact]
+    public async Task A_direct_store_that_hangs_is_repeated_over_HTTP()
+    {
+        _network.InProcess = [new RefusingNode(), new RefusingNode(), new RefusingNode(), new RefusingNode()];
+        UploadResult result = await _network.PumpAsync(UploadAsync(Uploader()));
+        Assert.InRange(Holders(result).Count(), 3, 4);
+    }
+
     private BlobUploader Uploader(BlobUploaderOptions? options = null) => new(_network.Clients, _memory, _network.Work, _network.Time, options);
 
     private async Task<UploadResult> UploadAsync(BlobUploader uploader, int length = 20_000)
