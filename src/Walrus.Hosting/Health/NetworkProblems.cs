@@ -23,7 +23,7 @@ internal sealed class NetworkProblems(
     private static readonly TimeSpan TwoProbes = TimeSpan.FromSeconds(16);
 
     // An idle network makes a block every 30 seconds.
-    private static readonly TimeSpan OldBlock = TimeSpan.FromSeconds(75);
+    internal static readonly TimeSpan OldBlock = TimeSpan.FromSeconds(75);
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private static readonly Problem NodesDown = new("nodes_down") { Grace = TwoProbes };

@@ -6,6 +6,7 @@ using OpenTelemetry.Metrics;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
+using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -17,8 +18,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Hosting.Health;
 
 /// <summary>Puts the state of the parts of a process on its health board.</summary>
-internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, ProcessParts parts, IServiceProvider services)
-    : IHostedService
+internal sealed class ProcessProblems(
+    HealthBoard board, LedgerReplica replica, NetworkClock time, ProcessParts parts, IServiceProvider services) : IHostedService
 {
     // A gateway's account should pay for storing 100 GiB of encoded bytes for one epoch.
     private const ulong ReserveMiB = 100 << 10;
@@ -92,9 +93,12 @@ internal sealed class ProcessProblems(HealthBoard board, LedgerReplica replica, 
             : null);
     }
 
-    /// <summary>Prices and capacity are not known before the first committee.</summary>
+    /// <summary>Prices and capacity are not known before the first committee, and a process that catches up sees only the past.</summary>
     private string? Read(Func<LedgerMachine, string?> find) =>
-        replica.Position == 0 ? null : replica.Read(machine => machine.Epoch.Value == 0 ? null : find(machine));
+        replica.Position == 0 ? null : replica.Read(machine => machine.Epoch.Value == 0 || IsBehind(machine) ? null : find(machine));
+
+    private bool IsBehind(LedgerMachine machine) =>
+        replica.Trouble is null && time.GetUtcNow() - EpochDeadlines.At(machine.Head.Header.TimestampMs) > NetworkProblems.OldBlock;
 
     private string? FindLowFunds(LedgerMachine machine)
     {

@@ -100,6 +100,8 @@ public sealed class ProblemTests : IAsyncLifetime
         await Services.GetRequiredService<AccountSubmitters>().Operator
             .SubmitAsync(new TransactionBuilder().Add(new TransferWal(_network.Holder.Address, balance - 1_000_000)), Cancel);
         Assert.Matches($"^Degraded\ngateway_funds: .* only 1,000,000 FROST .* --to {address}", await AskAsync());
+        Assert.Equal("capacity_low gateway_funds", await FindProblemsAsync(behind: TimeSpan.Zero));
+        Assert.Equal("", await FindProblemsAsync(behind: TimeSpan.FromMinutes(5)));
         await _network.Holder.PayAsync(address, 1_000_000_000);
         Assert.DoesNotContain("gateway_funds", await AskAsync(), StringComparison.Ordinal);
     }
@@ -143,6 +145,15 @@ public sealed class ProblemTests : IAsyncLifetime
         string.Join(' ', board.Check().Select(static active => active.Problem.Name).Order());
 
     private Task<string> AskAsync() => _network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
+
+    /// <summary>The problems of a gateway whose newest block is this much older than the network's.</summary>
+    private async Task<string> FindProblemsAsync(TimeSpan behind)
+    {
+        using HealthBoard board = CreateBoard();
+        NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow() + behind);
+        await ActivatorUtilities.CreateInstance<ProcessProblems>(Services, board, clock).StartAsync(Cancel);
+        return NamesOn(board);
+    }
 
     private HealthBoard CreateBoard() =>
         new(new HurriedTime(), Services.GetRequiredService<IMeterFactory>(), NullLogger<HealthBoard>.Instance);
