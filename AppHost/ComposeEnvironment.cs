@@ -75,11 +75,13 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
 
     private async Task<Map> DescribeAsync(ContainerResource container, string[] keys, PipelineStepContext context)
     {
-        IExecutionConfigurationResult configuration = await ExecutionConfigurationBuilder.Create(container).WithArgumentsConfig().WithEnvironmentVariablesConfig()
+        IExecutionConfigurationResult configuration = await ExecutionConfigurationBuilder.Create(container)
+            .WithArgumentsConfig().WithEnvironmentVariablesConfig()
             .BuildAsync(context.ExecutionContext, context.Logger, context.CancellationToken);
         if (configuration.Exception is { } failure)
             throw new DistributedApplicationException($"The settings of {container.Name} cannot be published.", failure);
-        Dictionary<string, int?> ports = container.ResolveEndpoints().ToDictionary(static port => port.Endpoint.Name, static port => port.TargetPort.Value);
+        Dictionary<string, int?> ports =
+            container.ResolveEndpoints().ToDictionary(static port => port.Endpoint.Name, static port => port.TargetPort.Value);
         IEnumerable<string> awaited = container.Annotations.OfType<WaitAnnotation>().Select(static wait => wait.Resource.Name);
         Map service = new()
         {
@@ -87,8 +89,10 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             ["restart"] = "unless-stopped",
             ["stop_grace_period"] = "60s",
             ["command"] = configuration.Arguments.Select(argument => Resolve(argument.Value, ports)),
-            ["environment"] = configuration.EnvironmentVariables.ToDictionary(static variable => variable.Key, variable => Resolve(variable.Value, ports)),
-            ["volumes"] = container.Annotations.OfType<ContainerMountAnnotation>().Select(static volume => $"{volume.Source}:{volume.Target}"),
+            ["environment"] = configuration.EnvironmentVariables.ToDictionary(
+                static variable => variable.Key, variable => Resolve(variable.Value, ports)),
+            ["volumes"] =
+                container.Annotations.OfType<ContainerMountAnnotation>().Select(static volume => $"{volume.Source}:{volume.Target}"),
             ["depends_on"] = awaited.Append(Database).ToDictionary(static name => name, static _ => new { condition = "service_healthy" }),
             ["healthcheck"] = HealthCheck("bash", "-c", $"{AskForHealth(ports)} | grep -q ' 200 '"),
         };
@@ -96,7 +100,10 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             service["secrets"] = keys.Select(key => new { source = key, target = $"{network.KeysFolder}/{key}" });
         // The gateway pays for every store and the dashboard has no login, so all ports start out on loopback.
         if (ports.ContainsKey("dashboard"))
-            service["ports"] = new[] { Expose("http", "${GATEWAY_BIND:-127.0.0.1}"), Expose("dashboard", "127.0.0.1"), Expose("s3", "${S3_BIND:-127.0.0.1}") };
+            service["ports"] = new[]
+            {
+                Expose("http", "${GATEWAY_BIND:-127.0.0.1}"), Expose("dashboard", "127.0.0.1"), Expose("s3", "${S3_BIND:-127.0.0.1}"),
+            };
         return service;
 
         string Expose(string endpoint, string address) => $"{address}:{ports[endpoint]}:{ports[endpoint]}";
@@ -125,14 +132,16 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
         new { test = command.Prepend("CMD"), interval = "5s", timeout = "5s", retries = 6, start_period = "120s" };
 
     /// <summary>Replaces the expressions of Aspire's manifest with their values under Compose.</summary>
-    private static string Resolve(string text, Dictionary<string, int?> ports) => ManifestExpression().Replace(text, match => match.Groups[1].Value.Split('.') switch
-    {
-        ["walrusdb" or "s3db", "connectionString"] => $"Host={Database};Username=postgres;Password={Password};Database=walrus;Maximum Pool Size=10",
-        ["cluster-secret", "value"] => "${CLUSTER_SECRET:?is missing from .env}",
-        [string name, "connectionString"] => $"${{{name.ToUpperInvariant()}:?is missing from .env}}",
-        [_, "bindings", string endpoint, "targetPort"] => $"{ports[endpoint]}",
-        _ => throw new DistributedApplicationException($"{match.Value} has no value under Docker Compose."),
-    });
+    private static string Resolve(string text, Dictionary<string, int?> ports) =>
+        ManifestExpression().Replace(text, match => match.Groups[1].Value.Split('.') switch
+        {
+            ["walrusdb" or "s3db", "connectionString"] =>
+                $"Host={Database};Username=postgres;Password={Password};Database=walrus;Maximum Pool Size=10",
+            ["cluster-secret", "value"] => "${CLUSTER_SECRET:?is missing from .env}",
+            [string name, "connectionString"] => $"${{{name.ToUpperInvariant()}:?is missing from .env}}",
+            [_, "bindings", string endpoint, "targetPort"] => $"{ports[endpoint]}",
+            _ => throw new DistributedApplicationException($"{match.Value} has no value under Docker Compose."),
+        });
 
     [GeneratedRegex(@"\{([\w.-]+)\}")]
     private static partial Regex ManifestExpression();

@@ -27,7 +27,8 @@ internal static class NetworkFolder
             if (network.S3Database is not null)
                 new KeyRing(network.KeysFolder, seed: null).Buckets();
         }
-        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or ProtocolException or InvalidDataException)
+        catch (Exception unusable)
+            when (unusable is IOException or UnauthorizedAccessException or ProtocolException or InvalidDataException)
         {
             throw new SettingException($"Walrus:Data {network.Data}: {unusable.Message}");
         }

@@ -10,7 +10,8 @@ namespace Walrus.AppHost;
 internal static class NetworkPorts
 {
     // Settings of Aspire: dashboard, telemetry and state of the resources.
-    private static readonly string[] AspireUrls = ["ASPNETCORE_URLS", "ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL", "ASPIRE_RESOURCE_SERVICE_ENDPOINT_URL"];
+    private static readonly string[] AspireUrls =
+        ["ASPNETCORE_URLS", "ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL", "ASPIRE_RESOURCE_SERVICE_ENDPOINT_URL"];
 
     /// <summary>Makes sure that all ports are free.</summary>
     /// <exception cref="SettingException">Some are taken; each has its line, with the option that changes it.</exception>
@@ -29,7 +30,8 @@ internal static class NetworkPorts
         if (network is { S3Database: not null, S3Port: int s3 })
             ports = ports.Append((s3, "Walrus:S3Port"));
         string[] taken = [.. ports.Where(port => IsTaken(network.Bind, port.Port)).DistinctBy(static port => port.Option)
-            .Select(static port => $"Port {port.Port} is taken. Stop the program that listens there, or choose another port with --{port.Option}=…")];
+            .Select(static port =>
+                $"Port {port.Port} is taken. Stop the program that listens there, or choose another port with --{port.Option}=…")];
         if (taken.Length > 0)
             throw new SettingException(string.Join(Environment.NewLine, taken));
     }

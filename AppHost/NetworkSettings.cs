@@ -104,7 +104,9 @@ internal sealed record NetworkSettings
             GatewayPort = Number(section, "GatewayPort", 31415, 1, lastPort),
             DashboardPort = Number(section, "DashboardPort", 31416, 1, lastPort),
             // A network with another gateway port may run beside one that has the usual ports.
-            S3Port = !isPublished && section["S3Port"] is null && section["GatewayPort"] is not null ? null : Number(section, "S3Port", 31417, 1, 65535),
+            S3Port = !isPublished && section["S3Port"] is null && section["GatewayPort"] is not null
+                ? null
+                : Number(section, "S3Port", 31417, 1, 65535),
             S3Database = topology == Topology.Operators ? null : hasS3Database ? "s3db" : topology == Topology.Postgres ? "walrusdb" : null,
             NodeBasePort = Number(section, "NodeBasePort", 9185, 1, 65535 - 150),
             Bind = AddressOf(section, isPublished ? "0.0.0.0" : "127.0.0.1"),
@@ -145,5 +147,6 @@ internal sealed record NetworkSettings
             : throw Invalid(name, text, $"a number from {min} to {max}");
     }
 
-    private static SettingException Invalid(string name, string value, string expected) => new($"Invalid value '{value}' for Walrus:{name}: expected {expected}.");
+    private static SettingException Invalid(string name, string value, string expected) =>
+        new($"Invalid value '{value}' for Walrus:{name}: expected {expected}.");
 }

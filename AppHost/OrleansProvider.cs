@@ -7,7 +7,8 @@ namespace Walrus.AppHost;
 /// </summary>
 /// <param name="type">Name of the provider.</param>
 /// <param name="database">The connection string that the settings name.</param>
-internal sealed class OrleansProvider(string type, IResourceBuilder<IResourceWithConnectionString>? database = null) : IProviderConfiguration
+internal sealed class OrleansProvider(string type, IResourceBuilder<IResourceWithConnectionString>? database = null)
+    : IProviderConfiguration
 {
     private readonly Dictionary<string, string> _settings = new() { ["ProviderType"] = type };
 
@@ -17,7 +18,8 @@ internal sealed class OrleansProvider(string type, IResourceBuilder<IResourceWit
         set => _settings[name] = value;
     }
 
-    public void ConfigureResource<T>(IResourceBuilder<T> resourceBuilder, string configurationSectionName) where T : IResourceWithEnvironment
+    public void ConfigureResource<T>(IResourceBuilder<T> resourceBuilder, string configurationSectionName)
+        where T : IResourceWithEnvironment
     {
         string section = configurationSectionName.Replace(":", "__", StringComparison.Ordinal);
         foreach ((string name, string value) in _settings)

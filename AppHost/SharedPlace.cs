@@ -17,14 +17,20 @@ internal sealed record SharedPlace(IProviderConfiguration Members, IReadOnlyList
             case Topology.Postgres:
                 Connection database = builder.AddConnectionString("walrusdb");
                 return new SharedPlace(
-                    new OrleansProvider("AdoNet", database) { ["Invariant"] = "Npgsql", ["ConnectionName"] = "walrusdb" }, ["--journal", "postgres"], [database]);
+                    new OrleansProvider("AdoNet", database) { ["Invariant"] = "Npgsql", ["ConnectionName"] = "walrusdb" },
+                    ["--journal", "postgres"], [database]);
             case Topology.Azure:
                 Connection tables = builder.AddConnectionString("tables");
                 Connection blobs = builder.AddConnectionString("blobs");
-                return new SharedPlace(new OrleansProvider("AzureTableStorage", tables) { ["ServiceKey"] = "tables" }, ["--journal", "azure"], [blobs]);
+                return new SharedPlace(
+                    new OrleansProvider("AzureTableStorage", tables) { ["ServiceKey"] = "tables" }, ["--journal", "azure"], [blobs]);
             default:
                 return new SharedPlace(
-                    new OrleansProvider("AdoNet") { ["Invariant"] = "Microsoft.Data.Sqlite", ["ConnectionString"] = $"Data Source={network.In("cluster.db")}" },
+                    new OrleansProvider("AdoNet")
+                    {
+                        ["Invariant"] = "Microsoft.Data.Sqlite",
+                        ["ConnectionString"] = $"Data Source={network.In("cluster.db")}",
+                    },
                     ["--ledger-folder", network.In("ledger")], []);
         }
     }

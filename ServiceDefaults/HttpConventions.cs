@@ -16,7 +16,8 @@ public static class HttpConventions
     private const string PreflightAgeSeconds = "86400";
     private const string VaryingHeaders = "origin, access-control-request-method, access-control-request-headers";
     private const string ExposedHeaders =
-        "ETag, Content-Range, Accept-Ranges, Location, Retry-After, X-Quilt-Patch-Identifier, X-Walrus-Height, Upload-Offset, Upload-Complete, Upload-Length, Upload-Limit";
+        "ETag, Content-Range, Accept-Ranges, Location, Retry-After, X-Quilt-Patch-Identifier, "
+        + "X-Walrus-Height, Upload-Offset, Upload-Complete, Upload-Length, Upload-Limit";
 
     /// <summary>Controls for developers and operators never answer a web page.</summary>
     private static readonly PathString[] Controls = ["/dev", "/admin"];
@@ -44,7 +45,9 @@ public static class HttpConventions
                 return next(context);
             SetPreflight(context, surface);
             // A route may have more to say.
-            return context.GetEndpoint()?.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods.Contains(HttpMethods.Options) == true ? next(context) : Task.CompletedTask;
+            return context.GetEndpoint()?.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods.Contains(HttpMethods.Options) == true
+                ? next(context)
+                : Task.CompletedTask;
         });
         if (surface == HttpSurface.Daemon)
             app.MapMethods("/status", [HttpMethods.Get, HttpMethods.Head], () => TypedResults.Text("OK"));

@@ -30,7 +30,8 @@ public static class ServerOwner
     public static bool IsConnected(HttpRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return IsLoopback(request.Host.Host) && !IsForwarded(request) && IsOwn(request.HttpContext.Features.Get<IConnectionSocketFeature>()?.Socket);
+        return IsLoopback(request.Host.Host) && !IsForwarded(request)
+            && IsOwn(request.HttpContext.Features.Get<IConnectionSocketFeature>()?.Socket);
     }
 
     /// <summary>Keeps a stored page from reading an answer that the owner has opened: from the cache, or through a window handle.</summary>
@@ -54,10 +55,13 @@ public static class ServerOwner
 
     // X-Forwarded-For, X-Original-For; X-Real-IP, True-Client-IP, CF-Connecting-IP …
     private static bool IsForwarding(KeyValuePair<string, StringValues> header) =>
-        header.Key.StartsWith("X-Forwarded", StringComparison.OrdinalIgnoreCase) || header.Key.StartsWith("X-Original-", StringComparison.OrdinalIgnoreCase)
-        || header.Key.EndsWith("-IP", StringComparison.OrdinalIgnoreCase) || ForwardingHeaders.Contains(header.Key, StringComparer.OrdinalIgnoreCase);
+        header.Key.StartsWith("X-Forwarded", StringComparison.OrdinalIgnoreCase)
+        || header.Key.StartsWith("X-Original-", StringComparison.OrdinalIgnoreCase)
+        || header.Key.EndsWith("-IP", StringComparison.OrdinalIgnoreCase)
+        || ForwardingHeaders.Contains(header.Key, StringComparer.OrdinalIgnoreCase);
 
     // Without a socket the request comes from within this process.
     private static bool IsOwn(Socket? connection) => connection is null
-        || (connection is { LocalEndPoint: IPEndPoint here, RemoteEndPoint: IPEndPoint other } && IPAddress.IsLoopback(other.Address) && SocketOwners.IsOwn(other, here));
+        || (connection is { LocalEndPoint: IPEndPoint here, RemoteEndPoint: IPEndPoint other }
+            && IPAddress.IsLoopback(other.Address) && SocketOwners.IsOwn(other, here));
 }

@@ -32,7 +32,8 @@ public static class ServiceDefaultsExtensions
     /// <param name="builder">The host; one for a process.</param>
     /// <param name="service">What the process does. <c>OTEL_SERVICE_NAME</c> and <c>OTEL_RESOURCE_ATTRIBUTES</c> come before it.</param>
     /// <param name="instance">Which of those that do the same it is. <c>OTEL_RESOURCE_ATTRIBUTES</c> come before it.</param>
-    public static TBuilder AddServiceDefaults<TBuilder>(this TBuilder builder, string service, string instance) where TBuilder : IHostApplicationBuilder
+    public static TBuilder AddServiceDefaults<TBuilder>(this TBuilder builder, string service, string instance)
+        where TBuilder : IHostApplicationBuilder
     {
         builder.AddServiceDefaults();
         builder.Services.AddOpenTelemetry().ConfigureResource(resource => resource

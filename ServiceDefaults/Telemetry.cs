@@ -51,7 +51,8 @@ internal static class Telemetry
     private static void AddTraces(TracerProviderBuilder traces) => traces
         .AddSource("Microsoft.Orleans.*", OwnInstruments)
         .AddAspNetCoreInstrumentation(requests => requests.Filter = IsWorthATrace)
-        .AddHttpClientInstrumentation(static requests => requests.FilterHttpRequestMessage = static request => request.RequestUri?.AbsolutePath != NodeHealth);
+        .AddHttpClientInstrumentation(
+            static requests => requests.FilterHttpRequestMessage = static request => request.RequestUri?.AbsolutePath != NodeHealth);
 
     /// <summary>Probes and scrapes come every few seconds and say nothing.</summary>
     private static bool IsWorthATrace(HttpContext context) =>

@@ -14,7 +14,8 @@ public static class AspireWalrusExtensions
 
     /// <summary>Registers a singleton <see cref="WalrusClient"/> for a connection string, with a health check and tracing.</summary>
     /// <exception cref="InvalidOperationException">The configuration names no valid gateway.</exception>
-    public static void AddWalrusClient(this IHostApplicationBuilder builder, string connectionName, Action<WalrusClientSettings>? configureSettings = null)
+    public static void AddWalrusClient(
+        this IHostApplicationBuilder builder, string connectionName, Action<WalrusClientSettings>? configureSettings = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(connectionName);
         Add(builder, connectionName, serviceKey: null, configureSettings);
@@ -22,7 +23,8 @@ public static class AspireWalrusExtensions
 
     /// <summary>Registers a keyed client; <paramref name="name"/> is both its key and the name of its connection string.</summary>
     /// <inheritdoc cref="AddWalrusClient"/>
-    public static void AddKeyedWalrusClient(this IHostApplicationBuilder builder, string name, Action<WalrusClientSettings>? configureSettings = null)
+    public static void AddKeyedWalrusClient(
+        this IHostApplicationBuilder builder, string name, Action<WalrusClientSettings>? configureSettings = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         Add(builder, name, name, configureSettings);
@@ -51,14 +53,16 @@ public static class AspireWalrusExtensions
         return bucket;
     }
 
-    private static void Add(IHostApplicationBuilder builder, string name, string? serviceKey, Action<WalrusClientSettings>? configureSettings)
+    private static void Add(
+        IHostApplicationBuilder builder, string name, string? serviceKey, Action<WalrusClientSettings>? configureSettings)
     {
         ArgumentNullException.ThrowIfNull(builder);
         WalrusClientSettings settings = new();
         builder.Configuration.GetSection(Section).Bind(settings);
         builder.Configuration.GetSection($"{Section}:{name}").Bind(settings);
         if (builder.Configuration.GetConnectionString(name) is { } connection)
-            settings.Endpoint = FindEndpoint(connection) ?? throw new InvalidOperationException($"ConnectionStrings:{name} is invalid: expected Endpoint=http://host:port.");
+            settings.Endpoint = FindEndpoint(connection)
+                ?? throw new InvalidOperationException($"ConnectionStrings:{name} is invalid: expected Endpoint=http://host:port.");
         configureSettings?.Invoke(settings);
         foreach (string section in new[] { Section, $"{Section}:{name}" })
             RequireNothingIgnored(builder.Configuration.GetSection($"{section}:Options"), settings.Options);
@@ -71,7 +75,8 @@ public static class AspireWalrusExtensions
         if (!settings.DisableHealthChecks && builder.Properties.TryAdd($"{Section}:{client}", true))
         {
             builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
-                client, services => new GatewayHealthCheck(services.GetRequiredService<IHttpClientFactory>().CreateClient(client)), null, null, HealthTimeout));
+                client, services => new GatewayHealthCheck(services.GetRequiredService<IHttpClientFactory>().CreateClient(client)),
+                null, null, HealthTimeout));
         }
     }
 
@@ -102,8 +107,11 @@ public static class AspireWalrusExtensions
     {
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
         {
-            using HttpResponseMessage answer = await gateway.GetAsync("/health", HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
-            return answer.IsSuccessStatusCode ? HealthCheckResult.Healthy() : new(context.Registration.FailureStatus, $"The gateway answered {(int)answer.StatusCode}.");
+            using HttpResponseMessage answer =
+                await gateway.GetAsync("/health", HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+            return answer.IsSuccessStatusCode
+                ? HealthCheckResult.Healthy()
+                : new(context.Registration.FailureStatus, $"The gateway answered {(int)answer.StatusCode}.");
         }
     }
 }

@@ -12,9 +12,12 @@ internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCh
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        string accessKey = await bucket.AccessKey.GetValueAsync(cancellationToken) ?? "", secretKey = await bucket.SecretKey.GetValueAsync(cancellationToken) ?? "";
+        string accessKey = await bucket.AccessKey.GetValueAsync(cancellationToken) ?? "",
+            secretKey = await bucket.SecretKey.GetValueAsync(cancellationToken) ?? "";
         if ((accessKey + secretKey).Contains(';'))
-            return HealthCheckResult.Unhealthy($"The parameters '{bucket.AccessKey.Name}' and '{bucket.SecretKey.Name}' go into a connection string, and cannot contain ';'.");
+            return HealthCheckResult.Unhealthy(
+                $"The parameters '{bucket.AccessKey.Name}' and '{bucket.SecretKey.Name}' go into a connection string, "
+                    + "and cannot contain ';'.");
 
         S3Signer signer = new(new Uri(bucket.Parent.S3Endpoint.Url), accessKey, secretKey, TimeProvider.System);
         if (await SendAsync(HttpMethod.Head) is (HttpStatusCode.OK, _))
@@ -26,7 +29,9 @@ internal sealed class BucketHealthCheck(WalrusBucketResource bucket) : IHealthCh
         }
 
         (HttpStatusCode status, string error) = await SendAsync(HttpMethod.Put);
-        return status == HttpStatusCode.OK ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy($"The bucket '{bucket.BucketName}' cannot be created: {error}");
+        return status == HttpStatusCode.OK
+            ? HealthCheckResult.Healthy()
+            : HealthCheckResult.Unhealthy($"The bucket '{bucket.BucketName}' cannot be created: {error}");
 
         async Task<(HttpStatusCode, string)> SendAsync(HttpMethod method)
         {

@@ -6,7 +6,8 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
     internal WalrusBucketResource(string name, string bucketName, WalrusResource parent) : base(name)
     {
         (BucketName, Parent) = (bucketName, parent);
-        (AccessKey, SecretKey) = parent.RootKey ?? throw new InvalidOperationException($"The network '{parent.Name}' has no S3 key. Add it with AddWalrus.");
+        (AccessKey, SecretKey) = parent.RootKey
+            ?? throw new InvalidOperationException($"The network '{parent.Name}' has no S3 key. Add it with AddWalrus.");
     }
 
     /// <summary>The network.</summary>

@@ -53,11 +53,13 @@ public static partial class WalrusBuilderExtensions
             .WithOtlpExporter();
         return isPublished ? PublishAsContainer(walrus) : AddCommands(walrus.WithArgs(server));
 
-        ParameterResource Generate(string part) => ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{name}-{part}", special: false);
+        ParameterResource Generate(string part) =>
+            ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{name}-{part}", special: false);
     }
 
     /// <summary>Adds a network with its gateway on this port, and a generated key for S3.</summary>
-    public static IResourceBuilder<WalrusResource> AddWalrus(this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port) =>
+    public static IResourceBuilder<WalrusResource> AddWalrus(
+        this IDistributedApplicationBuilder builder, [ResourceName] string name, int? port) =>
         builder.AddWalrus(name, accessKey: null, secretKey: null, port);
 
     /// <summary>Keeps the network between runs in a folder, relative to the AppHost's.</summary>
@@ -89,16 +91,22 @@ public static partial class WalrusBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(builder);
         builder.Resource.IsPublishedAsConnectionString = true;
-        foreach (WalrusBucketResource bucket in builder.ApplicationBuilder.Resources.OfType<WalrusBucketResource>().Where(bucket => bucket.Parent == builder.Resource))
-            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(builder.ApplicationBuilder.CreateResourceBuilder(bucket));
+        foreach (WalrusBucketResource bucket in builder.ApplicationBuilder.Resources.OfType<WalrusBucketResource>()
+            .Where(bucket => bucket.Parent == builder.Resource))
+            ParameterResourceBuilderExtensions.ConfigureConnectionStringManifestPublisher(
+                builder.ApplicationBuilder.CreateResourceBuilder(bucket));
         return builder;
     }
 
     private static string FindServer(IDistributedApplicationBuilder builder)
     {
-        string path = builder.AppHostAssembly?.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(static item => item.Key == "WalrusServerPath")?.Value
-            ?? throw new DistributedApplicationException("The AppHost does not name the Walrus server. Reference the package Walrus.Aspire.Hosting with its build assets.");
-        return File.Exists(path) ? path : throw new DistributedApplicationException($"The Walrus server '{path}' does not exist. Restore and build the AppHost again.");
+        string path = builder.AppHostAssembly?.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .FirstOrDefault(static item => item.Key == "WalrusServerPath")?.Value
+            ?? throw new DistributedApplicationException(
+                "The AppHost does not name the Walrus server. Reference the package Walrus.Aspire.Hosting with its build assets.");
+        return File.Exists(path)
+            ? path
+            : throw new DistributedApplicationException($"The Walrus server '{path}' does not exist. Restore and build the AppHost again.");
     }
 
     // Variables instead of arguments, so that a later WithEnvironment overrides them.
@@ -118,7 +126,8 @@ public static partial class WalrusBuilderExtensions
 
     private static int FindNodePorts(int count)
     {
-        HashSet<int> taken = [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(static listener => listener.Port)];
+        HashSet<int> taken =
+            [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(static listener => listener.Port)];
         for (int tried = 0; tried < NodePortCount; tried += count)
         {
             int first = FirstNodePort + (Interlocked.Add(ref _nodePortOffset, count) - count) % NodePortCount;
@@ -126,7 +135,8 @@ public static partial class WalrusBuilderExtensions
                 return first;
         }
 
-        throw new DistributedApplicationException($"The storage nodes need {count} consecutive free ports between {FirstNodePort} and {FirstNodePort + NodePortCount}.");
+        throw new DistributedApplicationException(
+            $"The storage nodes need {count} consecutive free ports between {FirstNodePort} and {FirstNodePort + NodePortCount}.");
     }
 
     private static IResourceBuilder<WalrusResource> PublishAsContainer(IResourceBuilder<WalrusResource> walrus)
@@ -169,7 +179,8 @@ public static partial class WalrusBuilderExtensions
     {
         Uri list = context.Request.RequestUri!;
         NodeList? listed = await context.HttpClient.GetFromJsonAsync<NodeList>(list, context.CancellationToken).ConfigureAwait(false);
-        ListedNode node = listed?.Nodes.FirstOrDefault(candidate => candidate.State == state) ?? throw new InvalidOperationException($"No storage node is {state}.");
+        ListedNode node = listed?.Nodes.FirstOrDefault(candidate => candidate.State == state)
+            ?? throw new InvalidOperationException($"No storage node is {state}.");
         context.Request.RequestUri = new Uri($"{list}/{node.Index}/{action}");
     }
 

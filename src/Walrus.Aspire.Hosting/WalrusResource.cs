@@ -13,7 +13,8 @@ public sealed class WalrusResource([ResourceName] string name, string workingDir
     public EndpointReference S3Endpoint => field ??= new EndpointReference(this, "s3");
 
     /// <summary>The connection string: <c>Endpoint=http://host:port</c>.</summary>
-    public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"Endpoint={PrimaryEndpoint.Property(EndpointProperty.Url)}");
+    public ReferenceExpression ConnectionStringExpression =>
+        ReferenceExpression.Create($"Endpoint={PrimaryEndpoint.Property(EndpointProperty.Url)}");
 
     internal (ParameterResource AccessKey, ParameterResource SecretKey)? RootKey { get; init; }
 

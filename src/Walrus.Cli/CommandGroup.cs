@@ -8,7 +8,8 @@ namespace Walrus.Cli;
 internal sealed record CommandGroup(string Title, params Command[] Commands);
 
 /// <summary>The help of the whole program, with its commands in groups. Each command has the usual help.</summary>
-internal sealed class GroupedHelp(RootCommand root, IReadOnlyList<CommandGroup> groups, CommandLineAction usual) : SynchronousCommandLineAction
+internal sealed class GroupedHelp(RootCommand root, IReadOnlyList<CommandGroup> groups, CommandLineAction usual)
+    : SynchronousCommandLineAction
 {
     /// <summary>Has <c>--help</c> show the groups.</summary>
     public static void ShowIn(RootCommand root, IReadOnlyList<CommandGroup> groups)
@@ -31,11 +32,17 @@ internal sealed class GroupedHelp(RootCommand root, IReadOnlyList<CommandGroup> 
         output.WriteLine("Usage: walrus COMMAND [options]. 'walrus COMMAND --help' shows the options of a command.");
         foreach (CommandGroup group in groups)
             Write(output, group.Title, group.Commands.Select(static command => (command.Name, command.Description)));
-        Write(output, "Options", root.Options.Where(static option => !option.Hidden).Select(static option => (LabelOf(option), option.Description)));
+        Write(
+            output, "Options",
+            root.Options.Where(static option => !option.Hidden).Select(static option => (LabelOf(option), option.Description)));
         return ExitCodes.Done;
     }
 
-    private static string LabelOf(Option option) => $"{string.Join(", ", [option.Name, .. option.Aliases.Where(static alias => alias.StartsWith('-'))])}{(option.HelpName is { } value ? $" <{value}>" : "")}";
+    private static string LabelOf(Option option)
+    {
+        string names = string.Join(", ", [option.Name, .. option.Aliases.Where(static alias => alias.StartsWith('-'))]);
+        return option.HelpName is { } value ? $"{names} <{value}>" : names;
+    }
 
     private void Write(TextWriter output, string title, IEnumerable<(string Label, string? Description)> rows)
     {

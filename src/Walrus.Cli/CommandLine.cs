@@ -128,7 +128,8 @@ internal static class CommandLine
     ];
 
     /// <summary>A command with those that it belongs to, as it is typed.</summary>
-    private static string NameOf(CommandResult command) => command.Parent is CommandResult parent ? $"{NameOf(parent)} {command.Command.Name}" : "walrus";
+    private static string NameOf(CommandResult command) =>
+        command.Parent is CommandResult parent ? $"{NameOf(parent)} {command.Command.Name}" : "walrus";
 
     private static int RefuseUsage(ParseResult parsed, CommandConsole console)
     {

@@ -12,7 +12,8 @@ internal static class UsageErrors
     {
         Command command = parsed.CommandResult.Command;
         if (FindUnknownOption(parsed) is { } option)
-            return [Describe("option", option, OptionsOf(parsed.CommandResult).SelectMany(static known => known.Aliases.Prepend(known.Name)))];
+            return [Describe(
+                "option", option, OptionsOf(parsed.CommandResult).SelectMany(static known => known.Aliases.Prepend(known.Name)))];
         if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens is [{ } name, ..])
             return [Describe("command", name, command.Subcommands.SelectMany(static known => known.Aliases.Prepend(known.Name)))];
         if (command.Subcommands.Count > 0)
@@ -26,16 +27,24 @@ internal static class UsageErrors
     /// <summary>The parser takes an unknown option for an argument.</summary>
     private static string? FindUnknownOption(ParseResult parsed)
     {
-        HashSet<string> arguments = [.. parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(static argument => argument.Tokens).Select(static token => token.Value), .. parsed.UnmatchedTokens];
+        HashSet<string> arguments =
+        [
+            .. parsed.CommandResult.Children.OfType<ArgumentResult>()
+                .SelectMany(static argument => argument.Tokens).Select(static token => token.Value),
+            .. parsed.UnmatchedTokens,
+        ];
         return parsed.Tokens.TakeWhile(static token => token.Type != TokenType.DoubleDash).Select(static token => token.Value)
             .FirstOrDefault(text => arguments.Contains(text) && IsLikeOption(text));
     }
 
     private static bool IsLikeOption(string text) =>
-        text.StartsWith('-') && text.TrimStart('-') is [var first, ..] && char.IsAsciiLetter(first) && !BlobId.TryParse(text, out _) && !Path.Exists(text);
+        text.StartsWith('-') && text.TrimStart('-') is [var first, ..] && char.IsAsciiLetter(first)
+        && !BlobId.TryParse(text, out _) && !Path.Exists(text);
 
     private static IEnumerable<Option> OptionsOf(CommandResult result) =>
-        result.Parent is CommandResult parent ? result.Command.Options.Concat(OptionsOf(parent).Where(static option => option.Recursive)) : result.Command.Options;
+        result.Parent is CommandResult parent
+            ? result.Command.Options.Concat(OptionsOf(parent).Where(static option => option.Recursive))
+            : result.Command.Options;
 }
 
 /// <summary>Guesses what a user meant to type.</summary>
@@ -46,7 +55,8 @@ internal static class Spelling
     {
         int letters = text.TrimStart('-').Length;
         int most = letters < 2 ? 0 : (letters + 2) / 3;
-        return names.Select(name => (Name: name, Distance: Distance(text, name))).Where(found => found.Distance <= most).OrderBy(static found => found.Distance).FirstOrDefault().Name;
+        return names.Select(name => (Name: name, Distance: Distance(text, name))).Where(found => found.Distance <= most)
+            .OrderBy(static found => found.Distance).FirstOrDefault().Name;
     }
 
     /// <summary>The fewest letters to insert, remove or replace, to make one text of the other.</summary>

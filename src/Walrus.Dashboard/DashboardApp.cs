@@ -36,7 +36,8 @@ public static class DashboardApp
     /// <param name="services">Services of the web application.</param>
     /// <param name="process">Services of the process, in which the ledger's replica and the actors are.</param>
     /// <param name="options">The dashboard's surroundings.</param>
-    public static IServiceCollection AddWalrusDashboard(this IServiceCollection services, IServiceProvider process, DashboardOptions options)
+    public static IServiceCollection AddWalrusDashboard(
+        this IServiceCollection services, IServiceProvider process, DashboardOptions options)
     {
         ArgumentNullException.ThrowIfNull(services);
         services.AddParts(process, options);
@@ -68,7 +69,8 @@ public static class DashboardApp
             new BlockSearch(process.GetRequiredService<LedgerArchive>(), viewer.GetRequiredService<LedgerBook>()));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerPast>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlobContents>(process));
-        services.AddSingleton(viewer => ActivatorUtilities.CreateInstance<StoredFiles>(process, viewer.GetRequiredService<LedgerBook>(), CreateQuiltFiles(process)));
+        services.AddSingleton(viewer =>
+            ActivatorUtilities.CreateInstance<StoredFiles>(process, viewer.GetRequiredService<LedgerBook>(), CreateQuiltFiles(process)));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<SliverSurvey>(process));
         services.AddSingleton<S3SignIns>().AddSingleton<ZipDownloads>().AddScoped<S3Session>().AddScoped<ObjectSurvey>();
     }

@@ -43,9 +43,13 @@ public static class GatewayApi
         ArgumentNullException.ThrowIfNull(routes);
         GatewayOptions options = services.GetRequiredService<GatewayOptions>();
         IMeterFactory meters = services.GetRequiredService<IMeterFactory>();
-        Blocklist? blocked = options.Reading.Blocklist is { } file ? new Blocklist(file, services.GetRequiredService<ILogger<Blocklist>>()) : null;
+        Blocklist? blocked = options.Reading.Blocklist is { } file
+            ? new Blocklist(file, services.GetRequiredService<ILogger<Blocklist>>())
+            : null;
         MapPublisher(routes, services, options, meters, blocked);
-        MapAggregator(routes, services, options, blocked, new RequestTally(meters, "walrus.reads", "{read}", "Requests to read a blob, by what became of them."));
+        MapAggregator(
+            routes, services, options, blocked,
+            new RequestTally(meters, "walrus.reads", "{read}", "Requests to read a blob, by what became of them."));
         routes.MapLedgerApi(services);
         routes.MapApiPage(GatewayDocument.Create);
         if (options.Development is { } account)
@@ -59,14 +63,16 @@ public static class GatewayApi
     {
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
         QuiltFiles quilts = new(
-            services.GetRequiredService<StorageNodeClients>(), services.GetRequiredService<SliverRecoverer>(), new MemoryBudget(options.Reading.QuiltMemory, time),
+            services.GetRequiredService<StorageNodeClients>(), services.GetRequiredService<SliverRecoverer>(),
+            new MemoryBudget(options.Reading.QuiltMemory, time),
             services.GetRequiredService<BoundedWork>(), time, observer: services.GetRequiredService<PeerObservations>());
         return blocked is null
             ? ActivatorUtilities.CreateInstance<Aggregator>(services, quilts, options)
             : ActivatorUtilities.CreateInstance<Aggregator>(services, quilts, options, blocked);
     }
 
-    internal static Publisher CreatePublisher(IServiceProvider services, GatewayOptions options, StoreResources resources, Blocklist? blocked)
+    internal static Publisher CreatePublisher(
+        IServiceProvider services, GatewayOptions options, StoreResources resources, Blocklist? blocked)
     {
         return new Publisher(
             options,
@@ -82,13 +88,16 @@ public static class GatewayApi
             blocked);
     }
 
-    private static void MapAggregator(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, Blocklist? blocked, RequestTally reads)
+    private static void MapAggregator(
+        IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, Blocklist? blocked, RequestTally reads)
     {
         ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
-        AggregatorEndpoints.Map(routes, CreateAggregator(services, options, blocked), services.GetRequiredService<ReadPayments>(), guard, options.Reading);
+        AggregatorEndpoints.Map(
+            routes, CreateAggregator(services, options, blocked), services.GetRequiredService<ReadPayments>(), guard, options.Reading);
     }
 
-    private static void MapPublisher(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, IMeterFactory meters, Blocklist? blocked)
+    private static void MapPublisher(
+        IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, IMeterFactory meters, Blocklist? blocked)
     {
         StoreResources resources = services.GetService<StoreResources>() ?? StoreResources.Create(services, options);
         RequestTally stores = new(meters, "walrus.stores", "{store}", "Requests to store a blob, by what became of them.");
@@ -98,7 +107,8 @@ public static class GatewayApi
 
     /// <summary>Every way for bytes to come in.</summary>
     private static void MapStores(
-        IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, RequestTally stores, Publisher publisher, UploadRelay relay)
+        IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options,
+        RequestTally stores, Publisher publisher, UploadRelay relay)
     {
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
         SpoolSpace space = services.GetRequiredService<SpoolSpace>();
@@ -114,7 +124,8 @@ public static class GatewayApi
         ResumableUploads uploads = new(Path.Combine(options.SpoolFolder, "uploads"), name, space, time);
         ResumableEndpoints resumable = new(publisher, intake, uploads, guard, gate, others);
         resumable.Map(routes, stores);
-        new PublisherEndpoints(publisher, intake, guard, resumable, new UploadBatches(publisher, options.Limits.BatchWait, time), gate).Map(routes, stores);
+        new PublisherEndpoints(publisher, intake, guard, resumable, new UploadBatches(publisher, options.Limits.BatchWait, time), gate)
+            .Map(routes, stores);
         new RelayEndpoints(relay, intake).Map(routes, stores);
     }
 }
@@ -135,7 +146,8 @@ internal sealed record StoreResources(BlobUploader Uploader, BlobUploader Serial
             WaitsForStoppedNodes = services.GetService<GatewayOptions>()?.Development is null,
         };
         return new StoreResources(
-            CreateUploader(usual), CreateUploader(usual with { BackgroundTimeout = TimeSpan.Zero }), Limiters.Create(options.Limits.Stores, waiting: int.MaxValue));
+            CreateUploader(usual), CreateUploader(usual with { BackgroundTimeout = TimeSpan.Zero }),
+            Limiters.Create(options.Limits.Stores, waiting: int.MaxValue));
 
         BlobUploader CreateUploader(BlobUploaderOptions settings) => new(
             services.GetRequiredService<StorageNodeClients>(), memory, services.GetRequiredService<BoundedWork>(), time, settings,

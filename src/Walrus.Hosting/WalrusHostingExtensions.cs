@@ -94,7 +94,8 @@ public static class WalrusHostingExtensions
     }
 
     /// <summary>Tells the cluster which storage nodes this silo hosts, so that their grains come here.</summary>
-    public static ISiloBuilder UseWalrusNodes(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes) => silo.UseWalrusRoles(nodes, gateway: null);
+    public static ISiloBuilder UseWalrusNodes(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes) =>
+        silo.UseWalrusRoles(nodes, gateway: null);
 
     /// <summary>
     /// As <see cref="UseWalrusNodes"/>, and tells the other gateways of the cluster about that of this process, as
@@ -109,7 +110,8 @@ public static class WalrusHostingExtensions
             silo.AddActivityPropagation();
         // Orleans allocates this cache whole and walks it at every change of the cluster. Its default is a million entries.
         silo.Configure<Orleans.Configuration.GrainDirectoryOptions>(static directory => directory.CacheSize = 20_000);
-        Dictionary<string, string> metadata = new() { [NodePinned.MetadataKey] = string.Join(',', nodes.Select(static hosted => hosted.Node.Name)) };
+        Dictionary<string, string> metadata =
+            new() { [NodePinned.MetadataKey] = string.Join(',', nodes.Select(static hosted => hosted.Node.Name)) };
         if (gateway is not null)
         {
             metadata[ClusterGateways.MetadataKey] = gateway;
@@ -131,7 +133,8 @@ public static class WalrusHostingExtensions
         // Before the nodes wake: one that has something to heal would ask the others at their old addresses.
         int driver = builder.Services.IndexOf(builder.Services.Single(static service => service.ImplementationType == typeof(NodeDriver)));
         builder.Services.Insert(driver, ServiceDescriptor.Singleton<IHostedService, NodeAddresses>(services => new NodeAddresses(
-            nodes, services.GetRequiredService<LedgerReplica>(), services.GetRequiredService<CommitteeDirectory>(), services.GetRequiredService<AccountSubmitters>())));
+            nodes, services.GetRequiredService<LedgerReplica>(), services.GetRequiredService<CommitteeDirectory>(),
+            services.GetRequiredService<AccountSubmitters>())));
         // One hosted service opens all listeners at once: a hosted service type is registered once, nodes are many.
         builder.Services.AddHostedService<StorageNodeHosts>();
         builder.Services.AddHostedService<NodeGauges>();
@@ -154,7 +157,8 @@ public static class WalrusHostingExtensions
         builder.Services.AddSingleton(options);
         builder.Services.AddSingleton(new SpoolSpace(options.SpoolFolder, options.SpoolMemory, options.Limits.SpoolBytes));
         builder.Services.AddReadPayments(parts.Vouchers, parts.Settlement);
-        builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(services, parts.ChallengeFolder ?? Path.Combine(parts.SpoolFolder, "challenges")));
+        builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(
+            services, parts.ChallengeFolder ?? Path.Combine(parts.SpoolFolder, "challenges")));
         builder.Services.AddHostedService(static services => services.GetRequiredService<TranscriptKeeper>());
         builder.Services.AddSingleton<GatewayDrain>();
         builder.Services.AddSingleton<GatewayHost>();

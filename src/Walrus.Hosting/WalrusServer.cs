@@ -53,7 +53,8 @@ public static class WalrusServer
         return await new ServerCommand().RunAsync(args, given => ServeAsync(given, configure, stop));
     }
 
-    private static async Task<int> ServeAsync(IReadOnlyDictionary<string, string?> given, Action<IHostApplicationBuilder>? configure, StopRequest stop)
+    private static async Task<int> ServeAsync(
+        IReadOnlyDictionary<string, string?> given, Action<IHostApplicationBuilder>? configure, StopRequest stop)
     {
         ConsoleLog log = new();
         try

@@ -43,11 +43,13 @@ internal static class Answers
     public static Task SuccessAsync(this HttpContext http, int code, Action<Utf8JsonWriter> writeData) =>
         http.SendAsync(code, WalrusJson.MediaType, WalrusJson.SuccessToUtf8(code, writeData));
 
-    public static Task SuccessAsync(this HttpContext http, int code, string data) => http.SuccessAsync(code, json => json.WriteStringValue(data));
+    public static Task SuccessAsync(this HttpContext http, int code, string data) =>
+        http.SuccessAsync(code, json => json.WriteStringValue(data));
 
     public static Task ErrorAsync(this HttpContext http, ErrorEnvelope envelope) =>
         http.SendAsync(envelope.HttpCode, WalrusJson.MediaType, envelope.ToJsonUtf8());
 
-    public static Task ErrorAsync(this HttpContext http, ErrorStatus status, string reason, string message, string domain = ErrorDomains.Daemon) =>
+    public static Task ErrorAsync(
+        this HttpContext http, ErrorStatus status, string reason, string message, string domain = ErrorDomains.Daemon) =>
         http.ErrorAsync(new ErrorEnvelope(status, reason, domain, message));
 }

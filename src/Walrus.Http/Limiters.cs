@@ -18,7 +18,8 @@ internal static class Limiters
     }
 
     /// <summary>A lease, or null if none is free now.</summary>
-    public static IDisposable? TryEnter(this ConcurrencyLimiter limiter) => limiter.AttemptAcquire() is { IsAcquired: true } lease ? lease : null;
+    public static IDisposable? TryEnter(this ConcurrencyLimiter limiter) =>
+        limiter.AttemptAcquire() is { IsAcquired: true } lease ? lease : null;
 
     /// <summary>Waits for a lease; null if the queue is full.</summary>
     public static async ValueTask<IDisposable?> TryEnterAsync(this ConcurrencyLimiter limiter, CancellationToken cancellationToken) =>

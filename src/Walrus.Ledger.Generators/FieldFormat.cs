@@ -47,7 +47,8 @@ internal sealed record FieldFormat(string Write, string Read, string? Elements =
     private static FieldFormat Bytes(IParameterSymbol field)
     {
         string span = $"{field.Name}.Span";
-        AttributeData? fixedLength = field.GetAttributes().FirstOrDefault(static attribute => attribute.AttributeClass?.Name == "FixedLengthAttribute");
+        AttributeData? fixedLength =
+            field.GetAttributes().FirstOrDefault(static attribute => attribute.AttributeClass?.Name == "FixedLengthAttribute");
         return fixedLength?.ConstructorArguments[0].Value is int length
             ? new($"writer.Fixed({span})", $"reader.Fixed({length}).ToArray()", span)
             : new($"writer.Bytes({span})", "reader.Bytes().ToArray()", span);

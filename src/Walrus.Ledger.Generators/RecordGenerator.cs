@@ -44,11 +44,13 @@ public sealed class RecordGenerator : IIncrementalGenerator
 
     private static void WriteFamily(SourceProductionContext output, RecordFamily family, ImmutableArray<RecordPart> all)
     {
-        RecordPart[][] numbers = [.. all.GroupBy(static kind => kind.Number).OrderBy(static number => number.Key).Select(Enumerable.ToArray)];
+        RecordPart[][] numbers =
+            [.. all.GroupBy(static kind => kind.Number).OrderBy(static number => number.Key).Select(Enumerable.ToArray)];
         foreach (RecordPart[] number in numbers)
         {
             foreach (RecordPart further in number.Skip(1))
-                output.ReportDiagnostic(Diagnostic.Create(Problems.NumberTaken, further.Place, family.Name, further.Number, number[0].Name, further.Name));
+                output.ReportDiagnostic(
+                    Diagnostic.Create(Problems.NumberTaken, further.Place, family.Name, further.Number, number[0].Name, further.Name));
         }
 
         output.AddSource($"{family.Folder}/{family.Kind}.g.cs", FamilySource.Write(family, numbers));

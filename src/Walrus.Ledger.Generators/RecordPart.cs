@@ -22,7 +22,8 @@ internal sealed record RecordPart(string Name, int Number, Location Place, strin
             if (found.SemanticModel.GetDeclaredSymbol(parameter, cancellationToken) is not IParameterSymbol field)
                 continue;
             if (!FieldFormat.TryFind(field, out FieldFormat format))
-                problem ??= Diagnostic.Create(Problems.UnsupportedType, Lasting(parameter.GetLocation()), field.Name, record.Name, field.Type.ToDisplayString());
+                problem ??= Diagnostic.Create(
+                    Problems.UnsupportedType, Lasting(parameter.GetLocation()), field.Name, record.Name, field.Type.ToDisplayString());
             source.Add(field, format);
         }
 

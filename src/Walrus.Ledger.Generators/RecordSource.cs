@@ -10,15 +10,19 @@ internal sealed class RecordSource(INamedTypeSymbol record, RecordFamily? family
     /// <summary>How many values <c>HashCode.Combine</c> takes.</summary>
     private const int HashedMax = 8;
 
-    private readonly SortedSet<string> _namespaces = new(StringComparer.Ordinal) { "System", "System.Linq", "System.Runtime.InteropServices", "Walrus.Core.Bcs" };
+    private readonly SortedSet<string> _namespaces =
+        new(StringComparer.Ordinal) { "System", "System.Linq", "System.Runtime.InteropServices", "Walrus.Core.Bcs" };
     private readonly List<(string Name, FieldFormat Format)> _fields = [];
     private readonly string _name = record.Name;
 
     public void Add(IParameterSymbol field, FieldFormat format)
     {
         _fields.Add((field.Name, format));
-        IEnumerable<ITypeSymbol> types = field.Type is INamedTypeSymbol { TypeArguments: var arguments } ? [field.Type, .. arguments] : [field.Type];
-        _namespaces.UnionWith(types.Select(static type => type.ContainingNamespace).OfType<INamespaceSymbol>().Select(static space => space.ToDisplayString()));
+        IEnumerable<ITypeSymbol> types = field.Type is INamedTypeSymbol { TypeArguments: var arguments }
+            ? [field.Type, .. arguments]
+            : [field.Type];
+        _namespaces.UnionWith(types.Select(static type => type.ContainingNamespace)
+            .OfType<INamespaceSymbol>().Select(static space => space.ToDisplayString()));
     }
 
     public override string ToString() => $$"""
@@ -42,7 +46,8 @@ internal sealed class RecordSource(INamedTypeSymbol record, RecordFamily? family
 
     private string Writer => family is null
         ? "/// <inheritdoc/>\n    public void Write"
-        : $"/// <inheritdoc/>\n    public override {family.Kind} Kind => {family.Kind}.{_name};\n\n    private protected override void WriteFields";
+        : $"/// <inheritdoc/>\n    public override {family.Kind} Kind => {family.Kind}.{_name};\n"
+            + "\n    private protected override void WriteFields";
 
     private string Reader => family is null
         ? $"/// <inheritdoc/>\n    public static {_name} Read"

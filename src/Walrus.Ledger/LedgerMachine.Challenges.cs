@@ -102,8 +102,9 @@ public sealed partial class LedgerMachine
         Committee committee = CurrentCommittee;
         if (TransactionGate.RefuseUnsigned(_state, Network, signed.Transaction) is not null || !signed.HasValidSignature)
             return [];
-        return [.. signed.Transaction.Commands.OfType<RevealNonce>().Where(nonce => committee.Find(nonce.Node) is not null).Select(nonce => new NonceCheck(
-            committee.Certifying, committee.IndexOf(nonce.Node),
-            new ProtocolMessage(Epoch, new ChallengeNonceMessage(Network.Bytes, nonce.Round)).ToBytes(), nonce.Signature))];
+        return [.. signed.Transaction.Commands.OfType<RevealNonce>()
+            .Where(nonce => committee.Find(nonce.Node) is not null).Select(nonce => new NonceCheck(
+                committee.Certifying, committee.IndexOf(nonce.Node),
+                new ProtocolMessage(Epoch, new ChallengeNonceMessage(Network.Bytes, nonce.Round)).ToBytes(), nonce.Signature))];
     }
 }

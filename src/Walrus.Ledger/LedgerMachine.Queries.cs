@@ -86,9 +86,14 @@ public sealed partial class LedgerMachine
     {
         if (FindBlob(blob) is not { } info)
             return [];
-        IEnumerable<BlobObject> objects = info.Objects.Keys.Select(id => FindBlobObject(_indexes.FindShared(id) ?? id)).OfType<BlobObject>();
-        IEnumerable<PooledBlob> pooled = info.Pooled.Values.Select(item => FindStoragePool(item.Pool)?.Blobs.GetValueOrDefault(blob)).OfType<PooledBlob>();
-        return [.. objects.Select(static item => (item.Size, item.Attributes)), .. pooled.Select(static item => (item.Size, item.Attributes))];
+        IEnumerable<BlobObject> objects =
+            info.Objects.Keys.Select(id => FindBlobObject(_indexes.FindShared(id) ?? id)).OfType<BlobObject>();
+        IEnumerable<PooledBlob> pooled =
+            info.Pooled.Values.Select(item => FindStoragePool(item.Pool)?.Blobs.GetValueOrDefault(blob)).OfType<PooledBlob>();
+        return
+        [
+            .. objects.Select(static item => (item.Size, item.Attributes)), .. pooled.Select(static item => (item.Size, item.Attributes)),
+        ];
     }
 
     /// <summary>The storage node, or null.</summary>
@@ -125,7 +130,8 @@ public sealed partial class LedgerMachine
     {
         if (FindBlob(blob) is not { } info || !info.IsRegistered(Epoch))
             return null;
-        IEnumerable<Epoch> pools = info.Pooled.Values.Select(item => FindStoragePool(item.Pool)).OfType<StoragePool>().Select(static pool => pool.End);
+        IEnumerable<Epoch> pools =
+            info.Pooled.Values.Select(item => FindStoragePool(item.Pool)).OfType<StoragePool>().Select(static pool => pool.End);
         return info.Objects.Values.Select(static item => item.End).Concat(pools).Max();
     }
 

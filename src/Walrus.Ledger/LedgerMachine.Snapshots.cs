@@ -50,12 +50,15 @@ public sealed partial class LedgerMachine
     /// <exception cref="InvalidSnapshotException">It is of another network, or not as it was made.</exception>
     /// <exception cref="BcsException">It is not a snapshot.</exception>
     public static LedgerMachine Restore(
-        Genesis genesis, ICertificateVerifier verifier, IEnumerable<ReadOnlyMemory<byte>> frames, out SnapshotHeader header, LedgerOptions? options = null)
+        Genesis genesis, ICertificateVerifier verifier, IEnumerable<ReadOnlyMemory<byte>> frames,
+        out SnapshotHeader header, LedgerOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(frames);
         LedgerMachine machine = new(genesis, verifier, options);
         using IEnumerator<ReadOnlyMemory<byte>> source = frames.GetEnumerator();
-        header = source.MoveNext() ? BcsFormat.FromBytes<SnapshotHeader>(source.Current.Span) : throw new InvalidSnapshotException("it is empty");
+        header = source.MoveNext()
+            ? BcsFormat.FromBytes<SnapshotHeader>(source.Current.Span)
+            : throw new InvalidSnapshotException("it is empty");
         if (header.Head.Network != machine.Network)
             throw new InvalidSnapshotException($"it is of network {header.Head.Network}, not {machine.Network}");
         try

@@ -176,7 +176,8 @@ public sealed partial class LedgerMachine
         return new Block(header, []);
     }
 
-    private BlockDraft Draft(LedgerState layer, ulong timestampMs, int capacity) => new(layer, Network, Head, timestampMs, _verifiers, capacity);
+    private BlockDraft Draft(LedgerState layer, ulong timestampMs, int capacity) =>
+        new(layer, Network, Head, timestampMs, _verifiers, capacity);
 
     private LedgerState TakeLayer()
     {

@@ -89,7 +89,8 @@ public interface IStorageNode
     /// <exception cref="StorageNodeRefusalException">
     /// MetadataNotFound, SliverNotFound, ForbiddenBlob, InvalidFilter, NoTargetSliversSpecified, RecoverySymbolOutOfRange.
     /// </exception>
-    ValueTask<IMemoryOwner<byte>> GetDecodingSymbolsAsync(BlobId blob, Axis axis, IReadOnlyList<SliverIndex> targets, CancellationToken cancellation);
+    ValueTask<IMemoryOwner<byte>> GetDecodingSymbolsAsync(
+        BlobId blob, Axis axis, IReadOnlyList<SliverIndex> targets, CancellationToken cancellation);
 
     /// <summary>Verifies a proof that the blob is inconsistent, in its untagged form, and signs that it is.</summary>
     /// <exception cref="StorageNodeRefusalException">MetadataNotFound, InvalidProof.</exception>

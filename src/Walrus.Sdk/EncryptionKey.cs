@@ -9,13 +9,16 @@ namespace Walrus;
 /// <summary>A secret that encrypts content with AES-256-GCM before it leaves the client. Readers can still seek.</summary>
 public sealed class EncryptionKey
 {
-    private const int KeyBytes = 32, MagicBytes = 4, HeaderBytes = MagicBytes + SHA256.HashSizeInBytes, ChunkBytes = 64 << 10, TagBytes = 16;
+    private const int KeyBytes = 32, MagicBytes = 4, HeaderBytes = MagicBytes + SHA256.HashSizeInBytes,
+        ChunkBytes = 64 << 10, TagBytes = 16;
 
     private readonly byte[] _key;
 
     /// <summary>A key of 32 random bytes. A password is not a key.</summary>
     public EncryptionKey(ReadOnlySpan<byte> key) =>
-        _key = key.Length == KeyBytes ? key.ToArray() : throw new ArgumentException($"A key has {KeyBytes} bytes, not {key.Length}.", nameof(key));
+        _key = key.Length == KeyBytes
+            ? key.ToArray()
+            : throw new ArgumentException($"A key has {KeyBytes} bytes, not {key.Length}.", nameof(key));
 
     private static ReadOnlySpan<byte> Magic => "WCE1"u8;
 
@@ -43,7 +46,8 @@ public sealed class EncryptionKey
         foreach ((int index, Memory<byte> chunk) in Chunks(content, cancellationToken).Index())
         {
             hash.AppendData(chunk.Span);
-            cipher.Encrypt(Nonce(index, content.Length), chunk.Span, encrypted.AsSpan(0, chunk.Length), encrypted.AsSpan(chunk.Length, TagBytes));
+            cipher.Encrypt(
+                Nonce(index, content.Length), chunk.Span, encrypted.AsSpan(0, chunk.Length), encrypted.AsSpan(chunk.Length, TagBytes));
             destination.Write(encrypted, 0, chunk.Length + TagBytes);
         }
 
@@ -123,7 +127,9 @@ public sealed class EncryptionKey
             }
             catch (CryptographicException mismatch)
             {
-                throw new WalrusException(WalrusError.DecryptionFailed, $"Chunk {index} does not decrypt: the key is wrong, or the content was changed.", mismatch);
+                throw new WalrusException(
+                    WalrusError.DecryptionFailed,
+                    $"Chunk {index} does not decrypt: the key is wrong, or the content was changed.", mismatch);
             }
         }
 

@@ -66,19 +66,24 @@ public sealed class WalrusAccountClient
     {
         await SubmitAsync(new TransactionBuilder().Add(new DeleteBlob(ObjectOf(blob))), cancellationToken).ConfigureAwait(false);
         if (_verified is not null)
-            await _verified.ConfirmAsync(blob.BlobId, proof => !VerifiedNetwork.Shows(proof, blob, permanent: false), "deleted", cancellationToken).ConfigureAwait(false);
+            await _verified.ConfirmAsync(
+                blob.BlobId, proof => !VerifiedNetwork.Shows(proof, blob, permanent: false),
+                "deleted", cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Sets a public attribute of a blob, such as <c>content-type</c>. A null value removes it.</summary>
     public Task SetAttributeAsync(WalrusBlob blob, string name, string? value, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        Command command = value is null ? new RemoveAttributeIfPresent(ObjectOf(blob), name) : new SetAttribute(ObjectOf(blob), name, value);
+        Command command = value is null
+            ? new RemoveAttributeIfPresent(ObjectOf(blob), name)
+            : new SetAttribute(ObjectOf(blob), name, value);
         return SubmitAsync(new TransactionBuilder().Add(command), cancellationToken);
     }
 
     /// <summary>Gets the attributes of a blob.</summary>
-    public async Task<IReadOnlyDictionary<string, string>> GetAttributesAsync(WalrusBlob blob, CancellationToken cancellationToken = default) =>
+    public async Task<IReadOnlyDictionary<string, string>> GetAttributesAsync(
+        WalrusBlob blob, CancellationToken cancellationToken = default) =>
         (await _gateway.GetBlobAsync(ObjectOf(blob), cancellationToken).ConfigureAwait(false)).Attributes.ToDictionary();
 
     internal async Task<TransactionDigest> SubmitAsync(TransactionBuilder commands, CancellationToken cancellationToken)
@@ -92,8 +97,9 @@ public sealed class WalrusAccountClient
                 {
                     return await SignAndSendAsync(commands, cancellationToken).ConfigureAwait(false);
                 }
-                catch (WalrusException refused) when (refused is { MayHavePaid: false, InnerException: LedgerApiException { Reason: Reason.EWrongNonce } }
-                    && attempt < _gateway.Options.MaxAttempts)
+                catch (WalrusException refused)
+                    when (refused is { MayHavePaid: false, InnerException: LedgerApiException { Reason: Reason.EWrongNonce } }
+                        && attempt < _gateway.Options.MaxAttempts)
                 {
                     // Another process used the nonce, so the transaction is in no block and can be signed again.
                 }
@@ -168,8 +174,10 @@ public sealed class WalrusAccountClient
     {
         LedgerInfo info = await _gateway.RequestAsync(_gateway.Ledger.GetInfoAsync, cancellationToken).ConfigureAwait(false);
         LedgerAccount account = await FindAccountAsync(cancellationToken).ConfigureAwait(false)
-            ?? throw new WalrusException(WalrusError.Refused, $"Account {Address} has no WAL. On a development network, `walrus get-wal` supplies some.");
-        SignedTransaction transaction = commands.Sign(_verified?.Id ?? new NetworkId(info.NetworkId), _account.Key, account.Nonce, info.Epoch.Plus(1));
+            ?? throw new WalrusException(
+                WalrusError.Refused, $"Account {Address} has no WAL. On a development network, `walrus get-wal` supplies some.");
+        SignedTransaction transaction =
+            commands.Sign(_verified?.Id ?? new NetworkId(info.NetworkId), _account.Key, account.Nonce, info.Epoch.Plus(1));
         int sent = 0;
         try
         {
@@ -194,7 +202,8 @@ public sealed class WalrusAccountClient
     {
         try
         {
-            return await _gateway.RequestAsync(limit => _gateway.Ledger.GetAccountAsync(Address, null, 1, limit), cancellationToken).ConfigureAwait(false);
+            return await _gateway.RequestAsync(
+                limit => _gateway.Ledger.GetAccountAsync(Address, null, 1, limit), cancellationToken).ConfigureAwait(false);
         }
         catch (WalrusException unknown) when (unknown.InnerException is LedgerApiException { Reason: "ACCOUNT_NOT_FOUND" })
         {

@@ -30,7 +30,8 @@ public sealed partial class WalrusClient : IDisposable
 
     /// <summary>Creates a client for the gateway at this address.</summary>
     public WalrusClient(Uri gateway, WalrusClientOptions? options = null)
-        : this(new HttpClient(CreateHandler()) { BaseAddress = RequireGateway(gateway), Timeout = Timeout.InfiniteTimeSpan }, options) => _ownsHttp = true;
+        : this(new HttpClient(CreateHandler()) { BaseAddress = RequireGateway(gateway), Timeout = Timeout.InfiniteTimeSpan }, options) =>
+            _ownsHttp = true;
 
     /// <summary>
     /// Creates a client for the gateway at the base address of <paramref name="http"/>, whose timeout also limits uploads.
@@ -48,7 +49,9 @@ public sealed partial class WalrusClient : IDisposable
         _gateway = new GatewayConnection(http, options);
         try
         {
-            _verified = options.TrustedGenesis is { } genesis ? new VerifiedNetwork(_gateway, BcsFormat.FromBytes<Genesis>(genesis.Span)) : null;
+            _verified = options.TrustedGenesis is { } genesis
+                ? new VerifiedNetwork(_gateway, BcsFormat.FromBytes<Genesis>(genesis.Span))
+                : null;
         }
         catch (Exception invalid) when (invalid is ProtocolException or LedgerException)
         {
@@ -60,16 +63,19 @@ public sealed partial class WalrusClient : IDisposable
 
     /// <summary>Lists, extends and deletes the blobs of <see cref="WalrusClientOptions.Account"/>.</summary>
     /// <exception cref="InvalidOperationException">The options have no account.</exception>
-    public WalrusAccountClient Account => _account ?? throw new InvalidOperationException("This client has no account: set WalrusClientOptions.Account.");
+    public WalrusAccountClient Account =>
+        _account ?? throw new InvalidOperationException("This client has no account: set WalrusClientOptions.Account.");
 
     /// <summary>The latest verified block of the ledger. Older proofs are refused. Zero without a trusted genesis.</summary>
     public ulong VerifiedHeight => _verified?.Height ?? 0;
 
     /// <summary>Streams the ledger's events from a position until cancelled. They are not verified.</summary>
     /// <exception cref="WalrusException">The gateway no longer has that position.</exception>
-    public async IAsyncEnumerable<WalrusEvent> WatchAsync(ulong from = 0, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<WalrusEvent> WatchAsync(
+        ulong from = 0, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        IAsyncEnumerable<LedgerEventAnswer> events = new LedgerEventFeed(_gateway.Ledger, TimeProvider.System).FollowAsync(from, null, cancellationToken);
+        IAsyncEnumerable<LedgerEventAnswer> events =
+            new LedgerEventFeed(_gateway.Ledger, TimeProvider.System).FollowAsync(from, null, cancellationToken);
         await foreach (LedgerEventAnswer item in GatewayConnection.TranslateAsync(events).ConfigureAwait(false))
             yield return new WalrusEvent(item.Position, item.Kind, item.Fields);
     }
@@ -83,7 +89,8 @@ public sealed partial class WalrusClient : IDisposable
     }
 
     // Connections are renewed, so that a client that lives as long as its program follows changes of DNS.
-    internal static SocketsHttpHandler CreateHandler() => new() { PooledConnectionLifetime = TimeSpan.FromMinutes(5), ConnectTimeout = TimeSpan.FromSeconds(10) };
+    internal static SocketsHttpHandler CreateHandler() =>
+        new() { PooledConnectionLifetime = TimeSpan.FromMinutes(5), ConnectTimeout = TimeSpan.FromSeconds(10) };
 
     internal static Uri RequireGateway(Uri gateway)
     {

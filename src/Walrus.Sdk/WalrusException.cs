@@ -26,7 +26,8 @@ public enum WalrusError
 }
 
 /// <summary>A call of a <see cref="WalrusClient"/> failed.</summary>
-public sealed class WalrusException(WalrusError error, string message, Exception? innerException = null) : Exception(message, innerException)
+public sealed class WalrusException(WalrusError error, string message, Exception? innerException = null)
+    : Exception(message, innerException)
 {
     /// <summary>The cause.</summary>
     public WalrusError Error { get; } = error;

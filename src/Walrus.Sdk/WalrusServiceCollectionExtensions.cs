@@ -6,7 +6,8 @@ namespace Walrus;
 public static class WalrusServiceCollectionExtensions
 {
     /// <summary>Registers a singleton client of a gateway, and returns the builder of its HTTP client.</summary>
-    public static IHttpClientBuilder AddWalrusClient(this IServiceCollection services, Uri gateway, Action<WalrusClientOptions>? configure = null)
+    public static IHttpClientBuilder AddWalrusClient(
+        this IServiceCollection services, Uri gateway, Action<WalrusClientOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);
         WalrusClientOptions options = new();
@@ -18,14 +19,16 @@ public static class WalrusServiceCollectionExtensions
     {
         WalrusClient.RequireGateway(gateway);
         string name = serviceKey is null ? "Walrus" : $"Walrus_{serviceKey}";
-        services.AddKeyedSingleton(serviceKey, (provider, _) => new WalrusClient(provider.GetRequiredService<IHttpClientFactory>().CreateClient(name), options));
+        services.AddKeyedSingleton(
+            serviceKey, (provider, _) => new WalrusClient(provider.GetRequiredService<IHttpClientFactory>().CreateClient(name), options));
         return services.AddHttpClient(name, http => (http.BaseAddress, http.Timeout) = (gateway, Timeout.InfiniteTimeSpan))
             .ConfigurePrimaryHttpMessageHandler(WalrusClient.CreateHandler)
             .SetHandlerLifetime(Timeout.InfiniteTimeSpan)
             .ConfigureAdditionalHttpMessageHandlers(static (handlers, _) =>
             {
                 // The client retries by itself. The handler of an application's service defaults would end every upload after ten seconds.
-                foreach (DelegatingHandler handler in handlers.Where(static handler => handler.GetType().Name == "ResilienceHandler").ToArray())
+                foreach (DelegatingHandler handler in
+                    handlers.Where(static handler => handler.GetType().Name == "ResilienceHandler").ToArray())
                     handlers.Remove(handler);
             });
     }

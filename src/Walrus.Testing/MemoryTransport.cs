@@ -25,9 +25,12 @@ internal sealed class MemoryTransport : INodeTransport
 
     public void SetPartitioned(Uri nodeUrl, bool isPartitioned) => _partitioned[nodeUrl.Authority] = isPartitioned;
 
-    private HttpMessageHandler Connect(string authority) => _open.TryGetValue(authority, out HttpMessageHandler? handler) && !_partitioned.GetValueOrDefault(authority)
-        ? handler
-        : throw new HttpRequestException(HttpRequestError.ConnectionError, $"Connection refused ({authority})", new SocketException((int)SocketError.ConnectionRefused));
+    private HttpMessageHandler Connect(string authority) =>
+        _open.TryGetValue(authority, out HttpMessageHandler? handler) && !_partitioned.GetValueOrDefault(authority)
+            ? handler
+            : throw new HttpRequestException(
+                HttpRequestError.ConnectionError, $"Connection refused ({authority})",
+                new SocketException((int)SocketError.ConnectionRefused));
 }
 
 /// <summary>Finds the server again for each request, as a connection would, so that it survives restarts.</summary>

@@ -86,7 +86,9 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
             .Select(index => new WalrusTestOperator(this, index, index == 0 ? _journal : new MemoryLedgerJournal(), _transport))];
         S3 = new WalrusTestBuckets(this, options, _folder);
         _random = new Random(options.Seed.GetHashCode());
-        _http = new HttpClient(new RoutingHandler(_ => CreateGatewayHandler())) { BaseAddress = new Uri("http://localhost"), Timeout = Timeout.InfiniteTimeSpan };
+        _http = new HttpClient(new RoutingHandler(_ =>
+            CreateGatewayHandler()))
+        { BaseAddress = new Uri("http://localhost"), Timeout = Timeout.InfiniteTimeSpan };
         Walrus = CreateClient(new() { RetryDelay = TimeSpan.Zero });
     }
 
@@ -176,7 +178,8 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     /// <summary>A new account with a balance in FROST, by default 100 WAL. The caller disposes it.</summary>
     public async Task<WalrusAccount> CreateAccountAsync(ulong balance = 100_000_000_000)
     {
-        WalrusAccount account = WalrusAccount.FromSeed(SHA256.HashData(Encoding.UTF8.GetBytes($"walrus-test/{_options.Seed}/{Interlocked.Increment(ref _accounts)}")));
+        WalrusAccount account = WalrusAccount.FromSeed(
+            SHA256.HashData(Encoding.UTF8.GetBytes($"walrus-test/{_options.Seed}/{Interlocked.Increment(ref _accounts)}")));
         if (balance > 0)
             await Holder.PayAsync(account.Address, balance);
         return account;
@@ -222,7 +225,8 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
             throw Failure($"Blob {blob} is not available. {unreadable.Message}", unreadable);
         }
 
-        BlobId read = new BlobEncoder(new RedStuffParameters(_options.Shards)).ComputeMetadata(new MemoryBlobSource(bytes.ToArray())).BlobId;
+        BlobId read =
+            new BlobEncoder(new RedStuffParameters(_options.Shards)).ComputeMetadata(new MemoryBlobSource(bytes.ToArray())).BlobId;
         if (read != blob)
             throw Failure($"Reading blob {blob} returned the bytes of blob {read}.");
     }
@@ -304,7 +308,8 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     }
 
     private WalrusAssertionException Failure(string message, Exception? cause = null) => new(
-        $"{message}{Environment.NewLine}Seed = {_options.Seed}, Nodes = {_options.Nodes}, Shards = {_options.Shards}; epoch {Clock.Read().Epoch}; "
+        $"{message}{Environment.NewLine}Seed = {_options.Seed}, Nodes = {_options.Nodes}, "
+            + $"Shards = {_options.Shards}; epoch {Clock.Read().Epoch}; "
         + $"faults: {string.Join(", ", _faults.DefaultIfEmpty("none"))}.",
         cause);
 }

@@ -33,7 +33,8 @@ public sealed class WalrusTestClient(HttpClient gateway)
     public async Task<StoredBlob> StoreAsync(ReadOnlyMemory<byte> bytes, uint epochs = 1, bool permanent = false, Address? owner = null)
     {
         string query = string.Create(
-            CultureInfo.InvariantCulture, $"/v1/blobs?epochs={epochs}{(permanent ? "&permanent=true" : "")}{(owner is { } to ? $"&send_object_to={to}" : "")}");
+            CultureInfo.InvariantCulture,
+            $"/v1/blobs?epochs={epochs}{(permanent ? "&permanent=true" : "")}{(owner is { } to ? $"&send_object_to={to}" : "")}");
         using ReadOnlyMemoryContent content = new(bytes);
         using HttpResponseMessage answer = await gateway.PutAsync(new Uri(query, UriKind.Relative), content);
         string body = await answer.Content.ReadAsStringAsync();
@@ -50,7 +51,8 @@ public sealed class WalrusTestClient(HttpClient gateway)
         }
 
         JsonElement existing = json.RootElement.GetProperty("alreadyCertified");
-        return new StoredBlob(BlobId.Parse(existing.GetProperty("blobId").GetString()!), null, new Epoch(existing.GetProperty("endEpoch").GetUInt32()));
+        return new StoredBlob(
+            BlobId.Parse(existing.GetProperty("blobId").GetString()!), null, new Epoch(existing.GetProperty("endEpoch").GetUInt32()));
     }
 
     /// <summary>Reads a whole blob.</summary>

@@ -126,7 +126,8 @@ public sealed class WalrusTestNode
 
     private Task PartitionAsync()
     {
-        MemoryTransport transport = _network.Memory ?? throw new NotSupportedException("A network with a Transport of its own cannot be partitioned.");
+        MemoryTransport transport = _network.Memory
+            ?? throw new NotSupportedException("A network with a Transport of its own cannot be partitioned.");
         transport.SetPartitioned(WalrusNetwork.UrlOf(Index), true);
         _network.Record($"{Name} partition");
         return Task.CompletedTask;

@@ -39,9 +39,11 @@ public sealed class AddWalrusTests : IDisposable
             ["{storage.bindings.s3.targetPort}"] = $"{ServerPorts.FindRow(1)}",
             ["{storage-secret-key.value}"] = "generated",
         };
-        Dictionary<string, string> environment = container["env"]!.AsObject().ToDictionary(item => item.Key, item => local.GetValueOrDefault($"{item.Value}", $"{item.Value}"));
+        Dictionary<string, string> environment =
+            container["env"]!.AsObject().ToDictionary(item => item.Key, item => local.GetValueOrDefault($"{item.Value}", $"{item.Value}"));
         Assert.StartsWith(_folder.Path, environment["Walrus__Data"], StringComparison.Ordinal);
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(["--node-base-port", $"{ports.NodeBase}"], environment, ports.Gateway);
+        await using ServerProcessHandle server =
+            await ServerProcessHandle.StartAsync(["--node-base-port", $"{ports.NodeBase}"], environment, ports.Gateway);
         using WalrusClient walrus = new(server.Gateway);
         Assert.NotNull(await walrus.FindAsync((await walrus.StoreAsync(new MemoryStream([1]))).BlobId));
         S3Probe s3 = new(environment["Walrus__Data"]);
@@ -84,19 +86,24 @@ public sealed class AddWalrusTests : IDisposable
     public void Keys_bucket_name_and_port_can_be_chosen()
     {
         IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder([]);
-        WalrusBucketResource bucket = builder.AddWalrus("storage", builder.AddParameter("id"), builder.AddParameter("secret")).AddBucket("photos", "our.photos-1").Resource;
+        WalrusBucketResource bucket = builder.AddWalrus("storage", builder.AddParameter("id"), builder.AddParameter("secret"))
+            .AddBucket("photos", "our.photos-1").Resource;
 
-        Assert.EndsWith(";AccessKey={id.value};SecretKey={secret.value};Bucket=our.photos-1", bucket.ConnectionStringExpression.ValueExpression, StringComparison.Ordinal);
+        Assert.EndsWith(
+            ";AccessKey={id.value};SecretKey={secret.value};Bucket=our.photos-1",
+            bucket.ConnectionStringExpression.ValueExpression, StringComparison.Ordinal);
         Assert.Equal(
             [7, 8, null],
-            new[] { builder.AddWalrus("a", 7), builder.AddWalrus("b", port: 8), builder.AddWalrus("c", null) }.Select(walrus => walrus.Resource.PrimaryEndpoint.TargetPort));
+            new[] { builder.AddWalrus("a", 7), builder.AddWalrus("b", port: 8), builder.AddWalrus("c", null) }.Select(
+                walrus => walrus.Resource.PrimaryEndpoint.TargetPort));
     }
 
     [Fact]
     public async Task Two_networks_have_their_own_ports_and_data()
     {
         IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder([]);
-        Dictionary<string, object> first = await VariablesAsync(builder.AddWalrus("first")), second = await VariablesAsync(builder.AddWalrus("second").WithDataFolder("kept"));
+        Dictionary<string, object> first = await VariablesAsync(builder.AddWalrus("first")),
+            second = await VariablesAsync(builder.AddWalrus("second").WithDataFolder("kept"));
 
         Assert.Equal("memory", first["Walrus__Data"]);
         Assert.Equal(Path.Combine(builder.AppHostDirectory, "kept"), second["Walrus__Data"]);
@@ -106,7 +113,8 @@ public sealed class AddWalrusTests : IDisposable
         {
             EnvironmentCallbackContext context = new(builder.ExecutionContext, walrus.Resource);
             // The callbacks after ours, of telemetry, need a running application.
-            foreach (EnvironmentCallbackAnnotation annotation in walrus.Resource.Annotations.OfType<EnvironmentCallbackAnnotation>().TakeWhile(_ => !context.EnvironmentVariables.ContainsKey("Walrus__Data")))
+            foreach (EnvironmentCallbackAnnotation annotation in walrus.Resource.Annotations.OfType<EnvironmentCallbackAnnotation>()
+                .TakeWhile(_ => !context.EnvironmentVariables.ContainsKey("Walrus__Data")))
                 await annotation.Callback(context);
             return context.EnvironmentVariables;
         }

@@ -52,7 +52,8 @@ internal sealed class AspireNetwork : IAsyncDisposable
         return _application!.CreateHttpClient(resource, "http");
     }
 
-    public Task UntilHealthyAsync(string resource) => _application!.ResourceNotifications.WaitForResourceHealthyAsync(resource, _limit.Token);
+    public Task UntilHealthyAsync(string resource) =>
+        _application!.ResourceNotifications.WaitForResourceHealthyAsync(resource, _limit.Token);
 
     public Task UntilEndedAsync(string resource) =>
         _application!.ResourceNotifications.WaitForResourceAsync(resource, KnownResourceStates.TerminalStates, _limit.Token);

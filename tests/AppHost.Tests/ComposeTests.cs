@@ -35,7 +35,8 @@ public sealed class ComposeTests : IAsyncDisposable
             Assert.Equal(name, volume[0]);
             Assert.NotNull(service["healthcheck"]);
             Assert.Equal(name == "gateway", service["ports"] is not null);
-            Assert.All(Texts(service["command"]).Where(Path.IsPathRooted), path => Assert.StartsWith(volume[1] + "/", path, StringComparison.Ordinal));
+            Assert.All(Texts(service["command"]).Where(Path.IsPathRooted), path =>
+                Assert.StartsWith(volume[1] + "/", path, StringComparison.Ordinal));
             Assert.Null(service["secrets"]);
         }
 
@@ -74,7 +75,8 @@ public sealed class ComposeTests : IAsyncDisposable
     {
         int port = ServerPorts.FindRow(5);
         JsonNode compose = await PublishAsync(
-            "--Walrus:Nodes=2", "--Walrus:Shards=10", "--Walrus:Bind=127.0.0.1", $"--Walrus:NodeBasePort={port}", $"--Walrus:GatewayPort={port + 2}",
+            "--Walrus:Nodes=2", "--Walrus:Shards=10", "--Walrus:Bind=127.0.0.1",
+            $"--Walrus:NodeBasePort={port}", $"--Walrus:GatewayPort={port + 2}",
             $"--Walrus:DashboardPort={port + 3}", $"--Walrus:S3Port={port + 4}");
 
         await Task.WhenAll(StartAsync(compose, "node-0"), StartAsync(compose, "node-1"));
@@ -96,7 +98,8 @@ public sealed class ComposeTests : IAsyncDisposable
     /// <summary>Publishes, has Compose check the file against its schema, and returns the file.</summary>
     private async Task<JsonNode> PublishAsync(params string[] settings)
     {
-        await RequireAsync(["dotnet", typeof(Projects.AppHost).Assembly.Location, "--operation", "publish", "--step", "publish", "--output-path", _folder.Path, .. settings]);
+        await RequireAsync(["dotnet", typeof(Projects.AppHost).Assembly.Location, "--operation",
+            "publish", "--step", "publish", "--output-path", _folder.Path, .. settings]);
         await RequireAsync(["docker-compose", "config", "--quiet"]);
         return JsonSerializer.SerializeToNode(new Deserializer().Deserialize(await File.ReadAllTextAsync(In("docker-compose.yaml"))))!;
     }
@@ -113,7 +116,8 @@ public sealed class ComposeTests : IAsyncDisposable
         environment["Orleans__Endpoints__GatewayPort"] = $"{ServerPorts.FindRow(1)}";
         string[] check = Texts(service["healthcheck"]!["test"])[1..];
         Assert.NotEqual(0, (await RunAsync(check)).ExitCode);
-        ServerProcessHandle server = await ServerProcessHandle.StartAsync(Texts(service["command"]).Select(text => Path.IsPathRooted(text) ? In(name + text) : text), environment);
+        ServerProcessHandle server = await ServerProcessHandle.StartAsync(
+            Texts(service["command"]).Select(text => Path.IsPathRooted(text) ? In(name + text) : text), environment);
         lock (_servers)
             _servers.Add(server);
         for (Stopwatch waited = Stopwatch.StartNew(); (await RunAsync(check)).ExitCode != 0;)
@@ -128,7 +132,9 @@ public sealed class ComposeTests : IAsyncDisposable
 
     private async Task<(int ExitCode, string Output)> RunAsync(string[] command)
     {
-        using Process process = Process.Start(new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = _folder.Path, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using Process process = Process.Start(new ProcessStartInfo(
+            command[0], command[1..])
+        { WorkingDirectory = _folder.Path, RedirectStandardOutput = true, RedirectStandardError = true })!;
         string[] output = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         await process.WaitForExitAsync();
         return (process.ExitCode, string.Concat(output));

@@ -82,5 +82,6 @@ public sealed class NetworkFolderTests : IDisposable
         Assert.Contains(Settings.GenesisFile, Refuse(Settings with { Data = Settings.GenesisFile }), StringComparison.Ordinal);
     }
 
-    private static string Refuse(NetworkSettings settings) => Assert.Throws<SettingException>(() => NetworkFolder.Prepare(settings)).Message;
+    private static string Refuse(NetworkSettings settings) =>
+        Assert.Throws<SettingException>(() => NetworkFolder.Prepare(settings)).Message;
 }

@@ -52,13 +52,23 @@ public sealed class ProgramTests
         another.Start();
         gateway.Start();
         (int exitCode, string errors) = await RunAsync(
-            $"--Walrus:Data={data}", $"--Walrus:NodeBasePort={free}", $"--Walrus:DashboardPort={free + 4}", $"--Walrus:GatewayPort={free + 5}", $"--ASPNETCORE_URLS=http://127.0.0.1:{free + 3}");
+            $"--Walrus:Data={data}", $"--Walrus:NodeBasePort={free}", $"--Walrus:DashboardPort={free + 4}",
+            $"--Walrus:GatewayPort={free + 5}", $"--ASPNETCORE_URLS=http://127.0.0.1:{free + 3}");
         Assert.Equal(2, exitCode);
         Assert.Collection(
             errors.Split(Environment.NewLine),
-            line => Assert.True(line.StartsWith($"Port {free + 5} is taken", StringComparison.Ordinal) && line.Contains("--Walrus:GatewayPort=", StringComparison.Ordinal), line),
-            line => Assert.True(line.StartsWith($"Port {free + 3} is taken", StringComparison.Ordinal) && line.Contains("--Walrus:NodeBasePort=", StringComparison.Ordinal), line),
-            line => Assert.True(line.StartsWith($"Port {free + 3} is taken", StringComparison.Ordinal) && line.Contains("--ASPNETCORE_URLS=", StringComparison.Ordinal), line));
+            line => Assert.True(
+                line.StartsWith($"Port {free + 5} is taken", StringComparison.Ordinal)
+                    && line.Contains("--Walrus:GatewayPort=", StringComparison.Ordinal),
+                line),
+            line => Assert.True(
+                line.StartsWith($"Port {free + 3} is taken", StringComparison.Ordinal)
+                    && line.Contains("--Walrus:NodeBasePort=", StringComparison.Ordinal),
+                line),
+            line => Assert.True(
+                line.StartsWith($"Port {free + 3} is taken", StringComparison.Ordinal)
+                    && line.Contains("--ASPNETCORE_URLS=", StringComparison.Ordinal),
+                line));
         Assert.False(Directory.Exists(data));
     }
 

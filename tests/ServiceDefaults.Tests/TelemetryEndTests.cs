@@ -24,7 +24,8 @@ public sealed class TelemetryEndTests
         builder.AddServiceDefaults();
         IHost host = builder.Build();
         await host.StartAsync();
-        host.Services.GetRequiredService<ILogger<TelemetryEndTests>>().Log(LogLevel.Warning, eventId: 0, "The last words.", exception: null, static (text, _) => text);
+        host.Services.GetRequiredService<ILogger<TelemetryEndTests>>()
+            .Log(LogLevel.Warning, eventId: 0, "The last words.", exception: null, static (text, _) => text);
         long began = Stopwatch.GetTimestamp();
         await host.StopAsync();
         host.Dispose();

@@ -10,7 +10,10 @@ internal static class Repository
         [".git", ".vs", ".vscode", ".idea", "bin", "obj", "artifacts", "data", "node_modules", "TestResults", "BenchmarkDotNet.Artifacts"];
 
     private static readonly string[] TextExtensions =
-        [".cs", ".csproj", ".props", ".targets", ".sln", ".json", ".md", ".sql", ".bicep", ".razor", ".css", ".js", ".ts", ".sh", ".yml", ".yaml", ".txt", ".editorconfig", ".gitignore", ""];
+        [
+            ".cs", ".csproj", ".props", ".targets", ".sln", ".json", ".md", ".sql", ".bicep", ".razor", ".css",
+            ".js", ".ts", ".sh", ".yml", ".yaml", ".txt", ".editorconfig", ".gitignore", "",
+        ];
 
     public static string Root { get; } = FindRoot();
 

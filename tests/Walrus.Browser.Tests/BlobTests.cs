@@ -14,7 +14,8 @@ public sealed class BlobTests(Browser browser, Network network)
         await window.GoAsync("/blobs");
         IPage page = window.Page;
         string text = $"hello from {Guid.NewGuid()}";
-        await page.GetByLabel("File", new() { Exact = true }).SetInputFilesAsync(new FilePayload { Name = "hello.txt", MimeType = "text/plain", Buffer = Encoding.UTF8.GetBytes(text) });
+        await page.GetByLabel("File", new() { Exact = true })
+            .SetInputFilesAsync(new FilePayload { Name = "hello.txt", MimeType = "text/plain", Buffer = Encoding.UTF8.GetBytes(text) });
         await Expect(page.Locator(".upload")).ToContainTextAsync("The gateway pays");
         await page.GetByRole(AriaRole.Button, new() { Name = "Upload", Exact = true }).ClickAsync();
         ILocator link = page.Locator(".upload a");
@@ -46,7 +47,8 @@ public sealed class BlobTests(Browser browser, Network network)
             await route.FulfillAsync(new() { Status = 200, Body = "{}" });
         });
         await page.EvaluateAsync(
-            "async file => (await import(file)).send({ files: [new Blob(['text'])] }, new URL('v1/blobs?epochs=1', document.baseURI), { invokeMethodAsync() {} }, { value: ' abc.def ' })",
+            "async file => (await import(file)).send({ files: [new Blob(['text'])] }, new URL('v1/blobs?epochs=1', "
+                + "document.baseURI), { invokeMethodAsync() {} }, { value: ' abc.def ' })",
             new Uri(network.Dashboard, EmbeddedFiles.UrlOf("files.js")).ToString());
         Assert.Equal("Bearer abc.def", await sent.Task.WaitAsync(TimeSpan.FromSeconds(30)));
     }

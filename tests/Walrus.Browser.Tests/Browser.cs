@@ -11,7 +11,8 @@ public sealed class Browser : IAsyncLifetime
     // No services of its own, and no traffic but that of the pages.
     private static readonly string[] Flags =
     [
-        "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+        "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
+        "--disable-background-networking", "--disable-component-update", "--disable-sync",
     ];
 
     private IPlaywright? _playwright;
@@ -33,7 +34,8 @@ public sealed class Browser : IAsyncLifetime
     }
 
     /// <summary>Opens a window of its own, with nothing remembered.</summary>
-    public async Task<Window> OpenAsync(Uri address, ColorScheme scheme = ColorScheme.Light, int width = 1440, int height = 900, bool forgivesNetwork = false)
+    public async Task<Window> OpenAsync(
+        Uri address, ColorScheme scheme = ColorScheme.Light, int width = 1440, int height = 900, bool forgivesNetwork = false)
     {
         IBrowserContext context = await _browser!.NewContextAsync(new()
         {

@@ -112,7 +112,8 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
         foreach (string type in (string[])["dragEnter", "dragOver", "drop"])
         {
             object data = new { items = Array.Empty<string>(), files = new[] { folder }, dragOperationsMask = 1 };
-            await input.SendAsync("Input.dispatchDragEvent", new() { ["type"] = type, ["x"] = zone.X + 30, ["y"] = zone.Y + 30, ["data"] = data });
+            await input.SendAsync(
+                "Input.dispatchDragEvent", new() { ["type"] = type, ["x"] = zone.X + 30, ["y"] = zone.Y + 30, ["data"] = data });
         }
 
         await ExpectTextAsync("3 files stored");

@@ -24,7 +24,8 @@ public sealed class ConnectionTests(Browser browser, Network network)
     public async Task Nothing_green_stays_without_a_server_and_the_page_continues_with_it()
     {
         List<Window> windows = [];
-        foreach ((ColorScheme scheme, int width) in new[] { (ColorScheme.Light, 1440), (ColorScheme.Dark, 1440), (ColorScheme.Light, 390), (ColorScheme.Dark, 390) })
+        foreach ((ColorScheme scheme, int width) in
+            new[] { (ColorScheme.Light, 1440), (ColorScheme.Dark, 1440), (ColorScheme.Light, 390), (ColorScheme.Dark, 390) })
         {
             Window window = await browser.OpenAsync(network.Dashboard, scheme, width, forgivesNetwork: true);
             windows.Add(window);

@@ -43,7 +43,9 @@ public sealed class DevelopmentTests(Browser browser, Network network)
     public async Task A_browser_behind_a_proxy_follows_the_network_and_has_no_buttons()
     {
         await using NginxServer nginx = await NginxServer.StartAsync(
-            network.Dashboard, "proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade; proxy_set_header X-Forwarded-For $remote_addr;");
+            network.Dashboard,
+            "proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; "
+                + "proxy_set_header Connection upgrade; proxy_set_header X-Forwarded-For $remote_addr;");
         Uri dashboard = new UriBuilder(network.Dashboard) { Port = nginx.Url.Port }.Uri;
         await using Window window = await browser.OpenAsync(dashboard);
         await window.Page.GotoAsync($"{dashboard.ToString().TrimEnd('/')}/development");

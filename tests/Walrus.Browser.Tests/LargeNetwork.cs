@@ -92,13 +92,16 @@ internal sealed class LargeNetwork : IAsyncDisposable
         position = await _journal.AppendAsync(position, [BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Founding(_founding.Genesis))]);
         ulong now = (ulong)Begin.ToUnixTimeMilliseconds();
         SignedTransaction[] attested = [.. Enumerable.Range(0, Nodes).Select(index =>
-            Sign(_keys.Account(NetworkFounder.NodeName(index)), [new EpochSyncDone(Genesis.NodeId(_machine.Network, index), _machine.Epoch)]))];
+            Sign(
+                _keys.Account(NetworkFounder.NodeName(index)),
+                [new EpochSyncDone(Genesis.NodeId(_machine.Network, index), _machine.Epoch)]))];
         position = await AppendAsync(position, _machine.Produce(attested, now).Block);
         using Ed25519Account holder = _keys.Account(NetworkFounder.DevelopmentAccount);
         for (int paid = 0; paid < blobs * PaymentsPerBlob; paid += PaymentsPerBlock)
             position = await AppendAsync(position, Produce(Pay(holder), now += 1000));
         for (int first = 0; first < blobs; first += BlobsPerTransaction)
-            position = await AppendAsync(position, Produce([Sign(holder, Enumerable.Range(first, BlobsPerTransaction).SelectMany(Store))], now += 1000));
+            position = await AppendAsync(
+                position, Produce([Sign(holder, Enumerable.Range(first, BlobsPerTransaction).SelectMany(Store))], now += 1000));
 
         Blob = _machine.NewestBlobs(1).Single();
     }
@@ -114,7 +117,8 @@ internal sealed class LargeNetwork : IAsyncDisposable
     }
 
     private SignedTransaction Sign(Ed25519Account account, IEnumerable<Command> commands, int later = 0) => account.Sign(new Transaction(
-        _machine.Network, account.Address, (_machine.FindAccount(account.Address)?.Nonce ?? 0) + (ulong)later, _machine.Epoch.Plus(1), commands));
+        _machine.Network, account.Address, (_machine.FindAccount(account.Address)?.Nonce ?? 0) + (ulong)later,
+        _machine.Epoch.Plus(1), commands));
 
     /// <summary>Transactions with an event for each command: the smallest amount is destroyed again and again.</summary>
     private SignedTransaction[] Pay(Ed25519Account account) =>
@@ -135,7 +139,8 @@ internal sealed class LargeNetwork : IAsyncDisposable
         yield return new RegisterBlob(ObjectArgument.Created(space), blob, root, BlobBytes, 1, Deletable: false);
         yield return new CertifyBlob(
             ObjectArgument.Created((ushort)(space + 1)),
-            new Certificate(new byte[96], SignerBitmap.FromSigners(Enumerable.Range(0, Nodes).Select(static index => (ushort)index), Nodes), message));
+            new Certificate(
+                new byte[96], SignerBitmap.FromSigners(Enumerable.Range(0, Nodes).Select(static index => (ushort)index), Nodes), message));
     }
 
     private async Task ServeAsync(int port)
@@ -174,21 +179,25 @@ internal sealed class LargeNetwork : IAsyncDisposable
 
         public HttpMessageHandler HandlerFor(Uri nodeUrl) => this;
 
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) => Task.FromResult(
-            request.RequestUri!.AbsolutePath.EndsWith("/status", StringComparison.Ordinal)
-                ? new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(Stored) }
-                : new HttpResponseMessage(HttpStatusCode.NotFound));
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(
+                request.RequestUri!.AbsolutePath.EndsWith("/status", StringComparison.Ordinal)
+                    ? new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(Stored) }
+                    : new HttpResponseMessage(HttpStatusCode.NotFound));
     }
 
     /// <summary>Certificates of ten thousand blobs would take minutes to sign; they are not what is looked at.</summary>
     private sealed class Credulous : IAggregateVerifier
     {
-        public bool IsSignedBy(CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) => true;
+        public bool IsSignedBy(
+            CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
+            true;
     }
 
     private sealed class AllAnswer(LedgerReplica replica) : INodeProbe
     {
         public Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation) => Task.FromResult(
-            replica.Read(static machine => machine.CurrentCommittee).Members.ToImmutableDictionary(static member => member.Node, static _ => new NodeSign(Answers: true)));
+            replica.Read(static machine => machine.CurrentCommittee).Members
+                .ToImmutableDictionary(static member => member.Node, static _ => new NodeSign(Answers: true)));
     }
 }

@@ -22,7 +22,8 @@ public sealed class LargeNetworkTests(Browser browser)
         await using LargeNetwork network = await LargeNetwork.StartAsync(ServerPorts.FindRow(1), blobs);
         double each = await MeasureViewerAsync(network, viewersPerBatch);
         Dictionary<string, double> paints = [];
-        foreach (string path in (string[])["/", "/epochs", "/nodes", "/blobs", $"/blobs/{network.Blob}", "/challenges", "/ledger", "/ledger/blocks/7", "/economy"])
+        foreach (string path in (string[])["/", "/epochs", "/nodes", "/blobs", $"/blobs/{network.Blob}",
+            "/challenges", "/ledger", "/ledger/blocks/7", "/economy"])
         {
             await using Window window = await browser.OpenAsync(network.Dashboard);
             await window.GoAsync(path);
@@ -30,8 +31,11 @@ public sealed class LargeNetworkTests(Browser browser)
             Assert.Empty(window.Complaints);
         }
 
-        string report = string.Join(Environment.NewLine, paints.Select(static paint => string.Create(CultureInfo.InvariantCulture, $"{paint.Key}: {paint.Value:0} ms")));
-        TestContext.Current.TestOutputHelper!.WriteLine($"{report}{Environment.NewLine}a viewer: {each.ToString("0.0", CultureInfo.InvariantCulture)} MB");
+        string report = string.Join(
+            Environment.NewLine,
+            paints.Select(static paint => string.Create(CultureInfo.InvariantCulture, $"{paint.Key}: {paint.Value:0} ms")));
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"{report}{Environment.NewLine}a viewer: {each.ToString("0.0", CultureInfo.InvariantCulture)} MB");
         Assert.All(paints.Values, static paint => Assert.InRange(paint, 0, LongestPaintMs));
         // The heap is the whole process's, so it can shrink while viewers come.
         Assert.True(each <= LargestViewerMb, $"A viewer takes {each:0.0} MB.");

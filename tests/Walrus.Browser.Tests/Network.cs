@@ -40,7 +40,9 @@ public sealed class Network : IAsyncLifetime
     /// <summary>Starts the server, again on the same ports and data.</summary>
     public async Task StartAsync()
     {
-        _server = await ServerProcessHandle.StartAsync(_ports, _data.Path, "--nodes", "10", "--shards", "100", "--epoch", "1h", "--s3-port", $"{_port + 1}", "--dashboard-port", $"{_port}", "--dashboard-url", $"http://127.0.0.1:{_port}/walrus/");
+        _server = await ServerProcessHandle.StartAsync(
+            _ports, _data.Path, "--nodes", "10", "--shards", "100", "--epoch", "1h", "--s3-port", $"{_port + 1}",
+            "--dashboard-port", $"{_port}", "--dashboard-url", $"http://127.0.0.1:{_port}/walrus/");
         // Its link is the first thing that the server says.
         string first = _server.Output.First();
         Assert.StartsWith(Banner, first, StringComparison.Ordinal);
@@ -66,7 +68,8 @@ public sealed class Network : IAsyncLifetime
 
     public Task AdvanceEpochAsync() => PostAsync("/dev/v1/clock/advance", """{"epochs":1}""");
 
-    public Task AdvanceAsync(TimeSpan time) => PostAsync("/dev/v1/clock/advance", string.Create(CultureInfo.InvariantCulture, $$"""{"seconds":{{(long)time.TotalSeconds}}}"""));
+    public Task AdvanceAsync(TimeSpan time) =>
+        PostAsync("/dev/v1/clock/advance", string.Create(CultureInfo.InvariantCulture, $$"""{"seconds":{{(long)time.TotalSeconds}}}"""));
 
     private async Task PostAsync(string path, string body)
     {

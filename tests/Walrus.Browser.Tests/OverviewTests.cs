@@ -14,7 +14,8 @@ public sealed class OverviewTests(Browser browser, Network network)
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/");
-        ILocator headline = window.Page.Locator("h1"), sentence = window.Page.Locator(".sentence"), epoch = window.Page.Locator(".ring .big");
+        ILocator headline = window.Page.Locator("h1"), sentence = window.Page.Locator(".sentence"),
+            epoch = window.Page.Locator(".ring .big");
         await Expect(sentence).ToHaveTextAsync("All 10 nodes are up. Reads and writes work.", Soon);
         await Expect(headline).ToHaveTextAsync("Your data is safe", Soon);
 

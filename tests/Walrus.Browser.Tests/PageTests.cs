@@ -37,7 +37,12 @@ public sealed class PageTests(Browser browser, Network network)
                     findings.Add($"{place}: {hidden} pixels too wide");
                 findings.AddRange((await window.FindCutsAsync()).Select(cut => $"{place}: {cut}"));
                 if (Pictures is { } folder)
-                    await window.Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"dashboard-{name}-{scheme.ToString().ToLowerInvariant()}{(width == Phone ? "-phone" : "")}.png"), FullPage = true });
+                    await window.Page.ScreenshotAsync(new()
+                    {
+                        Path = Path.Combine(
+                            folder, $"dashboard-{name}-{scheme.ToString().ToLowerInvariant()}{(width == Phone ? "-phone" : "")}.png"),
+                        FullPage = true,
+                    });
                 await window.RenameAsync("node-4", LongName);
                 if (await window.OverflowAsync() is > 0 and int stretched)
                     findings.Add($"{place}, with a long name: {stretched} pixels too wide");

@@ -10,7 +10,9 @@ internal static class Repository
         for (DirectoryInfo? folder = new(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
         {
             if (File.Exists(Path.Combine(folder.FullName, "Walrus.Cloud.sln")))
-                return File.Exists(Path.Combine(folder.FullName, path)) ? Path.Combine(folder.FullName, path) : throw new FileNotFoundException($"{path} is missing; ./test installs it.");
+                return File.Exists(Path.Combine(folder.FullName, path))
+                    ? Path.Combine(folder.FullName, path)
+                    : throw new FileNotFoundException($"{path} is missing; ./test installs it.");
         }
 
         throw new FileNotFoundException($"There is no Walrus.Cloud.sln above {AppContext.BaseDirectory}.");

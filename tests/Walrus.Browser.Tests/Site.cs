@@ -52,8 +52,10 @@ internal static class Site
     {
         for (; ; height--)
         {
-            using JsonDocument block = JsonDocument.Parse(await network.Gateway.GetStringAsync(new Uri($"/v1/ledger/blocks/{height}", UriKind.Relative)));
-            if (block.RootElement.GetProperty("transactions").EnumerateArray().FirstOrDefault() is { ValueKind: JsonValueKind.Object } first)
+            using JsonDocument block =
+                JsonDocument.Parse(await network.Gateway.GetStringAsync(new Uri($"/v1/ledger/blocks/{height}", UriKind.Relative)));
+            if (block.RootElement.GetProperty("transactions").EnumerateArray()
+                .FirstOrDefault() is { ValueKind: JsonValueKind.Object } first)
                 return (first.GetProperty("digest").GetString()!, first.GetProperty("sender").GetString()!);
         }
     }

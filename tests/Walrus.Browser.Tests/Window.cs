@@ -93,7 +93,8 @@ public sealed class Window : IAsyncDisposable
 
     /// <summary>Waits until the page shows the network as of a block, or a later one.</summary>
     public Task WaitForBlockAsync(ulong height) => Page.WaitForFunctionAsync(
-        "height => Number(document.querySelector('footer')?.textContent.match(/block ([\\d,]+)/)?.[1].replaceAll(',', '')) >= height", (long)height, new() { PollingInterval = 100 });
+        "height => Number(document.querySelector('footer')?.textContent.match(/block ([\\d,]+)/)?.[1].replaceAll(',', '')) >= height",
+        (long)height, new() { PollingInterval = 100 });
 
     /// <summary>What makes the page hard to use for some people.</summary>
     public async Task<string[]> FindBarriersAsync()
@@ -103,10 +104,12 @@ public sealed class Window : IAsyncDisposable
     }
 
     /// <summary>Milliseconds from the call of the page until something of it was seen.</summary>
-    public Task<double> FirstPaintAsync() => Page.EvaluateAsync<double>("() => performance.getEntriesByName('first-contentful-paint')[0].startTime");
+    public Task<double> FirstPaintAsync() =>
+        Page.EvaluateAsync<double>("() => performance.getEntriesByName('first-contentful-paint')[0].startTime");
 
     /// <summary>How many pixels of the page lie outside the window, to its right.</summary>
-    public Task<int> OverflowAsync() => Page.EvaluateAsync<int>("() => document.documentElement.scrollWidth - document.documentElement.clientWidth");
+    public Task<int> OverflowAsync() =>
+        Page.EvaluateAsync<int>("() => document.documentElement.scrollWidth - document.documentElement.clientWidth");
 
     /// <summary>
     /// Words that lie outside their card, or are hidden by an element around them; numbers that are broken in the middle; and words of

@@ -61,7 +61,8 @@ public sealed class CommandLineTests
     [InlineData("--wallet none --json read-balance show", 1)]
     [InlineData("--wallet=none --url http://a list-blobs", 1)]
     [InlineData("--url http://a blob-id -- file", 1)]
-    public void Some_options_may_stand_before_the_command(string arguments, int exitCode) => CliRun.Of(arguments.Split(' ')).AssertFails(exitCode);
+    public void Some_options_may_stand_before_the_command(string arguments, int exitCode) =>
+        CliRun.Of(arguments.Split(' ')).AssertFails(exitCode);
 
     [Theory]
     [InlineData]
@@ -79,14 +80,18 @@ public sealed class CommandLineTests
     {
         CliRun run = CliRun.Of("--help");
         run.AssertDone();
-        string commands = run.Out[run.Out.IndexOf("Every day:", StringComparison.Ordinal)..run.Out.IndexOf("Options:", StringComparison.Ordinal)];
-        string[] names = [.. commands.Split('\n').Skip(1).Where(line => line.StartsWith("  ", StringComparison.Ordinal)).Select(line => line.Trim().Split(' ')[0].TrimEnd(','))];
+        string commands =
+            run.Out[run.Out.IndexOf("Every day:", StringComparison.Ordinal)..run.Out.IndexOf("Options:", StringComparison.Ordinal)];
+        string[] names = [.. commands.Split('\n').Skip(1).Where(line => line.StartsWith("  ", StringComparison.Ordinal))
+            .Select(line => line.Trim().Split(' ')[0].TrimEnd(','))];
         string[] expected =
         [
             "up", "store", "read", "list-blobs", "blob-status", "extend", "delete", "s3",
             "store-quilt", "read-quilt", "list-patches-in-quilt",
-            "blob-id", "share", "fund-shared-blob", "burn-blobs", "get-blob-attribute", "set-blob-attribute", "remove-blob-attribute-fields", "remove-blob-attribute",
-            "generate-wallet", "balance", "get-wal", "send-wal", "read-balance", "stake", "list-staked-wal", "request-withdraw-stake", "withdraw-stake",
+            "blob-id", "share", "fund-shared-blob", "burn-blobs", "get-blob-attribute", "set-blob-attribute",
+            "remove-blob-attribute-fields", "remove-blob-attribute",
+            "generate-wallet", "balance", "get-wal", "send-wal", "read-balance", "stake",
+            "list-staked-wal", "request-withdraw-stake", "withdraw-stake",
             "status", "info", "health", "verify", "cluster", "genesis", "operator", "node", "node-admin", "backup", "restore", "token",
             "json", "completion", "register", "encode", "decode", "convert-blob-id", "bench", "bench-table",
         ];
@@ -130,5 +135,6 @@ public sealed class CommandLineTests
     public void Faults_of_the_program_are_not_explained_away() => Assert.Null(Failure.Explain(new InvalidOperationException()));
 
     [Fact]
-    public void Interruption_is_no_success() => Assert.Contains("Interrupted", Failure.Explain(new OperationCanceledException())!.Message, StringComparison.Ordinal);
+    public void Interruption_is_no_success() =>
+        Assert.Contains("Interrupted", Failure.Explain(new OperationCanceledException())!.Message, StringComparison.Ordinal);
 }

@@ -57,7 +57,8 @@ public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer red
     [Fact]
     public async Task Three_million_blocks_keep_no_successor_back()
     {
-        await using ServerCluster cluster = await ServerCluster.StartAsync(new ClusterPlan(Membership.Redis, Nodes: 4, Shards: 100) { Blocks = Blocks }, postgres, redis);
+        await using ServerCluster cluster =
+            await ServerCluster.StartAsync(new ClusterPlan(Membership.Redis, Nodes: 4, Shards: 100) { Blocks = Blocks }, postgres, redis);
         await new WalrusTestClient(cluster.Gateway(0)).StoreAsync(new byte[1000], epochs: 5);
         string orderer = (await cluster.FindOrdererAsync())!;
         int index = orderer[^1] - '0';

@@ -82,7 +82,8 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
                 _acknowledged[blob] = (await new WalrusTestClient(cluster.Gateway(gateway)).StoreAsync(bytes, epochs: 5)).BlobId;
                 return;
             }
-            catch (Exception refused) when (attempt < Attempts && (ConnectionFailure.IsBroken(refused) || refused is WalrusRequestException or TaskCanceledException))
+            catch (Exception refused) when (attempt < Attempts
+                && (ConnectionFailure.IsBroken(refused) || refused is WalrusRequestException or TaskCanceledException))
             {
                 Interlocked.Increment(ref _refused);
                 Say($"blob {blob} of {bytes.Length} bytes, attempt {attempt}, gateway {gateway}: {refused.Message}");
@@ -150,7 +151,9 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
         foreach ((int blob, BlobId id) in _acknowledged)
         {
             byte[] read = await client.ReadAsync(id);
-            Assert.True(BytesOf(blob).AsSpan().SequenceEqual(read), $"blob {blob} of seed {plan.Seed} reads back differently through gateway {gateway}");
+            Assert.True(
+                BytesOf(blob).AsSpan().SequenceEqual(read),
+                $"blob {blob} of seed {plan.Seed} reads back differently through gateway {gateway}");
         }
     }
 

@@ -46,7 +46,8 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         {
             // What is lost with a ledger is what came after its backup.
             if (section.Heading == "Restore")
-                shell.Paste($"kill %1; wait\nWalrus.Server --data data &\n{Healthy}echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
+                shell.Paste("kill %1; wait\nWalrus.Server --data data &\n"
+                    + $"{Healthy}echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
             shell.Paste(section.Commands);
         }
 
@@ -59,7 +60,8 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
     {
         Dictionary<string, string> places = [];
         int first = ServerPorts.FindRow(12);
-        foreach ((int index, string port) in new[] { "21000", "21001", "21002", "21003", "22000", "22001", "9296", "", "", "", "9300" }.Index().Where(static port => port.Item.Length > 0))
+        foreach ((int index, string port) in new[] { "21000", "21001", "21002", "21003", "22000", "22001", "9296", "", "", "", "9300" }
+            .Index().Where(static port => port.Item.Length > 0))
             places[port] = Text(first + index);
         PageShell shell = await OpenAsync(ServerPorts.Find(), places);
         foreach (PageSection install in ManualPage.Read("operations.md").Where(static section => section.Heading == "Install"))

@@ -12,8 +12,10 @@ public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis,
     [InlineData(Membership.Sqlite)]
     public async Task Blobs_outlive_killed_nodes_and_the_killed_orderer(Membership membership)
     {
-        await using ServerCluster cluster = await ServerCluster.StartAsync(new ClusterPlan(membership, Nodes: 4, Shards: 100), postgres, redis);
-        using LossCampaign campaign = new(cluster, new LossPlan { Blobs = 24, LargestBlob = 300_000, AtOnce = 1, Uploads = 3, Kills = 2, Seed = 11 }, output);
+        await using ServerCluster cluster =
+            await ServerCluster.StartAsync(new ClusterPlan(membership, Nodes: 4, Shards: 100), postgres, redis);
+        using LossCampaign campaign =
+            new(cluster, new LossPlan { Blobs = 24, LargestBlob = 300_000, AtOnce = 1, Uploads = 3, Kills = 2, Seed = 11 }, output);
         await campaign.RunAsync();
     }
 }
@@ -27,7 +29,8 @@ public sealed class ProcessLossCampaign(PostgresServer postgres, RedisServer red
     [InlineData(Membership.Redis)]
     public async Task Two_hundred_blobs_outlive_killed_nodes_and_the_killed_orderer(Membership membership)
     {
-        await using ServerCluster cluster = await ServerCluster.StartAsync(new ClusterPlan(membership, Nodes: 10, Shards: 100), postgres, redis);
+        await using ServerCluster cluster =
+            await ServerCluster.StartAsync(new ClusterPlan(membership, Nodes: 10, Shards: 100), postgres, redis);
         LossPlan plan = new() { Blobs = 200, LargestBlob = 20_000_000, AtOnce = 3, Uploads = 4, Kills = 12, Seed = 5 };
         using LossCampaign campaign = new(cluster, plan with { NoticedWithin = TimeSpan.FromSeconds(3) }, output);
         await campaign.RunAsync();

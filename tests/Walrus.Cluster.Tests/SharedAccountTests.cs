@@ -36,7 +36,8 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
     [Fact]
     public async Task Equal_stores_are_paid_for_once_at_whichever_step_their_leader_is_killed()
     {
-        ClusterPlan plan = new(Membership.Postgres, Nodes: 2, Shards: 10) { SharesAccount = true, HasLinks = true, Epoch = TimeSpan.FromDays(1) };
+        ClusterPlan plan =
+            new(Membership.Postgres, Nodes: 2, Shards: 10) { SharesAccount = true, HasLinks = true, Epoch = TimeSpan.FromDays(1) };
         await using ServerCluster cluster = _cluster = await ServerCluster.StartAsync(plan, postgres, redis);
         ulong price = await StoreDifferentBlobsAsync();
         await AssertOnePaymentAsync("no kill", price, gateway: 0, async blob =>
@@ -59,7 +60,8 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
     private async Task<ulong> StoreDifferentBlobsAsync()
     {
         LedgerAccount before = await AccountAsync(0);
-        string[] answers = await Task.WhenAll(Enumerable.Range(0, 24).Select(index => new Put(_cluster.Gateway(index % 2), NewBlob()).Answer));
+        string[] answers =
+            await Task.WhenAll(Enumerable.Range(0, 24).Select(index => new Put(_cluster.Gateway(index % 2), NewBlob()).Answer));
         ulong price = Assert.Single(answers.Select(static answer => Created(answer).GetProperty("cost").GetUInt64()).Distinct());
         Assert.NotEqual(0ul, price);
         await UntilAsync(async () => before.Balance - (await AccountAsync(0)).Balance == price * (ulong)answers.Length);
@@ -77,7 +79,10 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         LedgerAccount after = await AccountAsync(gateway);
         Assert.Equal(created.GetProperty("id").GetString(), Assert.Single(after.Objects.Except(before.Objects)).Id.ToString());
         Assert.Equal(price, before.Balance - after.Balance);
-        Assert.Equal(blob, await _cluster.Gateway(gateway).GetByteArrayAsync(new Uri($"/v1/blobs/{created.GetProperty("blobId")}", UriKind.Relative), Test));
+        Assert.Equal(
+            blob,
+            await _cluster.Gateway(gateway)
+                .GetByteArrayAsync(new Uri($"/v1/blobs/{created.GetProperty("blobId")}", UriKind.Relative), Test));
         output.WriteLine($"{name}: {Stores} equal answers, one object, one payment, {Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s");
     }
 
@@ -91,7 +96,8 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         if (step == Step.Registering)
             await LockAsync(journal);
         Put[] lost = await SendAsync(blob, Stores / 2, _ => leader);
-        await UntilAsync(async () => step == Step.Registering ? await HoldsBlockAsync(journal) : (await AccountAsync(leader)).Balance < balance);
+        await UntilAsync(
+            async () => step == Step.Registering ? await HoldsBlockAsync(journal) : (await AccountAsync(leader)).Balance < balance);
         Put[] waiting = await SendAsync(blob, Stores / 2, _ => 1 - leader);
         if (step == Step.Certifying)
         {
@@ -119,7 +125,8 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
 
     private static async Task<bool> HoldsBlockAsync(NpgsqlConnection journal)
     {
-        await using NpgsqlCommand command = new("SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))", journal);
+        await using NpgsqlCommand command =
+            new("SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))", journal);
         return await command.ExecuteScalarAsync(Test) is true;
     }
 
@@ -140,7 +147,8 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
             await poll.WaitForNextTickAsync(timeout.Token);
     }
 
-    private Task<LedgerAccount> AccountAsync(int gateway) => new LedgerClient(_cluster.Gateway(gateway)).GetAccountAsync(_cluster.FirstAccount, null, 100, Test);
+    private Task<LedgerAccount> AccountAsync(int gateway) =>
+        new LedgerClient(_cluster.Gateway(gateway)).GetAccountAsync(_cluster.FirstAccount, null, 100, Test);
 
     private static JsonElement Created(string answer) => JsonElement.Parse(answer).GetProperty("newlyCreated");
 
@@ -170,7 +178,8 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
 
         private async Task<string> RunAsync(HttpClient gateway)
         {
-            using HttpRequestMessage request = new(HttpMethod.Put, "/v1/blobs?epochs=5") { Content = this, Headers = { ExpectContinue = true } };
+            using HttpRequestMessage request =
+                new(HttpMethod.Put, "/v1/blobs?epochs=5") { Content = this, Headers = { ExpectContinue = true } };
             using HttpResponseMessage response = await gateway.SendAsync(request, Test);
             string answer = await response.Content.ReadAsStringAsync(Test);
             Assert.True(response.IsSuccessStatusCode, answer);

@@ -41,7 +41,8 @@ public sealed class TwoClustersTests : IDisposable
     [Fact]
     public async Task A_node_of_another_cluster_is_a_member_like_any_other()
     {
-        await using ServerProcessHandle near = await ServerProcessHandle.StartAsync(_ports, _near.Path, "--nodes", $"{NearNodes}", "--shards", $"{Shards}");
+        await using ServerProcessHandle near =
+            await ServerProcessHandle.StartAsync(_ports, _near.Path, "--nodes", $"{NearNodes}", "--shards", $"{Shards}");
         LedgerClient ledger = new(near.Gateway);
         Genesis genesis = await ledger.GetGenesisAsync();
         await File.WriteAllBytesAsync(GenesisFile, BcsFormat.ToBytes(genesis));
@@ -83,7 +84,8 @@ public sealed class TwoClustersTests : IDisposable
 
     private Task<ServerProcessHandle> StartFarAsync() => ServerProcessHandle.StartAsync(
         [
-            "--roles", "node", "--node-name", Far, "--public-url", FarUrl.ToString().TrimEnd('/'), "--node-base-port", $"{_farPort - NearNodes}",
+            "--roles", "node", "--node-name", Far, "--public-url", FarUrl.ToString().TrimEnd('/'),
+            "--node-base-port", $"{_farPort - NearNodes}",
             "--ledger", $"http://127.0.0.1:{_ports.Gateway}", "--genesis", GenesisFile, "--data", _far.Path, "--dev", "true",
         ],
         environment: null);
@@ -107,11 +109,13 @@ public sealed class TwoClustersTests : IDisposable
         await SubmitAsync(ledger, network, holder, new StakeWal(node, Stake));
     }
 
-    private static async Task<TransactionEffects> SubmitAsync(LedgerClient ledger, NetworkId network, Ed25519Account account, Command command)
+    private static async Task<TransactionEffects> SubmitAsync(
+        LedgerClient ledger, NetworkId network, Ed25519Account account, Command command)
     {
         LedgerInfo info = await ledger.GetInfoAsync();
         ulong nonce = await NonceAsync(ledger, account.Address);
-        TransactionEffects effects = await ledger.SubmitAsync(new TransactionBuilder().Add(command).Sign(network, account, nonce, info.Epoch.Plus(1)));
+        TransactionEffects effects =
+            await ledger.SubmitAsync(new TransactionBuilder().Add(command).Sign(network, account, nonce, info.Epoch.Plus(1)));
         Assert.Null(effects.Status.AbortReason);
         return effects;
     }
@@ -130,7 +134,8 @@ public sealed class TwoClustersTests : IDisposable
 
     private static async Task AdvanceAsync(ServerProcessHandle near, int epochs)
     {
-        using HttpResponseMessage answer = await near.Gateway.PostAsJsonAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), new { epochs });
+        using HttpResponseMessage answer =
+            await near.Gateway.PostAsJsonAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), new { epochs });
         string body = await answer.Content.ReadAsStringAsync();
         Assert.True(answer.IsSuccessStatusCode, $"{answer.StatusCode} {body}");
     }
@@ -145,7 +150,8 @@ public sealed class TwoClustersTests : IDisposable
             int pair = parameters.PairOf(shard, blob).Value;
             foreach (string axis in new[] { "primary", "secondary" })
             {
-                Uri status = new(string.Create(CultureInfo.InvariantCulture, $"/v1/blobs/{blob}/slivers/{pair}/{axis}/status"), UriKind.Relative);
+                Uri status =
+                    new(string.Create(CultureInfo.InvariantCulture, $"/v1/blobs/{blob}/slivers/{pair}/{axis}/status"), UriKind.Relative);
                 // Until it has followed the ledger into the epoch, the node refuses shards that it does not know to be its own.
                 using HttpResponseMessage answer = await http.GetAsync(status);
                 if (!answer.IsSuccessStatusCode || !(await answer.Content.ReadAsStringAsync()).Contains("stored", StringComparison.Ordinal))

@@ -44,8 +44,10 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
     [InlineData("a key", false)]
     public async Task An_object_that_nobody_needs_can_be_burned_and_the_blob_stays(string? key, bool isBurned)
     {
-        await using SocketGateway gateway = await SocketGateway.StartAsync(fixture.Network, static options => options with { BurnsAfterStore = true });
-        using HttpRequestMessage request = new(HttpMethod.Put, "/v1/blobs?epochs=5") { Content = new ByteArrayContent(GatewayFixture.Bytes(isBurned ? 94 : 95, 100)) };
+        await using SocketGateway gateway =
+            await SocketGateway.StartAsync(fixture.Network, static options => options with { BurnsAfterStore = true });
+        using HttpRequestMessage request =
+            new(HttpMethod.Put, "/v1/blobs?epochs=5") { Content = new ByteArrayContent(GatewayFixture.Bytes(isBurned ? 94 : 95, 100)) };
         if (key is not null)
             request.Headers.Add("Idempotency-Key", key);
         using HttpResponseMessage answer = await gateway.Http.SendAsync(request, TestContext.Current.CancellationToken);
@@ -61,13 +63,16 @@ public sealed class GatewayOptionsTests(GatewayFixture fixture)
     [InlineData("/v1/quilts")]
     public async Task A_publisher_that_asks_for_tokens_stores_nothing_without(string path)
     {
-        await using SocketGateway gateway = await SocketGateway.StartAsync(fixture.Network, static options => options with { Tokens = new TokenOptions { ExpiringSeconds = 1 } });
+        await using SocketGateway gateway = await SocketGateway.StartAsync(
+            fixture.Network, static options => options with { Tokens = new TokenOptions { ExpiringSeconds = 1 } });
         using HttpContent form = StoredQuilt.Form([("a", Contents)]);
-        using HttpResponseMessage answer = await gateway.Http.PutAsync(new Uri(path, UriKind.Relative), form, TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer =
+            await gateway.Http.PutAsync(new Uri(path, UriKind.Relative), form, TestContext.Current.CancellationToken);
         Assert.Equal((HttpStatusCode.BadRequest, "text/plain"), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
     }
 
-    private Task<SocketGateway> StartAsync(ReadingOptions reading) => SocketGateway.StartAsync(fixture.Network, options => options with { Reading = reading });
+    private Task<SocketGateway> StartAsync(ReadingOptions reading) =>
+        SocketGateway.StartAsync(fixture.Network, options => options with { Reading = reading });
 
     private static Task<HttpResponseMessage> GetAsync(SocketGateway gateway, string path) =>
         gateway.Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);

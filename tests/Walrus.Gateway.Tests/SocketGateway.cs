@@ -27,7 +27,11 @@ internal sealed class SocketGateway : IAsyncDisposable
     private SocketGateway(GatewayHost gateway)
     {
         _gateway = gateway;
-        SocketsHttpHandler handler = new() { RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, ResponseHeaderEncodingSelector = static (_, _) => Encoding.UTF8 };
+        SocketsHttpHandler handler = new()
+        {
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
+            ResponseHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
+        };
         Http = new HttpClient(new ContractHandler(handler, Contract)) { BaseAddress = new Uri(gateway.Application.Urls.Single()) };
     }
 
@@ -39,7 +43,8 @@ internal sealed class SocketGateway : IAsyncDisposable
     /// <param name="look">Sees every request for blobs to the storage nodes; what it returns is answered in the node's place.</param>
     /// <param name="find">Finds other gateways of the cluster.</param>
     public static async Task<SocketGateway> StartAsync(
-        WalrusNetwork network, Func<GatewayOptions, GatewayOptions>? change = null, Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null)
+        WalrusNetwork network, Func<GatewayOptions, GatewayOptions>? change = null,
+        Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null)
     {
         IServiceProvider services = network.Services(0);
         if (change is not null)
@@ -64,7 +69,8 @@ internal sealed class SocketGateway : IAsyncDisposable
         IServiceProvider services = network.Services(0);
         WatchedConnector way = new(services.GetRequiredService<IStorageNodeConnector>(), request => Task.FromResult(look(request)));
         StorageNodeClients nodes = new(way, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System);
-        return new BlobReader(nodes, new MemoryBudget(64 << 20, TimeProvider.System), services.GetRequiredService<BoundedWork>(), TimeProvider.System);
+        return new BlobReader(
+            nodes, new MemoryBudget(64 << 20, TimeProvider.System), services.GetRequiredService<BoundedWork>(), TimeProvider.System);
     }
 
     /// <summary>The services of a network, one of which is another.</summary>

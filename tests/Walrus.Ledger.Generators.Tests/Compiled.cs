@@ -48,15 +48,21 @@ internal sealed class Compiled
         """;
 
     private static readonly MetadataReference[] References =
-        [.. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Select(static path => MetadataReference.CreateFromFile(path))];
+        [.. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Select(static path => MetadataReference.CreateFromFile(path))];
 
     private readonly CSharpCompilation _sources;
     private readonly GeneratorDriver _driver;
     private readonly Compilation _result;
 
     public Compiled(string commands)
-        : this(CSharpCompilation.Create("ledger", [Parse(Ledger), Parse(Usings + commands)], References, new(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable)),
-            CSharpGeneratorDriver.Create([new RecordGenerator().AsSourceGenerator()], driverOptions: new(IncrementalGeneratorOutputKind.None, trackIncrementalGeneratorSteps: true)))
+        : this(
+            CSharpCompilation.Create(
+                "ledger", [Parse(Ledger), Parse(Usings + commands)], References,
+                new(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable)),
+            CSharpGeneratorDriver.Create(
+                [new RecordGenerator().AsSourceGenerator()],
+                driverOptions: new(IncrementalGeneratorOutputKind.None, trackIncrementalGeneratorSteps: true)))
     {
     }
 
@@ -86,5 +92,6 @@ internal sealed class Compiled
     /// <summary>Compiles again, after another file was added.</summary>
     public Compiled With(string file) => new(_sources.AddSyntaxTrees(Parse(file)), _driver);
 
-    private static SyntaxTree Parse(string source) => CSharpSyntaxTree.ParseText(source, new CSharpParseOptions(LanguageVersion.Latest), "Ledger.cs");
+    private static SyntaxTree Parse(string source) =>
+        CSharpSyntaxTree.ParseText(source, new CSharpParseOptions(LanguageVersion.Latest), "Ledger.cs");
 }

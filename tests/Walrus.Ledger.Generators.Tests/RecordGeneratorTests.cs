@@ -66,7 +66,8 @@ public sealed class RecordGeneratorTests
     [InlineData("byte[]", "byte[]")]
     [InlineData("ImmutableArray<decimal>", "System.Collections.Immutable.ImmutableArray<decimal>")]
     public void A_field_without_a_form_is_named(string type, string named) => Assert.Equal(
-        [$"WAL001: 'Price' of Pay is a {named}, which has no form in BCS; use a number, a bool, a string, bytes, a type that implements IBcs, or an ImmutableArray or optional value of these"],
+        [$"WAL001: 'Price' of Pay is a {named}, which has no form in BCS; use a number, a bool, a string, "
+            + "bytes, a type that implements IBcs, or an ImmutableArray or optional value of these"],
         new Compiled($"[Command(7)] public sealed partial record Pay(ulong Amount, {type} Price) : Command;").Errors);
 
     [Fact]

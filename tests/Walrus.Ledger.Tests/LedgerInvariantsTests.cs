@@ -29,10 +29,12 @@ public sealed class LedgerInvariantsTests
     public void Wal_lost_by_an_account() => Finds("T1", state => Pay(state, _ledger.Treasury, -1));
 
     [Fact]
-    public void Wal_lost_from_a_bucket() => Finds("T1", state => ChangeSystem(state, system => system with { Ring = system.Ring.AddNow(5) }));
+    public void Wal_lost_from_a_bucket() =>
+        Finds("T1", state => ChangeSystem(state, system => system with { Ring = system.Ring.AddNow(5) }));
 
     [Fact]
-    public void Wal_burned_that_nobody_had() => Finds("T1", state => ChangeSystem(state, system => system with { Burned = system.Burned + 1 }));
+    public void Wal_burned_that_nobody_had() =>
+        Finds("T1", state => ChangeSystem(state, system => system with { Burned = system.Burned + 1 }));
 
     [Fact]
     public void Wal_in_a_stake_out_of_nothing() => Finds("T1", state =>
@@ -53,10 +55,12 @@ public sealed class LedgerInvariantsTests
         ChangeSystem(state, system => system with { Ring = FutureAccounting.Create(state.Now, state.Rules.MaxEpochsAhead - 1) }));
 
     [Fact]
-    public void A_ring_of_other_epochs() => Finds("S1: entry 0", state => ChangeSystem(state, system => system with { Ring = system.Ring.Pop().Ahead }));
+    public void A_ring_of_other_epochs() =>
+        Finds("S1: entry 0", state => ChangeSystem(state, system => system with { Ring = system.Ring.Pop().Ahead }));
 
     [Fact]
-    public void More_space_sold_than_there_is() => Finds("S3", state => ChangeSystem(state, system => system with { TotalCapacity = system.UsedCapacity - 1 }));
+    public void More_space_sold_than_there_is() =>
+        Finds("S3", state => ChangeSystem(state, system => system with { TotalCapacity = system.UsedCapacity - 1 }));
 
     [Fact]
     public void A_blob_in_too_little_space() => Finds("S6", state =>
@@ -67,7 +71,8 @@ public sealed class LedgerInvariantsTests
         state.Objects.Set(_blob.Id, _blob with { CertifiedEpoch = new Epoch(0) }));
 
     [Fact]
-    public void A_blob_certified_after_its_end() => Finds("S6", state => state.Objects.Set(_blob.Id, _blob with { CertifiedEpoch = _blob.End }));
+    public void A_blob_certified_after_its_end() =>
+        Finds("S6", state => state.Objects.Set(_blob.Id, _blob with { CertifiedEpoch = _blob.End }));
 
     [Fact]
     public void An_aggregate_that_counts_an_object_that_has_ended() => Finds("5.6", state =>
@@ -113,7 +118,8 @@ public sealed class LedgerInvariantsTests
         state.Accounts.Set(account.Address, before with { Balance = (ulong)((long)before.Balance + amount) });
     }
 
-    private static void ChangeSystem(LedgerState state, Func<SystemState, SystemState> change) => state.System.Value = change(state.System.Value);
+    private static void ChangeSystem(LedgerState state, Func<SystemState, SystemState> change) =>
+        state.System.Value = change(state.System.Value);
 
     private static void ChangeCommittee(LedgerState state, Func<CommitteeMember[], CommitteeMember[]> change)
     {

@@ -31,7 +31,10 @@ public sealed class LedgerMachineTests
         Assert.Equal(GenesisDefaults.StoragePrice, Machine.Prices.Storage);
         Assert.Equal(Machine.CurrentCommittee.Hash, Machine.Head.Header.NextCommitteeHash);
         Assert.Equal(
-            [EventKind.EpochParametersSelected, EventKind.EpochChangeStart, EventKind.PricesUpdated, EventKind.ReadPriceUpdated, EventKind.EpochRewardsPaid],
+            [
+                EventKind.EpochParametersSelected, EventKind.EpochChangeStart, EventKind.PricesUpdated,
+                EventKind.ReadPriceUpdated, EventKind.EpochRewardsPaid,
+            ],
             Machine.Events(0, 10).Select(item => item.Body.Kind));
         Assert.Equal(Genesis.Supply, Machine.Supply);
         Assert.Empty(LedgerInvariants.Check(Machine));
@@ -118,7 +121,8 @@ public sealed class LedgerMachineTests
     {
         Bytes32 before = Machine.StateHash();
         Transaction transaction = new(
-            Machine.Network, _ledger.Developer.Address, 0, Machine.Epoch, [new ReserveSpace(5_000_000, 2), new TransferWal(Make.Address(9), 5)]);
+            Machine.Network, _ledger.Developer.Address, 0, Machine.Epoch,
+            [new ReserveSpace(5_000_000, 2), new TransferWal(Make.Address(9), 5)]);
         TransactionEffects simulated = Machine.Simulate(transaction, _ledger.NowMs);
         Assert.Equal(new TransactionCost(1000, 0, 5), simulated.Cost);
         Assert.Equal(before, Machine.StateHash());
@@ -193,7 +197,8 @@ public sealed class LedgerMachineTests
         ulong first = machine.NextEventPosition;
         for (ulong nonce = 0; nonce < 5; nonce++)
         {
-            Transaction transfer = new(machine.Network, _ledger.Developer.Address, nonce, machine.Epoch, [new TransferWal(Make.Address(5), 1)]);
+            Transaction transfer =
+                new(machine.Network, _ledger.Developer.Address, nonce, machine.Epoch, [new TransferWal(Make.Address(5), 1)]);
             machine.Produce([_ledger.Developer.Sign(transfer)], 1);
         }
 

@@ -38,12 +38,16 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         StorageNodeReason.InvalidBlob => InvalidBlobAsync(),
         StorageNodeReason.UnsupportedEncodingType => UnsupportedEncodingTypeAsync(),
         StorageNodeReason.InvalidContentType => InvalidContentTypeAsync(),
-        StorageNodeReason.ForbiddenBlob => GetAsync(NodeApi.Metadata(fixture.Denied.Id), 451, "UNAVAILABLE_FOR_LEGAL_REASONS", "FORBIDDEN_BLOB", $"blob {fixture.Denied.Id} is blocked"),
+        StorageNodeReason.ForbiddenBlob => GetAsync(
+            NodeApi.Metadata(fixture.Denied.Id), 451, "UNAVAILABLE_FOR_LEGAL_REASONS",
+            "FORBIDDEN_BLOB", $"blob {fixture.Denied.Id} is blocked"),
         StorageNodeReason.SliverNotFound => SliverNotFoundAsync(),
         StorageNodeReason.IndexOutOfRange => GetAsync(
-            NodeApi.Sliver(Old, new SliverPairIndex(10), Axis.Primary), 400, Invalid, "INDEX_OUT_OF_RANGE", "sliver pair 10 is out of range: the network has 10 shards"),
+            NodeApi.Sliver(Old, new SliverPairIndex(10), Axis.Primary), 400, Invalid, "INDEX_OUT_OF_RANGE",
+            "sliver pair 10 is out of range: the network has 10 shards"),
         StorageNodeReason.ShardNotAssigned => GetAsync(
-            NodeApi.Sliver(Old, Theirs, Axis.Primary), 400, Failed, "SHARD_NOT_ASSIGNED", $"shard {fixture.Parameters.ShardOf(Theirs, Old)} is not assigned to this node"),
+            NodeApi.Sliver(Old, Theirs, Axis.Primary), 400, Failed, "SHARD_NOT_ASSIGNED",
+            $"shard {fixture.Parameters.ShardOf(Theirs, Old)} is not assigned to this node"),
         StorageNodeReason.InvalidSliver => InvalidSliverAsync(),
         StorageNodeReason.SliverIndexMismatch => SliverIndexMismatchAsync(),
         StorageNodeReason.MissingSlivers => MissingSliversAsync(),
@@ -55,15 +59,18 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
             "the request may name symbols (id) or a target sliver (targetSliver and targetType), not both"),
         StorageNodeReason.NoSymbolsSpecified => NoSymbolsSpecifiedAsync(),
         StorageNodeReason.NoTargetSliversSpecified => GetAsync(
-            $"/v1/blobs/{Old}/decodingSymbols?targetType=primary", 400, Invalid, "NO_TARGET_SLIVERS_SPECIFIED", "the request names no target slivers"),
+            $"/v1/blobs/{Old}/decodingSymbols?targetType=primary", 400, Invalid,
+            "NO_TARGET_SLIVERS_SPECIFIED", "the request names no target slivers"),
         StorageNodeReason.RecoverySymbolOutOfRange => GetAsync(
             Recovery("id=10-0"), 400, Invalid, "RECOVERY_SYMBOL_OUT_OF_RANGE", "symbol 10-0 is out of range: the network has 10 shards"),
         StorageNodeReason.Unavailable => UnavailableAsync(),
         StorageNodeReason.InvalidProof => InvalidProofAsync(),
         StorageNodeReason.RequestUnauthorized => SyncAsync(
-            SyncRequest, fixture.Stranger, 403, "PERMISSION_DENIED", "REQUEST_UNAUTHORIZED", $"the sender does not own shard {SyncRequest.Shard} in epoch 3"),
+            SyncRequest, fixture.Stranger, 403, "PERMISSION_DENIED", "REQUEST_UNAUTHORIZED",
+            $"the sender does not own shard {SyncRequest.Shard} in epoch 3"),
         StorageNodeReason.SliverCountExceedsLimit => SyncAsync(
-            SyncRequest with { SliverCount = 1001 }, fixture.Member, 400, Invalid, "SLIVER_COUNT_EXCEEDS_LIMIT", "the request asks for 1001 slivers; at most 1000 are allowed"),
+            SyncRequest with { SliverCount = 1001 }, fixture.Member, 400, Invalid, "SLIVER_COUNT_EXCEEDS_LIMIT",
+            "the request asks for 1001 slivers; at most 1000 are allowed"),
         StorageNodeReason.MessageVerificationFailed => MessageVerificationFailedAsync(),
         StorageNodeReason.InvalidEpoch => SyncAsync(
             SyncRequest with { Epoch = new Epoch(2) }, fixture.Member, 400, Failed, "INVALID_EPOCH",
@@ -114,7 +121,8 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         TestBlob blob = fixture.NewBlob(), other = fixture.NewBlob();
         await fixture.RegisterAsync(blob);
         await PutAsync(
-            NodeApi.Metadata(blob.Id), other.MetadataBytes, 400, Invalid, "INVALID_METADATA", $"The metadata belongs to blob {other.Id}, not to {blob.Id}.");
+            NodeApi.Metadata(blob.Id), other.MetadataBytes, 400, Invalid, "INVALID_METADATA",
+            $"The metadata belongs to blob {other.Id}, not to {blob.Id}.");
     }
 
     private async Task InvalidBlobAsync()
@@ -123,7 +131,8 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         await fixture.RegisterAsync(blob);
         InvalidBlobIdMessage statement = new(blob.Id);
         await fixture.Network.Holder.SubmitAsync(new Walrus.Ledger.Commands.InvalidateBlobId(fixture.Certify(statement)));
-        await PutAsync(NodeApi.Metadata(blob.Id), blob.MetadataBytes, 400, Failed, "INVALID_BLOB", $"blob {blob.Id} was found to be inconsistent");
+        await PutAsync(
+            NodeApi.Metadata(blob.Id), blob.MetadataBytes, 400, Failed, "INVALID_BLOB", $"blob {blob.Id} was found to be inconsistent");
     }
 
     private async Task UnsupportedEncodingTypeAsync()
@@ -133,7 +142,8 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         byte[] retired = blob.MetadataBytes;
         retired[1] = 0;
         await PutAsync(
-            NodeApi.Metadata(blob.Id), retired, 400, Invalid, "UNSUPPORTED_ENCODING_TYPE", "encoding type 0 is not supported: the network uses RS2 (1)");
+            NodeApi.Metadata(blob.Id), retired, 400, Invalid, "UNSUPPORTED_ENCODING_TYPE",
+            "encoding type 0 is not supported: the network uses RS2 (1)");
     }
 
     private async Task InvalidContentTypeAsync()
@@ -141,7 +151,8 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         TestBlob blob = fixture.NewBlob();
         await fixture.RegisterAsync(blob);
         await PutAsync(
-            NodeApi.Metadata(blob.Id), [7], 400, Invalid, "INVALID_CONTENT_TYPE", "the body is not blob metadata in BCS: 7 is not a known version of blob metadata.");
+            NodeApi.Metadata(blob.Id), [7], 400, Invalid, "INVALID_CONTENT_TYPE",
+            "the body is not blob metadata in BCS: 7 is not a known version of blob metadata.");
     }
 
     private async Task SliverNotFoundAsync()
@@ -150,7 +161,8 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         await fixture.RegisterAsync(blob);
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);
         await GetAsync(
-            NodeApi.Sliver(blob.Id, pair, Axis.Secondary), 404, "NOT_FOUND", "SLIVER_NOT_FOUND", $"this node has no secondary sliver of pair {pair} of blob {blob.Id}");
+            NodeApi.Sliver(blob.Id, pair, Axis.Secondary), 404, "NOT_FOUND", "SLIVER_NOT_FOUND",
+            $"this node has no secondary sliver of pair {pair} of blob {blob.Id}");
     }
 
     private async Task InvalidSliverAsync()
@@ -175,7 +187,8 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
     {
         TestBlob blob = await fixture.WithMetadataAsync();
         await GetAsync(
-            $"/v1/blobs/{blob.Id}/confirmation/permanent", 400, Failed, "MISSING_SLIVERS", $"this node does not have all of its slivers of blob {blob.Id} yet");
+            $"/v1/blobs/{blob.Id}/confirmation/permanent", 400, Failed, "MISSING_SLIVERS",
+            $"this node does not have all of its slivers of blob {blob.Id} yet");
     }
 
     /// <summary>A query that names nothing is refused before the service, so this reason is for those who call it in the process.</summary>
@@ -183,19 +196,22 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
     {
         await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member));
         RequestDelegate asked = new RefusalGuard(NullLogger.Instance).Around(
-            async context => (await node.Service.GetRecoverySymbolsAsync(Old, new SymbolFilter.Cells([], null), context.RequestAborted)).Dispose());
+            async context =>
+                (await node.Service.GetRecoverySymbolsAsync(Old, new SymbolFilter.Cells([], null), context.RequestAborted)).Dispose());
         DefaultHttpContext http = new();
         using MemoryStream body = new();
         http.Response.Body = body;
         await asked(http);
         NodeAnswer answer = new(http.Response.StatusCode, new("application/json"), null, body.ToArray());
         answer.AssertRefused(400, Invalid, "NO_SYMBOLS_SPECIFIED", "the request names no symbols");
-        (await node.Api.GetAsync($"/v1/blobs/{Old}/recoverySymbols")).AssertPlainText(400, "Failed to deserialize query string: expected id, or targetSliver with targetType");
+        (await node.Api.GetAsync($"/v1/blobs/{Old}/recoverySymbols"))
+            .AssertPlainText(400, "Failed to deserialize query string: expected id, or targetSliver with targetType");
     }
 
     private async Task UnavailableAsync()
     {
-        await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), new StorageNodeApiOptions { SymbolRequests = 0 });
+        await using ServedNode node =
+            await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), new StorageNodeApiOptions { SymbolRequests = 0 });
         (await node.Api.GetAsync(Recovery("id=1-2"))).AssertRefused(
             503, "UNAVAILABLE", "UNAVAILABLE", "this node is answering 0 such requests already; please try again later");
     }
@@ -218,7 +234,8 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
     }
 
     private async Task SyncAsync(
-        SyncShardRequest request, Walrus.Client.Committees.CommitteeMember sender, int code, string status, string reason, string message, string metadata = "{}")
+        SyncShardRequest request, Walrus.Client.Committees.CommitteeMember sender, int code,
+        string status, string reason, string message, string metadata = "{}")
     {
         using NodeApi api = fixture.Api(fixture.Member);
         BlsSecretKey key = fixture.LocalOf(sender).ProtocolKey;

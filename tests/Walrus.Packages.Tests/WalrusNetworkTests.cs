@@ -8,7 +8,8 @@ namespace Walrus.Packages.Tests;
 [Collection("One at a time")]
 public sealed class WalrusNetworkTests(ITestOutputHelper output)
 {
-    [Theory, InlineData(TestFault.Kill, "stop"), InlineData(TestFault.Partition, "partition"), InlineData(TestFault.Lie, "lie"), InlineData(TestFault.BitRot, "bit-rot")]
+    [Theory, InlineData(TestFault.Kill, "stop"), InlineData(TestFault.Partition, "partition"),
+        InlineData(TestFault.Lie, "lie"), InlineData(TestFault.BitRot, "bit-rot")]
     public async Task A_fault_of_all_nodes_fails_the_assertion_with_the_seed(TestFault fault, string logged)
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Seed = 4711 });
@@ -17,7 +18,8 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
 
         WalrusAssertionException failure = await Assert.ThrowsAsync<WalrusAssertionException>(() => network.AssertAvailableAsync(blob));
 
-        Assert.EndsWith($"Seed = 4711, Nodes = 1, Shards = 10; epoch 1; faults: node-0 {logged}.", failure.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"Seed = 4711, Nodes = 1, Shards = 10; epoch 1; faults: node-0 {logged}.", failure.Message, StringComparison.Ordinal);
         await network.Nodes[0].HealAsync();
         await network.AssertAvailableAsync(await StoreAsync(network, 2));
     }
@@ -31,7 +33,8 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
 
         await network.Clock.AdvanceEpochsAsync(1);
 
-        ChallengeSettled settled = network.Ledger.Read(machine => machine.Events(machine.FirstRetainedEvent, 1000)).Select(entry => entry.Body).OfType<ChallengeSettled>().Single();
+        ChallengeSettled settled = network.Ledger.Read(machine => machine.Events(machine.FirstRetainedEvent, 1000))
+            .Select(entry => entry.Body).OfType<ChallengeSettled>().Single();
         Assert.Equal(network.Nodes[1].Id, Assert.Single(settled.Members, member => !member.Unproven.IsEmpty).Node);
         await network.AssertConservedAsync();
     }

@@ -20,7 +20,8 @@ public sealed class ActorStateTests
         using (SqliteCommand leave = rows.CreateCommand())
         {
             leave.CommandText = "INSERT INTO grain_state (service_id, grain_type, key_n0, key_n1, key_text, payload, version) "
-                + "SELECT service_id, 'blob', key_n0, key_n1, $blob, '{\"$type\":\"Walrus.Grains.Blobs.BlobCheckpoint, Walrus.Grains\"}', 2 FROM grain_state LIMIT 1";
+                + "SELECT service_id, 'blob', key_n0, key_n1, $blob, '{\"$type\":\"Walrus.Grains.Blobs.BlobCheckpoint, "
+                + "Walrus.Grains\"}', 2 FROM grain_state LIMIT 1";
             leave.Parameters.AddWithValue("$blob", stored.BlobId.ToString());
             Assert.Equal(1, await leave.ExecuteNonQueryAsync());
         }

@@ -21,7 +21,8 @@ public sealed class AdminTests : IDisposable
         await File.WriteAllTextAsync(file, $"{Token}\n");
         Dictionary<string, string> talkative = new() { ["Logging__LogLevel__Default"] = "Debug" };
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
-            ServerProcessHandle.Arguments(_ports, Path.Combine(_data.Path, "data"), [.. Network, "--admin-token-file", file]), talkative, _ports.Gateway);
+            ServerProcessHandle.Arguments(_ports, Path.Combine(_data.Path, "data"), [.. Network, "--admin-token-file", file]),
+            talkative, _ports.Gateway);
         Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(server.Gateway, "/admin/v1/nodes"));
         server.Gateway.DefaultRequestHeaders.Authorization = new("Bearer", Token);
         Assert.Equal(HttpStatusCode.OK, await GetAsync(server.Gateway, "/admin/v1/nodes"));
@@ -43,7 +44,8 @@ public sealed class AdminTests : IDisposable
     public async Task A_file_without_a_good_token_is_refused_and_not_shown()
     {
         string file = Path.Combine(_data.Path, "token");
-        string[] arguments = [.. ServerProcessHandle.Arguments(_ports, Path.Combine(_data.Path, "data"), [.. Network, "--admin-token-file", file])];
+        string[] arguments =
+            [.. ServerProcessHandle.Arguments(_ports, Path.Combine(_data.Path, "data"), [.. Network, "--admin-token-file", file])];
         foreach (string? text in new[] { null, "", "short", "two-words-are no-token" })
         {
             if (text is not null)

@@ -29,7 +29,8 @@ internal static class DevelopmentControls
             using StringContent body = new($$"""{"address":"{{account.Address}}","amount":1000}""");
             using HttpResponseMessage funded = await gateway.PostAsync(new Uri("/dev/v1/faucet", UriKind.Relative), body);
             Assert.True(funded.IsSuccessStatusCode, await funded.Content.ReadAsStringAsync());
-            await new AccountClient(ledger, account).SubmitAsync(new TransactionBuilder().Add(new SetNodeVotes(member.Node, new NodeVotes(100, 2000, price, 1UL << 37))));
+            await new AccountClient(ledger, account)
+                .SubmitAsync(new TransactionBuilder().Add(new SetNodeVotes(member.Node, new NodeVotes(100, 2000, price, 1UL << 37))));
         }
 
         await AdvanceAsync(gateway, epochs: 1);

@@ -16,7 +16,10 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
 {
     private bool _isStopped;
 
-    public HttpClient Gateway { get; } = new() { BaseAddress = new Uri($"http://127.0.0.1:{options.GatewayPort}"), Timeout = TimeSpan.FromMinutes(2) };
+    public HttpClient Gateway
+    {
+        get;
+    } = new() { BaseAddress = new Uri($"http://127.0.0.1:{options.GatewayPort}"), Timeout = TimeSpan.FromMinutes(2) };
 
     public static Task<HostedServer> StartAsync(ServerPorts ports, string data, params string[] more) =>
         StartAsync(ServerProcessHandle.Arguments(ports, data, more), environment: null);
@@ -60,7 +63,9 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         await host.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await ((IAsyncDisposable)host).DisposeAsync();
         await process.DisposeAsync();
-        using SqliteConnection grainState = new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(options.DataFolder!, OrleansDefaults.FileName) }.ConnectionString);
+        using SqliteConnection grainState = new(
+            new SqliteConnectionStringBuilder { DataSource = Path.Combine(options.DataFolder!, OrleansDefaults.FileName) }
+                .ConnectionString);
         SqliteConnection.ClearPool(grainState);
     }
 }

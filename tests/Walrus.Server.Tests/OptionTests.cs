@@ -52,7 +52,8 @@ public sealed class OptionTests
             await server.StopAsync();
         }
 
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ports, data.Path, "--shards", "100")]);
+        (int exitCode, string output) =
+            await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ports, data.Path, "--shards", "100")]);
         Assert.Equal(2, exitCode);
         Assert.StartsWith("--shards", output, StringComparison.Ordinal);
     }

@@ -14,11 +14,14 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
     {
         string name = $"own{Guid.NewGuid():N}";
         string database = await postgres.CreateDatabaseAsync(name);
-        await ReadAsync(database, $"CREATE ROLE \"{name}\" LOGIN; GRANT CREATE ON DATABASE \"{name}\" TO \"{name}\"; REVOKE CREATE ON SCHEMA public FROM public");
+        await ReadAsync(
+            database,
+            $"CREATE ROLE \"{name}\" LOGIN; GRANT CREATE ON DATABASE \"{name}\" TO \"{name}\"; REVOKE CREATE ON SCHEMA public FROM public");
         string role = new NpgsqlConnectionStringBuilder(database) { Username = name }.ConnectionString;
         for (int start = 0; start < 2; start++)
             OrleansPostgresSchema.Apply(role);
-        Assert.Equal(name, await ReadAsync(database, "SELECT string_agg(schemaname, ',') FROM pg_tables WHERE tablename = 'orleans_schema'"));
+        Assert.Equal(
+            name, await ReadAsync(database, "SELECT string_agg(schemaname, ',') FROM pg_tables WHERE tablename = 'orleans_schema'"));
         // Orleans looks for them without a schema.
         Assert.NotEqual(0L, await ReadAsync(role, "SELECT count(*) FROM OrleansQuery"));
     }
@@ -36,7 +39,8 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
             GRANT ALL ON ALL TABLES IN SCHEMA public TO "{name}"
             """);
         OrleansPostgresSchema.Apply(new NpgsqlConnectionStringBuilder(database) { Username = name }.ConnectionString);
-        Assert.Equal("public", await ReadAsync(database, "SELECT string_agg(schemaname, ',') FROM pg_tables WHERE tablename = 'orleans_schema'"));
+        Assert.Equal(
+            "public", await ReadAsync(database, "SELECT string_agg(schemaname, ',') FROM pg_tables WHERE tablename = 'orleans_schema'"));
     }
 
     [Fact]

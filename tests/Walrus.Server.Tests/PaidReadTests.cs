@@ -24,35 +24,42 @@ public sealed class PaidReadTests
             BlobId blob = (await new WalrusTestClient(server.Gateway).StoreAsync(bytes, epochs: 20)).BlobId;
             CommandRun free = await CommandRun.OfAsync("read", blob.ToString(), "--json", "--url", url);
             Assert.Equal(bytes, Json(free).GetProperty("blob").GetBytesFromBase64());
-            await DevelopmentControls.SetReadPriceAsync(server.Gateway, new KeyRing(Path.Combine(data.Path, "keys"), seed: null), price: 1000);
+            await DevelopmentControls.SetReadPriceAsync(
+                server.Gateway, new KeyRing(Path.Combine(data.Path, "keys"), seed: null), price: 1000);
 
             CommandRun unpaid = await CommandRun.OfAsync("read", blob.ToString(), "--out", file, "--url", url);
             Assert.True(unpaid.ExitCode == 1, unpaid.Error);
             Assert.Contains("--pay-up-to 0.000001", unpaid.Error, StringComparison.Ordinal);
             Assert.False(File.Exists(file));
-            JsonElement paid = Json(await CommandRun.OfAsync("read", blob.ToString(), "--out", file, "--pay-up-to", "0.000001", "--json", "--url", url, "--wallet", wallet));
+            JsonElement paid = Json(await CommandRun.OfAsync(
+                "read", blob.ToString(), "--out", file, "--pay-up-to", "0.000001", "--json", "--url", url, "--wallet", wallet));
             Assert.Equal((1000, 1000), (paid.GetProperty("cost").GetInt32(), paid.GetProperty("deposited").GetInt32()));
             Assert.Equal(bytes, await File.ReadAllBytesAsync(file));
-            JsonElement balance = Json(await CommandRun.OfAsync("read-balance", "deposit", "--amount", "0.5", "--json", "--url", url, "--wallet", wallet));
+            JsonElement balance =
+                Json(await CommandRun.OfAsync("read-balance", "deposit", "--amount", "0.5", "--json", "--url", url, "--wallet", wallet));
             Assert.Equal(bytes.Length, balance.GetProperty("deliveredBytes").GetInt32());
             Assert.Equal(0, balance.GetProperty("settledBytes").GetInt32());
             await server.KillAsync();
         }
 
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
-        await foreach (LedgerEventAnswer item in new LedgerEventFeed(new LedgerClient(again.Gateway), TimeProvider.System).FollowAsync(0, ["VoucherSettled"]))
+        await foreach (LedgerEventAnswer item in new LedgerEventFeed(new LedgerClient(again.Gateway), TimeProvider.System)
+            .FollowAsync(0, ["VoucherSettled"]))
         {
             Assert.Equal("1000", item.Fields.GetProperty("cost").ToString());
             break;
         }
 
         JsonElement settled = Json(await CommandRun.OfAsync("read-balance", "show", "--json", "--url", url, "--wallet", wallet));
-        Assert.Equal((bytes.Length, 500_000_000), (settled.GetProperty("settledBytes").GetInt32(), settled.GetProperty("balance").GetInt32()));
-        int from = Json(await CommandRun.OfAsync("read-balance", "close", "--json", "--url", url, "--wallet", wallet)).GetProperty("withdrawableFrom").GetInt32();
+        Assert.Equal(
+            (bytes.Length, 500_000_000), (settled.GetProperty("settledBytes").GetInt32(), settled.GetProperty("balance").GetInt32()));
+        int from = Json(await CommandRun.OfAsync("read-balance", "close", "--json", "--url", url, "--wallet", wallet))
+            .GetProperty("withdrawableFrom").GetInt32();
         CommandRun early = await CommandRun.OfAsync("read-balance", "withdraw", "--url", url, "--wallet", wallet);
         Assert.True(early.ExitCode == 1, early.Error);
         Assert.Contains("EChannelNotClosed", early.Error, StringComparison.Ordinal);
-        await DevelopmentControls.AdvanceAsync(again.Gateway, (uint)from - (await new LedgerClient(again.Gateway).GetInfoAsync()).Epoch.Value);
+        await DevelopmentControls.AdvanceAsync(
+            again.Gateway, (uint)from - (await new LedgerClient(again.Gateway).GetInfoAsync()).Epoch.Value);
         JsonElement withdrawn = Json(await CommandRun.OfAsync("read-balance", "withdraw", "--json", "--url", url, "--wallet", wallet));
         Assert.Equal(500_000_000, withdrawn.GetProperty("withdrawn").GetInt32());
         await again.StopAsync();

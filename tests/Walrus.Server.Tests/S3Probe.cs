@@ -7,13 +7,17 @@ namespace Walrus.Server.Tests;
 internal sealed class S3Probe(string data)
 {
     public Dictionary<string, string> Variables { get; } =
-        File.ReadLines(Path.Combine(data, "s3.env")).Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);
+        File.ReadLines(Path.Combine(data, "s3.env")).Select(static line => line.Split('=', 2))
+            .ToDictionary(static pair => pair[0], static pair => pair[1]);
 
     public async Task<string> SendAsync(
-        HttpMethod method, string path, byte[]? body = null, HttpStatusCode expected = HttpStatusCode.OK, Dictionary<string, string>? query = null,
+        HttpMethod method, string path, byte[]? body = null, HttpStatusCode expected = HttpStatusCode.OK,
+        Dictionary<string, string>? query = null,
         Dictionary<string, string>? headers = null)
     {
-        S3Signer signer = new(new Uri(Variables["AWS_ENDPOINT_URL"]), Variables["AWS_ACCESS_KEY_ID"], Variables["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+        S3Signer signer = new(
+            new Uri(Variables["AWS_ENDPOINT_URL"]), Variables["AWS_ACCESS_KEY_ID"],
+            Variables["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
         using HttpClient http = new();
         using HttpRequestMessage request = signer.CreateRequest(method, path, query, headers, body);
         using HttpResponseMessage response = await http.SendAsync(request);

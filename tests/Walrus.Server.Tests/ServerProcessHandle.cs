@@ -16,7 +16,9 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     private readonly ConcurrentQueue<string> _errors = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private ServerProcessHandle(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null, string assembly = Server, int? maxFiles = null)
+    private ServerProcessHandle(
+        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null,
+        string assembly = Server, int? maxFiles = null)
     {
         ProcessStartInfo start = maxFiles is null ? new("dotnet") : new("sh", ["-c", $"ulimit -n {maxFiles} && exec dotnet \"$@\"", "sh"]);
         start.RedirectStandardOutput = start.RedirectStandardError = true;
@@ -70,7 +72,8 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
 
     /// <summary>Starts a server and waits for <c>ready</c>.</summary>
     public static async Task<ServerProcessHandle> StartAsync(
-        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment, int? gatewayPort = null, string assembly = Server, int? maxFiles = null)
+        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment,
+        int? gatewayPort = null, string assembly = Server, int? maxFiles = null)
     {
         ServerProcessHandle server = new(arguments, environment, assembly, maxFiles);
         if (gatewayPort is { } port)
@@ -89,10 +92,12 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     }
 
     /// <summary>Runs a server that is expected to end by itself.</summary>
-    public static Task<(int ExitCode, string Output)> RunToEndAsync(params string[] arguments) => RunToEndAsync(arguments, environment: null);
+    public static Task<(int ExitCode, string Output)> RunToEndAsync(params string[] arguments) =>
+        RunToEndAsync(arguments, environment: null);
 
     /// <summary>Runs a server that is expected to end by itself.</summary>
-    public static async Task<(int ExitCode, string Output)> RunToEndAsync(string[] arguments, IReadOnlyDictionary<string, string>? environment)
+    public static async Task<(int ExitCode, string Output)> RunToEndAsync(
+        string[] arguments, IReadOnlyDictionary<string, string>? environment)
     {
         await using ServerProcessHandle server = new(arguments, environment);
         server._ready.Task.ContinueWith(static task => task.Exception, TaskScheduler.Default).Ignore();
@@ -104,7 +109,8 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     {
         string[] otherPorts = ["--dashboard-port", "--s3-port"];
         IEnumerable<string> roles = more.Contains("--roles") ? []
-            : more.Intersect(otherPorts).Any() ? otherPorts.Except(more).SelectMany(static option => new[] { option, $"{ServerPorts.FindRow(1)}" })
+            : more.Intersect(otherPorts).Any()
+                ? otherPorts.Except(more).SelectMany(static option => new[] { option, $"{ServerPorts.FindRow(1)}" })
             : ["--roles", "node,gateway"];
         return ["--data", data, "--gateway-port", $"{ports.Gateway}", "--node-base-port", $"{ports.NodeBase}", .. roles, .. more];
     }

@@ -45,7 +45,8 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     [Fact]
     public async Task More_uploads_than_allowed_are_told_when_to_come_again()
     {
-        SlowUpload[] slow = await Task.WhenAll(Enumerable.Range(400, MaxUploads + 1).Select(number => SlowUpload.BeginAsync(gateway.Port, number)));
+        SlowUpload[] slow =
+            await Task.WhenAll(Enumerable.Range(400, MaxUploads + 1).Select(number => SlowUpload.BeginAsync(gateway.Port, number)));
         Task<string> refused = await Task.WhenAny(slow.Select(static upload => upload.Answer));
         Assert.StartsWith("HTTP/1.1 429", await refused, StringComparison.Ordinal);
         Assert.Contains("Retry-After: 7\r\n", await refused, StringComparison.Ordinal);
@@ -57,7 +58,11 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     public async Task A_body_beyond_the_limit_is_413_and_ends_the_connection_without_a_word_in_the_log()
     {
         int said = gateway.Server.Output.Count;
-        using HttpRequestMessage request = new(HttpMethod.Put, Blobs) { Content = new ByteArrayContent(new byte[3 * MaxBody]), Headers = { TransferEncodingChunked = true } };
+        using HttpRequestMessage request = new(HttpMethod.Put, Blobs)
+        {
+            Content = new ByteArrayContent(new byte[3 * MaxBody]),
+            Headers = { TransferEncodingChunked = true },
+        };
         using HttpResponseMessage refused = await Http.SendAsync(request);
         Assert.Equal((HttpStatusCode.RequestEntityTooLarge, true), (refused.StatusCode, refused.Headers.ConnectionClose));
         Assert.Contains($"{MaxBody} bytes", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
@@ -87,7 +92,8 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
             ServerPorts ports = ServerPorts.Find();
             Port = ports.Gateway;
             Server = await ServerProcessHandle.StartAsync(
-                ports, _data.Path, "--nodes", "4", "--shards", "7", "--max-stores", "1", "--max-uploads", $"{MaxUploads}", "--max-body-size", $"{MaxBody}", "--retry-after", "7s");
+                ports, _data.Path, "--nodes", "4", "--shards", "7", "--max-stores", "1", "--max-uploads",
+                $"{MaxUploads}", "--max-body-size", $"{MaxBody}", "--retry-after", "7s");
         }
 
         public async ValueTask DisposeAsync()
@@ -106,7 +112,8 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
             await socket.ConnectAsync(IPAddress.Loopback, port);
             NetworkStream connection = new(socket, ownsSocket: true);
             await connection.WriteAsync(Encoding.ASCII.GetBytes(string.Create(
-                CultureInfo.InvariantCulture, $"PUT /v1/blobs?epochs=2 HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 8\r\n\r\n{number:0000}")));
+                CultureInfo.InvariantCulture,
+                $"PUT /v1/blobs?epochs=2 HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 8\r\n\r\n{number:0000}")));
             return new SlowUpload(connection, ReadAsync(connection));
         }
 

@@ -26,19 +26,27 @@ public sealed class VerificationTests
             string url = server.Gateway.BaseAddress!.ToString();
             await File.WriteAllBytesAsync(genesisFile, BcsFormat.ToBytes(await new LedgerClient(server.Gateway).GetGenesisAsync()));
             StoredBlob stored = await new WalrusTestClient(server.Gateway).StoreAsync(new byte[5000], epochs: 5, permanent: true);
-            using HttpResponseMessage moved = await server.Gateway.PostAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), new StringContent("{\"epochs\":2}"));
+            using HttpResponseMessage moved =
+                await server.Gateway.PostAsync(new Uri("/dev/v1/clock/advance", UriKind.Relative), new StringContent("{\"epochs\":2}"));
             Assert.True(moved.IsSuccessStatusCode);
 
-            VerifiedBlobMetadata metadata = new BlobEncoder(new RedStuffParameters(7)).ComputeMetadata(new MemoryBlobSource(new byte[] { 1, 2, 3 }));
+            VerifiedBlobMetadata metadata =
+                new BlobEncoder(new RedStuffParameters(7)).ComputeMetadata(new MemoryBlobSource(new byte[] { 1, 2, 3 }));
             CommandRun registered = await CommandRun.OfAsync(
-                "register", "--blob-id", metadata.BlobId.ToString(), "--root-hash", metadata.Metadata.ComputeRoot().ToString(), "--size", "3", "--epochs", "2", "--deletable", "--json",
+                "register", "--blob-id", metadata.BlobId.ToString(), "--root-hash", metadata.Metadata.ComputeRoot().ToString(),
+                "--size", "3", "--epochs", "2", "--deletable", "--json",
                 "--url", url, "--wallet", Path.Combine(data.Path, "keys", "development.account.key"));
             Assert.Equal("", registered.Error);
             ObjectId blob = ObjectId.Parse(Json(registered).GetProperty("objectId").GetString()!);
-            Assert.Equal(metadata.BlobId.ToString(), (await new LedgerClient(server.Gateway).GetObjectAsync(blob)).Fields.GetProperty("blobId").GetString());
+            Assert.Equal(
+                metadata.BlobId.ToString(),
+                (await new LedgerClient(server.Gateway).GetObjectAsync(blob)).Fields.GetProperty("blobId").GetString());
 
             await File.WriteAllTextAsync(proofFile, await ProofAsync(server.Gateway, stored.BlobId));
-            Assert.Equal(6, Json(await CommandRun.OfAsync("verify", "proof", proofFile, "--genesis", genesisFile, "--json")).GetProperty("certifiedUntil").GetInt32());
+            Assert.Equal(
+                6,
+                Json(await CommandRun.OfAsync("verify", "proof", proofFile, "--genesis", genesisFile, "--json"))
+                    .GetProperty("certifiedUntil").GetInt32());
             JsonElement audit = Json(await CommandRun.OfAsync("verify", "ledger", url, "--genesis", genesisFile, "--json"));
             Assert.Equal((2, 2), (audit.GetProperty("epochChanges").GetInt32(), audit.GetProperty("handoversVerified").GetInt32()));
             await server.KillAsync();
@@ -52,7 +60,8 @@ public sealed class VerificationTests
         // The hand-overs were kept: a light client that knows the genesis alone is led to the present.
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         LightClient light = LightClient.FromGenesis(BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(genesisFile)));
-        BlobId kept = BlobId.Parse(JsonDocument.Parse(await File.ReadAllTextAsync(proofFile)).RootElement.GetProperty("blobId").GetString()!);
+        BlobId kept =
+            BlobId.Parse(JsonDocument.Parse(await File.ReadAllTextAsync(proofFile)).RootElement.GetProperty("blobId").GetString()!);
         Assert.Equal(new Epoch(6), (await CheckAsync(light, new LedgerClient(again.Gateway), kept)).CertifiedUntil);
         await again.StopAsync();
     }
@@ -81,7 +90,8 @@ public sealed class VerificationTests
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         string copy = Path.Combine(data.Path, "backup");
-        await using (HostedServer server = await HostedServer.StartAsync(ports, data.Path, "--slivers", "memory", "--nodes", "4", "--shards", "7"))
+        await using (HostedServer server =
+            await HostedServer.StartAsync(ports, data.Path, "--slivers", "memory", "--nodes", "4", "--shards", "7"))
             await server.StopAsync();
         CopyFolder(Path.Combine(data.Path, "ledger"), copy);
         await using (HostedServer server = await HostedServer.StartAsync(ports, data.Path, "--slivers", "memory"))
@@ -93,7 +103,8 @@ public sealed class VerificationTests
 
         Directory.Delete(Path.Combine(data.Path, "ledger"), recursive: true);
         CopyFolder(copy, Path.Combine(data.Path, "ledger"));
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ports, data.Path, "--slivers", "memory")]);
+        (int exitCode, string output) =
+            await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ports, data.Path, "--slivers", "memory")]);
         Assert.True(exitCode == 2, output);
         Assert.Contains(", but the checkpoints in", output, StringComparison.Ordinal);
     }

@@ -36,7 +36,8 @@ public sealed class NginxServer : IAsyncDisposable
     }
 
     private Task<string> RunAsync(params string[] arguments) =>
-        ServerProcess.RunAsync(ServerProcess.Find("nginx", "nginx", ["/usr/sbin"]), ["-c", Configuration, "-e", Path.Combine(_folder, "log"), .. arguments]);
+        ServerProcess.RunAsync(
+            ServerProcess.Find("nginx", "nginx", ["/usr/sbin"]), ["-c", Configuration, "-e", Path.Combine(_folder, "log"), .. arguments]);
 
     private string Configure(Uri server, string more) => $$"""
         {{(IsAnotherUser ? "user www-data;" : "")}}

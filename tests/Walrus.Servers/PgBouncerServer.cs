@@ -12,7 +12,8 @@ public sealed class PgBouncerServer : IAsyncDisposable
     private readonly string _folder;
     private readonly Process _process;
 
-    private PgBouncerServer(string folder, Process process, string connection) => (_folder, _process, ConnectionString) = (folder, process, connection);
+    private PgBouncerServer(string folder, Process process, string connection) =>
+        (_folder, _process, ConnectionString) = (folder, process, connection);
 
     /// <summary>How to reach the database through it.</summary>
     public string ConnectionString { get; }

@@ -25,7 +25,8 @@ public sealed class PostgresServer : IAsyncDisposable
     public async Task<string> GetConnectionStringAsync()
     {
         await _started.Value;
-        return new NpgsqlConnectionStringBuilder { Host = "127.0.0.1", Port = _port, Username = User, Database = User, Timeout = 10 }.ConnectionString;
+        return new NpgsqlConnectionStringBuilder { Host = "127.0.0.1", Port = _port, Username = User, Database = User, Timeout = 10 }
+            .ConnectionString;
     }
 
     /// <summary>Makes another database; returns how to reach it.</summary>
@@ -52,7 +53,8 @@ public sealed class PostgresServer : IAsyncDisposable
     public async Task EndSessionsAsync()
     {
         await using var source = NpgsqlDataSource.Create(await GetConnectionStringAsync());
-        await using NpgsqlCommand end = source.CreateCommand("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid()");
+        await using NpgsqlCommand end =
+            source.CreateCommand("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid()");
         await end.ExecuteNonQueryAsync();
     }
 
@@ -81,13 +83,15 @@ public sealed class PostgresServer : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private string Options => $"-p {_port.ToString(CultureInfo.InvariantCulture)} -c listen_addresses=127.0.0.1 -c max_connections=300 -c unix_socket_directories={_folder}";
+    private string Options => $"-p {_port.ToString(CultureInfo.InvariantCulture)} -c listen_addresses=127.0.0.1 "
+        + $"-c max_connections=300 -c unix_socket_directories={_folder}";
 
     /// <summary>Where Debian keeps it, the newest version first; elsewhere it is on the path.</summary>
     internal static string FindProgram(string name)
     {
         IEnumerable<string> versions = Directory.Exists("/usr/lib/postgresql") ? Directory.EnumerateDirectories("/usr/lib/postgresql") : [];
-        return ServerProcess.Find(name, "PostgreSQL", versions.OrderDescending(StringComparer.Ordinal).Select(folder => Path.Combine(folder, "bin")));
+        return ServerProcess.Find(
+            name, "PostgreSQL", versions.OrderDescending(StringComparer.Ordinal).Select(folder => Path.Combine(folder, "bin")));
     }
 
     private async Task StartAsync()

@@ -43,7 +43,8 @@ public sealed class DamageCampaign : IDisposable
     private async Task RunAsync(int seed, int rounds, Func<Task> fill, Func<string, string, Task> check)
     {
         await fill();
-        string[] files = [.. Directory.EnumerateFiles(Whole, "*", SearchOption.AllDirectories).Where(file => new FileInfo(file).Length > 0).Order(StringComparer.Ordinal)];
+        string[] files = [.. Directory.EnumerateFiles(Whole, "*", SearchOption.AllDirectories)
+            .Where(file => new FileInfo(file).Length > 0).Order(StringComparer.Ordinal)];
         var random = new Random(seed);
         for (int round = 0; round < rounds; round++)
         {
@@ -91,7 +92,8 @@ public sealed class DamageCampaign : IDisposable
         SliverStoreStatistics statistics = store.GetStatistics();
         bool isFound = statistics.DamagedRecords + statistics.CutBytes > 0;
         Assert.True(isFound || held == Slivers, $"{what}: {Slivers - held} slivers are missing without a word.");
-        Assert.True(held == Slivers || !file.StartsWith("index", StringComparison.Ordinal), $"{what}: the index cost {Slivers - held} slivers.");
+        Assert.True(
+            held == Slivers || !file.StartsWith("index", StringComparison.Ordinal), $"{what}: the index cost {Slivers - held} slivers.");
     }
 
     private async Task FillJournalAsync()

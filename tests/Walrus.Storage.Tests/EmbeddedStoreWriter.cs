@@ -39,7 +39,8 @@ internal static class EmbeddedStoreWriter
     public static int? DeletedBy(int round) => round % 3 == 2 ? round - 2 : null;
 
     public static byte[] PayloadOf(SliverKey key) =>
-        Bytes.Random(BitConverter.ToInt32(key.Blob.Bytes.ToArray()) * 4 + key.Shard.Value * 2 + (int)key.Axis, 200 + key.Shard.Value * 3000);
+        Bytes.Random(
+            BitConverter.ToInt32(key.Blob.Bytes.ToArray()) * 4 + key.Shard.Value * 2 + (int)key.Axis, 200 + key.Shard.Value * 3000);
 
     public static byte[] MetadataOf(int round) => Bytes.Random(-round, 500);
 }

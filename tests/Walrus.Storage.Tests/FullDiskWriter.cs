@@ -28,7 +28,8 @@ internal static class FullDiskWriter
     public static async Task<int> CountAsync(EmbeddedSliverStore store)
     {
         int held = 0;
-        while (await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(1, held))) is { } bytes && bytes.AsSpan().SequenceEqual(PayloadOf(held)))
+        while (await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(1, held))) is { } bytes
+            && bytes.AsSpan().SequenceEqual(PayloadOf(held)))
             held++;
         return held;
     }
@@ -38,7 +39,9 @@ internal static class FullDiskWriter
     {
         int held = 0;
         await foreach (JournalRecord record in journal.ReadAsync(0))
-            held += record.Bytes.Span.SequenceEqual(PayloadOf(held)) ? 1 : throw new InvalidOperationException($"Record {held} has wrong bytes.");
+            held += record.Bytes.Span.SequenceEqual(PayloadOf(held))
+                ? 1
+                : throw new InvalidOperationException($"Record {held} has wrong bytes.");
         return held;
     }
 

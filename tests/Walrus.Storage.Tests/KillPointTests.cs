@@ -83,7 +83,8 @@ public sealed class KillPointTests : IDisposable
         while (await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(1, held), Cancel)) is { } bytes)
             Assert.Equal(KillPointWriter.PayloadOf(held++), bytes);
         Assert.InRange(held, acknowledged, acknowledged + 1);
-        Assert.Equal((2 * held, 0, 0), (store.GetStatistics().Slivers, store.GetStatistics().DamagedRecords, store.GetStatistics().IndexRebuilds));
+        Assert.Equal(
+            (2 * held, 0, 0), (store.GetStatistics().Slivers, store.GetStatistics().DamagedRecords, store.GetStatistics().IndexRebuilds));
         Assert.True(await store.PutSliverAsync(Bytes.Key(1, held), KillPointWriter.PayloadOf(held), Cancel));
         await store.FlushAsync(Cancel);
     }

@@ -53,7 +53,8 @@ internal static class KillPointWriter
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, Path.Combine(folder, "index"), StoreOptions);
         for (int i = 0; i < Rounds; i++)
         {
-            await store.PutTogetherAsync([Bytes.Key(1, i), Bytes.Key(1, i, Axis.Secondary)], key => key.Axis == Axis.Primary ? PayloadOf(i) : [1]);
+            await store.PutTogetherAsync(
+                [Bytes.Key(1, i), Bytes.Key(1, i, Axis.Secondary)], key => key.Axis == Axis.Primary ? PayloadOf(i) : [1]);
             await store.FlushAsync();
             Console.WriteLine($"{i}");
         }
@@ -62,7 +63,8 @@ internal static class KillPointWriter
     /// <summary>Every tenth blob lives on, scattered over segments of which the rest is deleted.</summary>
     private static async Task RewriteStoreAsync(FaultyDevice device, string folder, Action onRewriting)
     {
-        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, Path.Combine(folder, "index"), RewritingOptions);
+        await using EmbeddedSliverStore store =
+            await EmbeddedSliverStore.OpenAsync(device, Path.Combine(folder, "index"), RewritingOptions);
         for (int i = 0; i < RewrittenBlobs; i++)
         {
             // With metadata it is a bundle.

@@ -22,9 +22,11 @@ public sealed class TwoProcessesTests : IDisposable
         await using (SecondProcess other = await SecondProcess.StartAsync(_folder.Path, Cancel))
         {
             await using var locked = new LocalLedgerJournal(Journal);
-            JournalLockedException error = await Assert.ThrowsAsync<JournalLockedException>(async () => await locked.AcquireWriterAsync(Cancel));
+            JournalLockedException error =
+                await Assert.ThrowsAsync<JournalLockedException>(async () => await locked.AcquireWriterAsync(Cancel));
             Assert.Equal(Journal, error.Location);
-            await Assert.ThrowsAsync<StoreLockedException>(async () => await EmbeddedSliverStore.OpenAsync(Store, cancellationToken: Cancel));
+            await Assert.ThrowsAsync<StoreLockedException>(
+                async () => await EmbeddedSliverStore.OpenAsync(Store, cancellationToken: Cancel));
         }
         await using var journal = new LocalLedgerJournal(Journal);
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Store, cancellationToken: Cancel);
@@ -39,7 +41,8 @@ public sealed class TwoProcessesTests : IDisposable
         await first.AcquireWriterAsync(Cancel);
         await Assert.ThrowsAsync<JournalLockedException>(async () => await second.AcquireWriterAsync(Cancel));
         await using (await EmbeddedSliverStore.OpenAsync(Store, cancellationToken: Cancel))
-            await Assert.ThrowsAsync<StoreLockedException>(async () => await EmbeddedSliverStore.OpenAsync(Store, cancellationToken: Cancel));
+            await Assert.ThrowsAsync<StoreLockedException>(
+                async () => await EmbeddedSliverStore.OpenAsync(Store, cancellationToken: Cancel));
         await first.DisposeAsync();
         Assert.Equal(0, await second.AcquireWriterAsync(Cancel));
         await using EmbeddedSliverStore again = await EmbeddedSliverStore.OpenAsync(Store, cancellationToken: Cancel);

@@ -27,7 +27,8 @@ public sealed class GalleryTests : IAsyncLifetime
         _network = await WalrusNetwork.StartAsync();
         WalrusTestBuckets buckets = _network.S3;
         AmazonS3Client s3 = new(
-            buckets.AccessKey, buckets.SecretKey, new AmazonS3Config { ServiceURL = buckets.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(buckets) });
+            buckets.AccessKey, buckets.SecretKey,
+            new AmazonS3Config { ServiceURL = buckets.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(buckets) });
         await buckets.CreateBucketAsync("photos");
         _album = new Album(s3, "photos", new HttpClient(buckets.CreateHandler()));
 
@@ -35,7 +36,8 @@ public sealed class GalleryTests : IAsyncLifetime
         builder.WebHost.UseTestServer();
         builder.Logging.SetMinimumLevel(LogLevel.Error);
         _app = builder.Build();
-        _app.MapGallery(_album, new Inspector(_network.Gateway, new HttpClient(_network.CreateVerifyingOptions().NodeHandler!), dashboard: null));
+        _app.MapGallery(
+            _album, new Inspector(_network.Gateway, new HttpClient(_network.CreateVerifyingOptions().NodeHandler!), dashboard: null));
         await _app.StartAsync();
         _browser = _app.GetTestClient();
         _browser.DefaultRequestHeaders.Add("X-Requested-With", "test");
@@ -104,7 +106,8 @@ public sealed class GalleryTests : IAsyncLifetime
         Assert.Equal(Name, Assert.Single(await ListAsync()).Photo.Name);
     }
 
-    private async Task<Uri> UploadAsync(string name, byte[] original, HttpStatusCode expected = HttpStatusCode.Created, byte[]? thumbnail = null)
+    private async Task<Uri> UploadAsync(
+        string name, byte[] original, HttpStatusCode expected = HttpStatusCode.Created, byte[]? thumbnail = null)
     {
         using MultipartFormDataContent form = new()
         {

@@ -22,8 +22,10 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
         if (name.Length is 0 or > MaxNameLength)
             throw new BadHttpRequestException($"A name has 1 to {MaxNameLength} characters.");
         if (await DetectTypeAsync(original) is not { } type)
-            throw new BadHttpRequestException("Choose a JPEG, PNG, GIF, WebP, AVIF, MP4 or WebM file.", StatusCodes.Status415UnsupportedMediaType);
-        if (thumbnail.Length > MaxThumbnailBytes || await DetectTypeAsync(thumbnail) is not (("image/jpeg" or "image/webp") and var thumbnailType))
+            throw new BadHttpRequestException(
+                "Choose a JPEG, PNG, GIF, WebP, AVIF, MP4 or WebM file.", StatusCodes.Status415UnsupportedMediaType);
+        if (thumbnail.Length > MaxThumbnailBytes
+            || await DetectTypeAsync(thumbnail) is not (("image/jpeg" or "image/webp") and var thumbnailType))
             throw new BadHttpRequestException("A thumbnail is a JPEG or WebP picture of at most 2 MiB.");
 
         // S3 lists keys in ascending order, so a countdown puts the newest first. The original goes last, because it makes the photo
@@ -63,13 +65,15 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
     /// <summary>One page of photos, and the id after which the next page starts.</summary>
     public async Task<(Photo[] Photos, string? Next)> ListAsync(string? after)
     {
-        ListObjectsV2Response page = await s3.ListObjectsV2Async(new() { BucketName = bucket, Prefix = Originals, StartAfter = Originals + after, MaxKeys = PageSize });
+        ListObjectsV2Response page = await s3.ListObjectsV2Async(
+            new() { BucketName = bucket, Prefix = Originals, StartAfter = Originals + after, MaxKeys = PageSize });
         string[] ids = [.. (page.S3Objects ?? []).Select(item => item.Key[Originals.Length..])];
         return ([.. (await Task.WhenAll(ids.Select(FindAsync))).OfType<Photo>()], page.IsTruncated == true ? ids[^1] : null);
     }
 
     public Task<GetObjectResponse> OpenAsync(string key, string? range, CancellationToken cancellationToken) =>
-        s3.GetObjectAsync(new() { BucketName = bucket, Key = key, ByteRange = range is null ? null : new ByteRange(range) }, cancellationToken);
+        s3.GetObjectAsync(
+            new() { BucketName = bucket, Key = key, ByteRange = range is null ? null : new ByteRange(range) }, cancellationToken);
 
     public async Task DeleteAsync(string id)
     {

@@ -25,7 +25,8 @@ internal sealed class Inspector(HttpClient gateway, HttpClient nodes, Uri? dashb
         // Photos that arrived together share a blob.
         Dictionary<string, bool[]> holders = [];
         foreach (string blob in photos.Select(photo => photo.BlobId).OfType<string>().Distinct())
-            holders[blob] = await Task.WhenAll(members.Select(async (node, index) => answering[index] && await HoldsAsync(node, BlobId.Parse(blob), ledger.NShards)));
+            holders[blob] = await Task.WhenAll(
+                members.Select(async (node, index) => answering[index] && await HoldsAsync(node, BlobId.Parse(blob), ledger.NShards)));
 
         return new GalleryPage(ledger.Epoch, answering, dashboard, [.. photos.Select(photo => new Card(photo, BadgeOf(photo)))], next);
 

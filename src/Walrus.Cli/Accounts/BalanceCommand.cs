@@ -23,7 +23,8 @@ internal static class BalanceCommand
     {
         try
         {
-            return (await session.Gateway.Ledger.GetAccountAsync(session.Account.Address, limit: 1, cancellation: cancellationToken)).Balance;
+            return (await session.Gateway.Ledger.GetAccountAsync(
+                session.Account.Address, limit: 1, cancellation: cancellationToken)).Balance;
         }
         catch (LedgerApiException unknown) when (unknown.Code == HttpStatusCode.NotFound)
         {

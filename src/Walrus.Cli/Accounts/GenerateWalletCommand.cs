@@ -18,10 +18,12 @@ internal static class GenerateWalletCommand
 
     public static Command Create(CommandConsole console)
     {
-        Option<string> path = new("--path") { Description = $"Key file to write, mode 0600; {DefaultPath} if not given.", HelpName = "FILE" };
+        Option<string> path =
+            new("--path") { Description = $"Key file to write, mode 0600; {DefaultPath} if not given.", HelpName = "FILE" };
         Option<string> faucet = Flag.Create("--use-faucet", $"Get {Gift} WAL for the account, from the faucet of a development network.");
         Option<string> url = NetworkOptions.Url();
-        Option<string> network = new("--sui-network") { Description = "Accepted and ignored: an account works in every network.", HelpName = "NAME" };
+        Option<string> network =
+            new("--sui-network") { Description = "Accepted and ignored: an account works in every network.", HelpName = "NAME" };
         Option<string> timeout = new("--faucet-timeout") { Hidden = true };
         Command command = new("generate-wallet", "Makes a new account and writes its key file.") { path, faucet, url, network, timeout };
         command.Aliases.Add("generate-sui-wallet");
@@ -33,7 +35,8 @@ internal static class GenerateWalletCommand
                 GetGift(address, file, parsed.Gateway(url), console);
             console.Write(
                 new Report(
-                    output => new FieldReport().Add("address", address.ToString()).Add("key file", file).Add("balance", parsed.Has(faucet) ? $"{Gift} WAL" : null).WriteText(output),
+                    output => new FieldReport().Add("address", address.ToString()).Add("key file", file)
+                        .Add("balance", parsed.Has(faucet) ? $"{Gift} WAL" : null).WriteText(output),
                     json => new FieldReport().Add("walletAddress", address.ToString()).Add("path", file).WriteJson(json)),
                 parsed.Has(SharedOptions.Json));
             return ExitCodes.Done;
@@ -62,7 +65,8 @@ internal static class GenerateWalletCommand
         }
         catch (CommandFailedException failed)
         {
-            throw new CommandFailedException($"The account is made, and its key is in '{file}', but it got no WAL: {failed.Message}", failed.Next);
+            throw new CommandFailedException(
+                $"The account is made, and its key is in '{file}', but it got no WAL: {failed.Message}", failed.Next);
         }
     }
 }

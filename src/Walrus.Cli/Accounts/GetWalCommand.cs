@@ -13,11 +13,13 @@ internal static class GetWalCommand
     public static Command Create(CommandConsole console)
     {
         Option<string> amount = WalOption.Create("--amount", $"The amount; {DefaultAmount} if not given.");
-        return new Command("get-wal", "Gets WAL for testing, from the faucet of a development network on this machine.") { amount }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            ulong frost = WalOption.ParseFrost(parsed.GetValue(amount) ?? DefaultAmount);
-            await session.Gateway.GiveWalAsync(session.Account.Address, frost, cancellationToken);
-            return new Report(output => output.WriteLine($"Received: {HumanText.Wal(frost)}"), json => new FieldReport().Add("amount", (long)frost).WriteJson(json));
-        });
+        return new Command("get-wal", "Gets WAL for testing, from the faucet of a development network on this machine.") { amount }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                ulong frost = WalOption.ParseFrost(parsed.GetValue(amount) ?? DefaultAmount);
+                await session.Gateway.GiveWalAsync(session.Account.Address, frost, cancellationToken);
+                return new Report(output => output.WriteLine($"Received: {HumanText.Wal(frost)}"), json =>
+                    new FieldReport().Add("amount", (long)frost).WriteJson(json));
+            });
     }
 }

@@ -13,15 +13,18 @@ internal static class SendWalCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Option<string> recipient = new Option<string>("--to") { Description = "Address of the account that gets it.", HelpName = "ADDRESS", Required = true }
-            .AcceptAddress();
+        Option<string> recipient =
+            new Option<string>("--to") { Description = "Address of the account that gets it.", HelpName = "ADDRESS", Required = true }
+                .AcceptAddress();
         Option<string> amount = WalOption.Create("--amount", "The amount.");
         amount.Required = true;
-        return new Command("send-wal", "Sends WAL to another account.") { recipient, amount }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            ulong frost = parsed.Frost(amount)!.Value;
-            await session.SubmitAsync([new TransferWal(Address.Parse(parsed.GetValue(recipient)!), frost)], cancellationToken);
-            return new Report(output => output.WriteLine($"Sent: {HumanText.Wal(frost)}"), json => new FieldReport().Add("amount", (long)frost).WriteJson(json));
-        });
+        return new Command("send-wal", "Sends WAL to another account.") { recipient, amount }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                ulong frost = parsed.Frost(amount)!.Value;
+                await session.SubmitAsync([new TransferWal(Address.Parse(parsed.GetValue(recipient)!), frost)], cancellationToken);
+                return new Report(output => output.WriteLine($"Sent: {HumanText.Wal(frost)}"), json =>
+                    new FieldReport().Add("amount", (long)frost).WriteJson(json));
+            });
     }
 }

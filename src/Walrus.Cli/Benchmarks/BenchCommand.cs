@@ -12,13 +12,17 @@ internal static class BenchCommand
 
     public static Command Create(CommandConsole console)
     {
-        Argument<string> operation = new("OPERATION") { Description = "The operation to measure. For decode, every sliver that holds plain bytes of the blob is missing." };
+        Argument<string> operation = new("OPERATION")
+        {
+            Description = "The operation to measure. For decode, every sliver that holds plain bytes of the blob is missing.",
+        };
         operation.AcceptOnlyFromAmong(Operations.Encode, Operations.Decode, Operations.BlobId);
         Option<string> shards = SharedOptions.RequiredShards();
         Option<string> size = NumberOption.Create("--size", "BYTES", "Size of the generated blob.", 0, long.MaxValue);
         size.Required = true;
         Option<string> threads = NumberOption.Create("--threads", "T", "Threads to use; 1 if not given.", 1, MaxThreads);
-        Option<string> repeat = NumberOption.Create("--repeat", "R", "Number of measured runs; 5 if not given. The result is their median.", 1, MaxRepeat);
+        Option<string> repeat =
+            NumberOption.Create("--repeat", "R", "Number of measured runs; 5 if not given. The result is their median.", 1, MaxRepeat);
         Command command = new("bench", "Measures an operation, without a network or a disk.") { operation, shards, size, threads, repeat };
         command.SetAction(parsed =>
         {

@@ -13,7 +13,8 @@ internal static class BenchTableCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Command command = new("bench-table", "Measures every figure that has a goal, at 1000 shards, and compares them; takes two minutes.");
+        Command command =
+            new("bench-table", "Measures every figure that has a goal, at 1000 shards, and compares them; takes two minutes.");
         command.SetAction(parsed =>
         {
             string small = Path.GetTempFileName();
@@ -36,9 +37,12 @@ internal static class BenchTableCommand
     private static string Machine()
     {
         const string Processors = "/proc/cpuinfo", Model = "model name";
-        string? model = File.Exists(Processors) ? File.ReadLines(Processors).FirstOrDefault(line => line.StartsWith(Model, StringComparison.Ordinal)) : null;
+        string? model = File.Exists(Processors)
+            ? File.ReadLines(Processors).FirstOrDefault(line => line.StartsWith(Model, StringComparison.Ordinal))
+            : null;
         string name = model is null ? RuntimeInformation.ProcessArchitecture.ToString() : model[(model.IndexOf(':') + 1)..].Trim();
-        return $"{name}, {Environment.ProcessorCount} processors, {RuntimeInformation.OSDescription}, {RuntimeInformation.FrameworkDescription}";
+        return $"{name}, {Environment.ProcessorCount} processors, {RuntimeInformation.OSDescription}, "
+            + $"{RuntimeInformation.FrameworkDescription}";
     }
 }
 
@@ -104,7 +108,8 @@ internal sealed class ProcessBenchRunner : IBenchRunner
         process.WaitForExit();
         return process.ExitCode == ExitCodes.Done
             ? output
-            : throw new CommandFailedException($"'walrus {string.Join(' ', arguments)}' failed with exit code {process.ExitCode}.", "See its message above.");
+            : throw new CommandFailedException(
+                $"'walrus {string.Join(' ', arguments)}' failed with exit code {process.ExitCode}.", "See its message above.");
     }
 
     private static ProcessStartInfo Prepare(string[] arguments, string[] withoutInstructions)
@@ -112,7 +117,8 @@ internal sealed class ProcessBenchRunner : IBenchRunner
         string program = Environment.ProcessPath!;
         // Started as "dotnet walrus.dll", the process is that of the host.
         bool isHosted = Path.GetFileNameWithoutExtension(program) == "dotnet";
-        ProcessStartInfo start = new(program, isHosted ? [Environment.GetCommandLineArgs()[0], .. arguments] : arguments) { RedirectStandardOutput = true };
+        ProcessStartInfo start =
+            new(program, isHosted ? [Environment.GetCommandLineArgs()[0], .. arguments] : arguments) { RedirectStandardOutput = true };
         foreach (string name in withoutInstructions)
             start.Environment[$"DOTNET_Enable{name}"] = "0";
         return start;

@@ -44,7 +44,8 @@ internal sealed class GoalMeasurements(IBenchRunner runner, string smallFile)
 
     private IEnumerable<Goal> Cold()
     {
-        JsonElement id = runner.Bench(Arguments("blob-id", Gigabyte, repeat: 1)), encode = runner.Bench(Arguments("encode", Gigabyte, repeat: 1));
+        JsonElement id = runner.Bench(Arguments("blob-id", Gigabyte, repeat: 1)),
+            encode = runner.Bench(Arguments("encode", Gigabyte, repeat: 1));
         yield return new("id of 1 GB in a cold process, s", Number(id, "first_cpu_ms") * Milli, 2.6, 1.8);
         yield return new("encode 1 GB to sinks in a cold process, s", Number(encode, "first_cpu_ms") * Milli, 3.3, 2.4);
         yield return new("peak RSS of the id of 1 GB, MB", Number(id, "peak_rss_bytes") / Megabyte, 750, 400);
@@ -70,7 +71,8 @@ internal sealed class GoalMeasurements(IBenchRunner runner, string smallFile)
 
     private JsonElement Decode(long size) => runner.Bench(Arguments("decode", size));
 
-    private static string Arguments(string operation, long size, int repeat = 7) => $"{operation} --n-shards 1000 --size {size} --repeat {repeat}";
+    private static string Arguments(string operation, long size, int repeat = 7) =>
+        $"{operation} --n-shards 1000 --size {size} --repeat {repeat}";
 
     private static double Seconds(JsonElement report) => Number(report, "least_cpu_ms") * Milli;
 

@@ -35,7 +35,8 @@ internal sealed class BlobFile : IDisposable
         }
 
         if (Directory.Exists(path))
-            throw new CommandFailedException($"'{path}' is a folder.", "Choose a file. To store all files of a folder as one blob, use `walrus store-quilt --paths`.");
+            throw new CommandFailedException(
+                $"'{path}' is a folder.", "Choose a file. To store all files of a folder as one blob, use `walrus store-quilt --paths`.");
         FileStream file = OpenExisting(path);
         if (file.CanSeek && HasLength(file))
             return new BlobFile(file);
@@ -65,7 +66,8 @@ internal sealed class BlobFile : IDisposable
     {
         long length = file.Length;
         Span<byte> piece = stackalloc byte[1];
-        return RandomAccess.Read(file.SafeFileHandle, piece, length) == 0 && (length == 0 || RandomAccess.Read(file.SafeFileHandle, piece, length - 1) == 1);
+        return RandomAccess.Read(file.SafeFileHandle, piece, length) == 0
+            && (length == 0 || RandomAccess.Read(file.SafeFileHandle, piece, length - 1) == 1);
     }
 
     private static FileStream Spool(Stream stream)

@@ -21,15 +21,18 @@ internal static class BlobIdCommand
         Argument<string> file = SharedOptions.File("The file.");
         Option<string> shards = SharedOptions.OptionalShards();
         Option<string> url = NetworkOptions.OptionalUrl("URL of a gateway, to compute the id for its network");
-        Command command = new("blob-id", "Computes the blob id of a file, which depends on the network's number of shards.") { file, shards, url };
+        Command command =
+            new("blob-id", "Computes the blob id of a file, which depends on the network's number of shards.") { file, shards, url };
         command.SetAction(parsed =>
         {
             bool isGiven = parsed.GetValue(shards) is not null;
-            RedStuffParameters? network = isGiven ? null : parsed.FindGateway(url) is { } gateway ? NetworkShards.Fetch(gateway, console) : LocalGateway.FindShards(console);
+            RedStuffParameters? network = isGiven ? null
+                : parsed.FindGateway(url) is { } gateway ? NetworkShards.Fetch(gateway, console) : LocalGateway.FindShards(console);
             RedStuffParameters parameters = network ?? parsed.Parameters(shards);
             console.Write(Compute(parsed.GetValue(file)!, parameters, console), parsed.Has(SharedOptions.Json));
             if (!isGiven && network is null)
-                console.Error.WriteLine($"Note: computed for {parameters.Shards} shards, as in the public networks. For another network, use --n-shards or --url.");
+                console.Error.WriteLine($"Note: computed for {parameters.Shards} shards, as in the public networks. "
+                    + "For another network, use --n-shards or --url.");
             return ExitCodes.Done;
         });
         return command;

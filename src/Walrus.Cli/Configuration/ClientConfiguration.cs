@@ -31,7 +31,8 @@ internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
         catch (YamlException malformed)
         {
             throw new CommandFailedException(
-                $"'{path}' is not a client configuration: {malformed.Message.TrimEnd('.')} (line {malformed.Start.Line}).", "Correct the file, or choose another one with --config.");
+                $"'{path}' is not a client configuration: {malformed.Message.TrimEnd('.')} (line {malformed.Start.Line}).",
+                "Correct the file, or choose another one with --config.");
         }
     }
 
@@ -46,7 +47,8 @@ internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
         string names = string.Join(", ", contexts.Children.Keys);
         string name = context ?? root.Find(DefaultContext)?.AsText(DefaultContext)
             ?? throw new CommandFailedException($"'{path}' names no {DefaultContext}.", $"Choose one with --context: {names}.");
-        return contexts.Find(name)?.AsFields(name) ?? throw new CommandFailedException($"'{path}' has no context '{name}'.", $"Choose one with --context: {names}.");
+        return contexts.Find(name)?.AsFields(name)
+            ?? throw new CommandFailedException($"'{path}' has no context '{name}'.", $"Choose one with --context: {names}.");
     }
 
     private static ClientConfiguration Of(YamlMappingNode fields, string folder)
@@ -64,7 +66,8 @@ internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
     private static Uri UrlOf(YamlNode node)
     {
         string text = node.AsText(Urls);
-        return NetworkOptions.Find(text) ?? throw new YamlException(node.Start, node.End, $"invalid value '{text}' for {Urls}: expected {NetworkOptions.UrlForm}");
+        return NetworkOptions.Find(text)
+            ?? throw new YamlException(node.Start, node.End, $"invalid value '{text}' for {Urls}: expected {NetworkOptions.UrlForm}");
     }
 }
 

@@ -10,7 +10,8 @@ internal static class ConfigurationOptions
 {
     private static readonly Option<string> File = new("--config")
     {
-        Description = "Client configuration that names the gateway (rpc_urls) and the key file (wallet_config). Options and variables win over it.",
+        Description =
+            "Client configuration that names the gateway (rpc_urls) and the key file (wallet_config). Options and variables win over it.",
         HelpName = "FILE",
         Recursive = true,
     };
@@ -22,8 +23,14 @@ internal static class ConfigurationOptions
 
     private const string TraceToFile = "file=";
 
-    private static readonly Option<string> Trace = new Option<string>("--trace-cli") { Description = "Write a line of JSON for each HTTP request to a file.", HelpName = $"{TraceToFile}PATH", Recursive = true }
-        .Accept(static text => text.StartsWith(TraceToFile, StringComparison.Ordinal) && text.Length > TraceToFile.Length, $"{TraceToFile}PATH");
+    private static readonly Option<string> Trace = new Option<string>("--trace-cli")
+    {
+        Description = "Write a line of JSON for each HTTP request to a file.",
+        HelpName = $"{TraceToFile}PATH",
+        Recursive = true,
+    }.Accept(
+        static text => text.StartsWith(TraceToFile, StringComparison.Ordinal) && text.Length > TraceToFile.Length,
+        $"{TraceToFile}PATH");
 
     /// <summary>There is one encoding, so that no command needs to be told.</summary>
     private static readonly Option<string> Encoding = new Option<string>("--encoding-type") { Hidden = true, Recursive = true }
@@ -34,7 +41,8 @@ internal static class ConfigurationOptions
 
     /// <summary>Traces the requests of a command, if the user asks for it.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
-    public static RequestTrace? StartTrace(this ParseResult parsed) => parsed.GetValue(Trace) is { } target ? new RequestTrace(target[TraceToFile.Length..]) : null;
+    public static RequestTrace? StartTrace(this ParseResult parsed) =>
+        parsed.GetValue(Trace) is { } target ? new RequestTrace(target[TraceToFile.Length..]) : null;
 
     /// <summary>The configuration that the user chose, or null.</summary>
     /// <exception cref="CommandFailedException">It cannot be read.</exception>
@@ -43,7 +51,12 @@ internal static class ConfigurationOptions
 
     private static Option<string> CreateContext()
     {
-        Option<string> context = new("--context") { Description = "Context of the configuration; its default_context if not given.", HelpName = "NAME", Recursive = true };
+        Option<string> context = new("--context")
+        {
+            Description = "Context of the configuration; its default_context if not given.",
+            HelpName = "NAME",
+            Recursive = true,
+        };
         context.Validators.Add(static result =>
         {
             if (result.GetResult(File) is null)
@@ -54,7 +67,8 @@ internal static class ConfigurationOptions
 
     private static Option<string> CreateGasBudget()
     {
-        Option<string> budget = NumberOption.Create("--gas-budget", "N", "Accepted and ignored: transactions have no fees.", 0, long.MaxValue);
+        Option<string> budget =
+            NumberOption.Create("--gas-budget", "N", "Accepted and ignored: transactions have no fees.", 0, long.MaxValue);
         budget.Recursive = true;
         return budget;
     }

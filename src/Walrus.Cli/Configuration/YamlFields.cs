@@ -13,13 +13,17 @@ internal static class YamlFields
         fields.Children.TryGetValue(new YamlScalarNode(name), out YamlNode? value) && !IsNull(value) ? value : null;
 
     /// <exception cref="YamlException">It is something else. So with every method here.</exception>
-    public static YamlMappingNode AsFields(this YamlNode node, string name) => node as YamlMappingNode ?? throw Unexpected(node, name, "fields with names");
+    public static YamlMappingNode AsFields(this YamlNode node, string name) =>
+        node as YamlMappingNode ?? throw Unexpected(node, name, "fields with names");
 
-    public static YamlSequenceNode AsList(this YamlNode node, string name) => node as YamlSequenceNode ?? throw Unexpected(node, name, "a list");
+    public static YamlSequenceNode AsList(this YamlNode node, string name) =>
+        node as YamlSequenceNode ?? throw Unexpected(node, name, "a list");
 
-    public static string AsText(this YamlNode node, string name) => (node as YamlScalarNode)?.Value ?? throw Unexpected(node, name, "a text");
+    public static string AsText(this YamlNode node, string name) =>
+        (node as YamlScalarNode)?.Value ?? throw Unexpected(node, name, "a text");
 
     private static bool IsNull(YamlNode node) => node is YamlScalarNode { Style: ScalarStyle.Plain } scalar && Nulls.Contains(scalar.Value);
 
-    private static YamlException Unexpected(YamlNode node, string name, string expected) => new(node.Start, node.End, $"expected {expected} for {name}");
+    private static YamlException Unexpected(YamlNode node, string name, string expected) =>
+        new(node.Start, node.End, $"expected {expected} for {name}");
 }

@@ -10,8 +10,13 @@ internal static class UpCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Argument<string[]> options = new("SERVER_OPTIONS") { Description = "Options for the server, after --: walrus up -- --nodes 4. `walrus up -- --help` lists them.", Arity = ArgumentArity.ZeroOrMore };
-        Option<string> server = new("--server") { Description = "The server's file; the one beside this command if not given.", HelpName = "FILE" };
+        Argument<string[]> options = new("SERVER_OPTIONS")
+        {
+            Description = "Options for the server, after --: walrus up -- --nodes 4. `walrus up -- --help` lists them.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        Option<string> server =
+            new("--server") { Description = "The server's file; the one beside this command if not given.", HelpName = "FILE" };
         Command command = new("up", "Starts a network for development on this machine, until Ctrl-C.") { options, server };
         command.SetAction(parsed =>
         {
@@ -42,7 +47,9 @@ internal static class UpCommand
         }
 
         int code = run.Wait();
-        return code == 0 ? ExitCodes.Done : throw new CommandFailedException($"The server ended with exit code {code}.", "Its last messages say why.");
+        return code == 0
+            ? ExitCodes.Done
+            : throw new CommandFailedException($"The server ended with exit code {code}.", "Its last messages say why.");
     }
 
     private static FieldReport Describe(ServerBanner banner) =>
@@ -87,10 +94,11 @@ internal static class DevelopmentServer
     /// <summary>The server beside this command, or the one built from the same sources.</summary>
     /// <param name="folder">The folder of this command.</param>
     /// <exception cref="CommandFailedException">There is none.</exception>
-    public static string Find(string folder) => Folders(folder).SelectMany(static place => FileNames.Select(name => Path.Combine(place, name))).FirstOrDefault(File.Exists)
-        ?? throw new CommandFailedException(
-            $"The server is not installed: '{Path.Combine(folder, FileName)}' does not exist.",
-            "Build it in the folder of the sources: dotnet build -c Release src/Walrus.Server. Then name its file with --server.");
+    public static string Find(string folder) =>
+        Folders(folder).SelectMany(static place => FileNames.Select(name => Path.Combine(place, name))).FirstOrDefault(File.Exists)
+            ?? throw new CommandFailedException(
+                $"The server is not installed: '{Path.Combine(folder, FileName)}' does not exist.",
+                "Build it in the folder of the sources: dotnet build -c Release src/Walrus.Server. Then name its file with --server.");
 
     /// <summary>
     /// Beside the command, in the tool's package, or in the output of a build: <c>src/Walrus.Cli/bin/Release/net10.0</c> has a counterpart.
@@ -143,7 +151,8 @@ internal sealed class ServerBanner
             Wallet = line[(at + Key.Length)..].Trim();
         else if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["s3", string url] && NetworkOptions.Find(url) is not null)
             S3Url = url;
-        else if (line.Split(' ', 4, StringSplitOptions.RemoveEmptyEntries) is ["s3", "key", "in", string rest] && rest.LastIndexOf(S3File, StringComparison.Ordinal) is > 0 and var end)
+        else if (line.Split(' ', 4, StringSplitOptions.RemoveEmptyEntries) is ["s3", "key", "in", string rest]
+            && rest.LastIndexOf(S3File, StringComparison.Ordinal) is > 0 and var end)
             S3Folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(rest[..end]));
         else if (line == "ready")
             IsReady = true;

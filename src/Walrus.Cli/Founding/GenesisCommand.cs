@@ -32,15 +32,23 @@ internal static class GenesisCommand
             HelpName = "DIR",
         };
         Option<string> name = new("--name") { Description = "Name of the network; walrus if not given.", HelpName = "NAME" };
-        Option<string> nodes = NumberOption.Create("--nodes", "N", $"Storage nodes, called node-0 and so on; {DefaultNodes} if not given.", 1, MaxNodes);
-        Option<string[]> urls = new("--node-url") { Description = "URL of a storage node, once for each, in order; http://127.0.0.1:9185 and so on if not given.", HelpName = "URL" };
+        Option<string> nodes =
+            NumberOption.Create("--nodes", "N", $"Storage nodes, called node-0 and so on; {DefaultNodes} if not given.", 1, MaxNodes);
+        Option<string[]> urls = new("--node-url")
+        {
+            Description = "URL of a storage node, once for each, in order; http://127.0.0.1:9185 and so on if not given.",
+            HelpName = "URL",
+        };
         Option<string> shards = NumberOption.Create(
-            "--n-shards", "N", $"Shards of the network; {DefaultShards} if not given.", RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
+            "--n-shards", "N", $"Shards of the network; {DefaultShards} if not given.",
+            RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
         Option<string> epoch = QuantityOption(
             "--epoch", "TIME", "Epoch duration: 10m, 1h, 14d; 1d if not given.", static text => EpochOf(text) is not null,
             $"a duration of at least {ShortestEpoch.TotalMilliseconds} ms");
         Option<string> capacity = CapacityOption();
-        Option<string> gateways = NumberOption.Create("--gateways", "N", "Gateways with a funded account of their own, called gateway, gateway-1 and so on; 1 if not given.", 1, MaxNodes);
+        Option<string> gateways = NumberOption.Create(
+            "--gateways", "N",
+            "Gateways with a funded account of their own, called gateway, gateway-1 and so on; 1 if not given.", 1, MaxNodes);
         Option<string> development = Flag.Create("--development", "Fund a development account, too.");
         Option<string> ordering = QuantityOption(
             "--ordering", "WHO", "Who orders the ledger: operator or committee; operator if not given, committee with --operator.",
@@ -99,7 +107,9 @@ internal static class GenesisCommand
     private static void RequirePossible(NetworkPlan plan, OperatorFile[] files, string output)
     {
         if (plan.NodeUrls.Count > plan.Shards)
-            throw new CommandFailedException($"{plan.NodeUrls.Count} nodes are too many for {plan.Shards} shards.", "Give every node at least one shard: raise --n-shards.");
+            throw new CommandFailedException(
+                $"{plan.NodeUrls.Count} nodes are too many for {plan.Shards} shards.",
+                "Give every node at least one shard: raise --n-shards.");
         if (Path.Exists(output))
             throw new CommandFailedException($"'{output}' exists already.", "Choose another name for the genesis file.");
         if (files.Length > 0 && !plan.OrdersByCommittee)
@@ -149,13 +159,16 @@ internal static class GenesisCommand
             return [.. Enumerable.Range(0, count).Select(static index => new Uri($"http://127.0.0.1:{FirstPort + index}"))];
         if (given.Length != count)
             throw new CommandFailedException($"There are {given.Length} URLs for {count} nodes.", "Give --node-url once for each node.");
-        return [.. given.Select(static text => NetworkOptions.Find(text) ?? throw new CommandFailedException($"Invalid value '{text}' for --node-url.", "Expected a URL that begins with http:// or https://."))];
+        return [.. given.Select(static text => NetworkOptions.Find(text)
+            ?? throw new CommandFailedException(
+                $"Invalid value '{text}' for --node-url.", "Expected a URL that begins with http:// or https://."))];
     }
 
     private static TimeSpan? EpochOf(string text) =>
         Quantity.TryParseDuration(text, out TimeSpan duration) && duration >= ShortestEpoch ? duration : null;
 
-    private static long? CapacityOf(string text) => Quantity.TryParseSize(text, out long bytes) && bytes is > 0 and < 1L << 54 ? bytes : null;
+    private static long? CapacityOf(string text) =>
+        Quantity.TryParseSize(text, out long bytes) && bytes is > 0 and < 1L << 54 ? bytes : null;
 
     private static Option<string> QuantityOption(string name, string help, string description, Func<string, bool> isGood, string form)
     {

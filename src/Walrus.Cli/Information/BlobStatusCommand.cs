@@ -20,8 +20,13 @@ internal static class BlobStatusCommand
     {
         Option<string> file = new("--file") { Description = "Ask for the blob with the content of this file.", HelpName = "FILE" };
         Option<string> blob = new Option<string>("--blob-id") { Description = "Ask for this blob.", HelpName = "ID" }.AcceptBlobId();
-        Option<string> timeout = new Option<string>("--timeout") { Description = $"How long a storage node may take to answer: 500ms, 1s; {DefaultTimeout} if not given.", HelpName = "TIME" }
-            .Accept(static text => Quantity.TryParseDuration(text, out TimeSpan time) && time > TimeSpan.Zero, "a duration such as 500ms or 1s");
+        Option<string> timeout = new Option<string>("--timeout")
+        {
+            Description = $"How long a storage node may take to answer: 500ms, 1s; {DefaultTimeout} if not given.",
+            HelpName = "TIME",
+        }.Accept(
+            static text => Quantity.TryParseDuration(text, out TimeSpan time) && time > TimeSpan.Zero,
+            "a duration such as 500ms or 1s");
         Command command = new("blob-status", "Shows whether the storage nodes have a blob, and until when.") { file, blob, timeout };
         command.Validators.Add(result =>
         {
@@ -32,11 +37,15 @@ internal static class BlobStatusCommand
         {
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             string? path = parsed.GetValue(file);
-            BlobId id = path is null ? BlobId.Parse(parsed.GetValue(blob)!) : NetworkBlobId.Compute(path, network.Info, console, cancellationToken);
+            BlobId id = path is null
+                ? BlobId.Parse(parsed.GetValue(blob)!)
+                : NetworkBlobId.Compute(path, network.Info, console, cancellationToken);
             _ = Quantity.TryParseDuration(parsed.GetValue(timeout) ?? DefaultTimeout, out TimeSpan nodeTimeout);
             using NodeConnections nodes = new(console, network.Info, nodeTimeout);
-            BlobStatus status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, id, cancellationToken)
-                ?? throw new CommandFailedException("Too few storage nodes gave the same answer.", "`walrus health` shows which are down. To wait longer, use --timeout.");
+            BlobStatus status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info))
+                .AskAsync(network.Info.Members, id, cancellationToken)
+                ?? throw new CommandFailedException(
+                    "Too few storage nodes gave the same answer.", "`walrus health` shows which are down. To wait longer, use --timeout.");
             Epoch? until = await FindEndAsync(gateway, id, status, network, cancellationToken);
             BlobEnd? past = status is BlobStatus.Nonexistent ? await gateway.Ledger.TryFindPastEndAsync(id, cancellationToken) : null;
             return ToReport(id, path, status, network, until, past);
@@ -44,7 +53,8 @@ internal static class BlobStatusCommand
     }
 
     /// <summary>Until when the blob is stored. Storage nodes do not say it of blobs that can be deleted.</summary>
-    private static async Task<Epoch?> FindEndAsync(Gateway gateway, BlobId blob, BlobStatus status, NetworkDetails network, CancellationToken cancellationToken)
+    private static async Task<Epoch?> FindEndAsync(
+        Gateway gateway, BlobId blob, BlobStatus status, NetworkDetails network, CancellationToken cancellationToken)
     {
         if (status is not BlobStatus.Deletable { InitialCertifiedEpoch: not null })
             return (status as BlobStatus.Permanent)?.EndEpoch;
@@ -63,7 +73,8 @@ internal static class BlobStatusCommand
     {
         string end = until is { } epoch ? $" until {HumanText.Start(network, epoch)}" : "";
         return new Report(
-            output => new FieldReport().Add("blob id", blob.ToString()).Add("file", path).Add("status", past?.Describe() ?? Describe(status, end)).WriteText(output),
+            output => new FieldReport().Add("blob id", blob.ToString()).Add("file", path)
+                .Add("status", past?.Describe() ?? Describe(status, end)).WriteText(output),
             json =>
             {
                 json.WriteStartObject();
@@ -87,12 +98,14 @@ internal static class BlobStatusCommand
             });
     }
 
-    private static string Timestamp(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    private static string Timestamp(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private static string Describe(BlobStatus status, string end) => status switch
     {
         BlobStatus.Permanent { IsCertified: true } => $"stored{end}",
-        BlobStatus.Deletable { InitialCertifiedEpoch: not null } blob => $"stored{end}; its owners can delete it ({HumanText.Count((int)blob.DeletableCounts.Certified, "blob object")})",
+        BlobStatus.Deletable { InitialCertifiedEpoch: not null } blob =>
+            $"stored{end}; its owners can delete it ({HumanText.Count((int)blob.DeletableCounts.Certified, "blob object")})",
         BlobStatus.Permanent or BlobStatus.Deletable => "registered, but not stored yet",
         BlobStatus.Invalid => "invalid: it was encoded incorrectly and cannot be read",
         _ => "not stored",

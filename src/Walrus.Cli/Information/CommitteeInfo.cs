@@ -18,7 +18,9 @@ internal static class CommitteeInfo
         {
             TextTable table = new("NAME", "SHARDS", "STAKE", "URL", "NODE ID");
             foreach (MemberDetails node in network.Members.OrderBy(static node => node.Member.Name, StringComparer.OrdinalIgnoreCase))
-                table.Add(node.Member.Name, $"{node.Member.Shards.Length}", HumanText.Wal(node.Stake), node.Member.Url.ToString().TrimEnd('/'), node.Member.Node.ToString());
+                table.Add(
+                    node.Member.Name, $"{node.Member.Shards.Length}", HumanText.Wal(node.Stake),
+                    node.Member.Url.ToString().TrimEnd('/'), node.Member.Node.ToString());
             table.WriteTo(output);
         },
         WriteJson);
@@ -51,7 +53,8 @@ internal static class CommitteeInfo
 
     /// <summary>Bytes that the network keeps for a blob besides its slivers.</summary>
     public static long MetadataSize(RedStuffParameters parameters) =>
-        parameters.EncodedLength(0) - (long)parameters.Shards * (parameters.PrimarySymbols + parameters.SecondarySymbols) * parameters.SymbolSize(0);
+        parameters.EncodedLength(0)
+        - (long)parameters.Shards * (parameters.PrimarySymbols + parameters.SecondarySymbols) * parameters.SymbolSize(0);
 
     private static void WriteJson(Utf8JsonWriter json, NetworkDetails network)
     {

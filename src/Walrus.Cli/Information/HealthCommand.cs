@@ -23,17 +23,31 @@ internal static class HealthCommand
 
     public static Command Create(CommandConsole console)
     {
-        Option<string[]> ids = new Option<string[]>("--node-ids", "--node-id") { Description = "Ask these nodes of the committee.", HelpName = "ID", AllowMultipleArgumentsPerToken = true }.AcceptObjectIds();
-        Option<string[]> urls = new Option<string[]>("--node-urls", "--node-url") { Description = "Ask the nodes at these URLs.", HelpName = "URL", AllowMultipleArgumentsPerToken = true }
-            .Accept(static text => NetworkOptions.Find(text) is not null, "a URL that begins with http:// or https://");
+        Option<string[]> ids = new Option<string[]>("--node-ids", "--node-id")
+        {
+            Description = "Ask these nodes of the committee.",
+            HelpName = "ID",
+            AllowMultipleArgumentsPerToken = true,
+        }.AcceptObjectIds();
+        Option<string[]> urls = new Option<string[]>("--node-urls", "--node-url")
+        {
+            Description = "Ask the nodes at these URLs.",
+            HelpName = "URL",
+            AllowMultipleArgumentsPerToken = true,
+        }.Accept(static text => NetworkOptions.Find(text) is not null, "a URL that begins with http:// or https://");
         Option<string> committee = Flag.Create("--committee", "Ask all nodes of the committee; this is the default.");
         Option<string> active = Flag.Create("--active-set", "Ask the nodes of the next committee as well, once it is chosen.");
         Option<string> detail = Flag.Create("--detail", "List the shards of each node.");
-        Option<string> order = new Option<string>("--sort-by") { Description = $"Order of the nodes: {string.Join(", ", Orders.Keys)}; name if not given.", HelpName = "FIELD" }
-            .Accept(Orders.ContainsKey, string.Join(", ", Orders.Keys));
+        Option<string> order = new Option<string>("--sort-by")
+        {
+            Description = $"Order of the nodes: {string.Join(", ", Orders.Keys)}; name if not given.",
+            HelpName = "FIELD",
+        }.Accept(Orders.ContainsKey, string.Join(", ", Orders.Keys));
         Option<string> descending = Flag.Create("--desc", "Reverse the order.");
-        Option<string> atOnce = NumberOption.Create("--concurrent-requests", "N", "Number of nodes to ask at a time; 60 if not given.", 1, 1000);
-        Command command = new("health", "Shows the health of the storage nodes.") { ids, urls, committee, active, detail, order, descending, atOnce };
+        Option<string> atOnce =
+            NumberOption.Create("--concurrent-requests", "N", "Number of nodes to ask at a time; 60 if not given.", 1, 1000);
+        Command command =
+            new("health", "Shows the health of the storage nodes.") { ids, urls, committee, active, detail, order, descending, atOnce };
         command.Validators.Add(result =>
         {
             if (new Option[] { ids, urls, committee, active }.Count(option => result.GetResult(option) is not null) > 1)
@@ -46,7 +60,8 @@ internal static class HealthCommand
                 ? ListActive(network)
                 : Choose(network.Info, parsed.GetValue(ids) ?? [], parsed.GetValue(urls) ?? []);
             using NodeConnections nodes = new(console, network.Info, NodeTimeout);
-            NodeHealthReport[] reports = await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellationToken);
+            NodeHealthReport[] reports =
+                await AskAsync(wanted, nodes.Clients, parsed.Has(detail), (int)parsed.Number(atOnce, 60), cancellationToken);
             reports = [.. reports.OrderBy(Orders[parsed.GetValue(order) ?? "name"], StringComparer.OrdinalIgnoreCase)];
             if (parsed.Has(descending))
                 Array.Reverse(reports);
@@ -66,7 +81,8 @@ internal static class HealthCommand
             return [.. network.Members.Select(static member => new Target(member, member.Url))];
         return [.. ids.Select(id => network.Members.FirstOrDefault(member => member.Node == ObjectId.Parse(id)) is { } member
             ? new Target(member, member.Url)
-            : throw new CommandFailedException($"Node {id} is not in the committee of epoch {network.Epoch}.", "`walrus info committee` lists the nodes that are."))];
+            : throw new CommandFailedException(
+                $"Node {id} is not in the committee of epoch {network.Epoch}.", "`walrus info committee` lists the nodes that are."))];
     }
 
     private static async Task<NodeHealthReport[]> AskAsync(
@@ -86,7 +102,9 @@ internal static class HealthCommand
             foreach (NodeHealthReport node in reports)
             {
                 ShardStatusSummary? shards = node.Health?.ShardSummary;
-                table.Add(node.Name ?? "", node.Status, $"{shards?.Owned}", $"{shards?.Ready}", $"{node.Health?.Epoch}", node.Url.ToString().TrimEnd('/'));
+                table.Add(
+                    node.Name ?? "", node.Status, $"{shards?.Owned}", $"{shards?.Ready}",
+                    $"{node.Health?.Epoch}", node.Url.ToString().TrimEnd('/'));
             }
 
             table.WriteTo(output);

@@ -14,17 +14,19 @@ internal static class InfoCommand
     public static Command Create(CommandConsole console)
     {
         string[] names = [All, .. InfoSection.Named.Select(static section => section.Name)];
-        Argument<string> name = new Argument<string>("SECTION") { Description = $"One of {string.Join(", ", names)}.", Arity = ArgumentArity.ZeroOrOne }
-            .Accept(names.Contains, string.Join(", ", names));
-        return new Command("info", "Shows the network's epoch, sizes and prices.") { name }.Asks(console, async (gateway, parsed, cancellationToken) =>
-        {
-            NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
-            return parsed.GetValue(name) switch
+        Argument<string> name =
+            new Argument<string>("SECTION") { Description = $"One of {string.Join(", ", names)}.", Arity = ArgumentArity.ZeroOrOne }
+                .Accept(names.Contains, string.Join(", ", names));
+        return new Command("info", "Shows the network's epoch, sizes and prices.") { name }
+            .Asks(console, async (gateway, parsed, cancellationToken) =>
             {
-                null => InfoSection.Together(InfoSection.Usual, network),
-                All => InfoSection.Together(InfoSection.All, network),
-                string one => InfoSection.Named.Single(section => section.Name == one).Alone(network),
-            };
-        });
+                NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
+                return parsed.GetValue(name) switch
+                {
+                    null => InfoSection.Together(InfoSection.Usual, network),
+                    All => InfoSection.Together(InfoSection.All, network),
+                    string one => InfoSection.Named.Single(section => section.Name == one).Alone(network),
+                };
+            });
     }
 }

@@ -12,7 +12,8 @@ namespace Walrus.Cli.Information;
 /// <param name="Key">Its name in JSON.</param>
 /// <param name="WriteText">Writes it for people.</param>
 /// <param name="WriteJson">Writes its fields into the object that is open.</param>
-internal sealed record InfoSection(string Name, string Key, Action<TextWriter, NetworkDetails> WriteText, Action<Utf8JsonWriter, NetworkDetails> WriteJson)
+internal sealed record InfoSection(
+    string Name, string Key, Action<TextWriter, NetworkDetails> WriteText, Action<Utf8JsonWriter, NetworkDetails> WriteJson)
 {
     /// <summary>Sections that are shown unless one is named.</summary>
     public static readonly IReadOnlyList<InfoSection> Usual = [EpochInfo.Section, SizeInfo.Storage, SizeInfo.Sizes, PriceInfo.Section];
@@ -23,7 +24,8 @@ internal sealed record InfoSection(string Name, string Key, Action<TextWriter, N
     /// <summary>All that can be named.</summary>
     public static readonly IReadOnlyList<InfoSection> Named =
     [
-        .. All, new("coin", "coinInfo", static (output, _) => output.WriteLine("WAL"), static (json, _) => json.WriteString("coinType", "WAL")),
+        .. All,
+        new("coin", "coinInfo", static (output, _) => output.WriteLine("WAL"), static (json, _) => json.WriteString("coinType", "WAL")),
     ];
 
     /// <summary>The report of one section: its fields alone.</summary>
@@ -96,8 +98,10 @@ internal static class SizeInfo
     public static readonly InfoSection Storage = new(
         "storage",
         "storageInfo",
-        static (output, network) => new FieldReport().Add("shards", network.Info.Shards).Add("storage nodes", network.Members.Length).WriteText(output),
-        static (json, network) => new FieldReport().Add("nShards", network.Info.Shards).Add("nNodes", network.Members.Length).WriteFields(json));
+        static (output, network) =>
+            new FieldReport().Add("shards", network.Info.Shards).Add("storage nodes", network.Members.Length).WriteText(output),
+        static (json, network) =>
+            new FieldReport().Add("nShards", network.Info.Shards).Add("nNodes", network.Members.Length).WriteFields(json));
 
     public static readonly InfoSection Sizes = new(
         "size",

@@ -16,7 +16,8 @@ internal sealed class NodeConnections : IDisposable
     public NodeConnections(CommandConsole console, LedgerInfo network, TimeSpan timeout)
     {
         _connector = console.Network is { } handler ? new OneHandler(handler) : new SocketNodeConnector(connectTimeout: timeout);
-        Clients = new StorageNodeClients(_connector, Gateway.ParametersOf(network), console.Clock, new StorageNodeClientOptions { RequestTimeout = timeout });
+        Clients = new StorageNodeClients(
+            _connector, Gateway.ParametersOf(network), console.Clock, new StorageNodeClientOptions { RequestTimeout = timeout });
     }
 
     public StorageNodeClients Clients { get; }

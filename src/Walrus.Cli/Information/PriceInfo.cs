@@ -29,7 +29,9 @@ internal static class PriceInfo
             .WriteText(output);
         TextTable table = new("BLOB", "ENCODED", "STORAGE PER EPOCH");
         foreach (long size in Examples(parameters))
-            table.Add(HumanText.Size((ulong)size), HumanText.Size((ulong)parameters.EncodedLength(size)), HumanText.Wal(PriceOf(size, parameters, network)));
+            table.Add(
+                HumanText.Size((ulong)size), HumanText.Size((ulong)parameters.EncodedLength(size)),
+                HumanText.Wal(PriceOf(size, parameters, network)));
         table.WriteTo(output);
     }
 
@@ -46,7 +48,8 @@ internal static class PriceInfo
         long metadata = CommitteeInfo.MetadataSize(parameters);
         json.WriteNumber("marginalSize", marginal);
         json.WriteNumber("metadataPrice", Pricing.PerEpoch(network.Info.StoragePrice, (ulong)metadata));
-        json.WriteNumber("marginalPrice", Pricing.PerEpoch(network.Info.StoragePrice, (ulong)(parameters.EncodedLength(marginal) - metadata)));
+        json.WriteNumber(
+            "marginalPrice", Pricing.PerEpoch(network.Info.StoragePrice, (ulong)(parameters.EncodedLength(marginal) - metadata)));
         json.WriteStartArray("exampleBlobs");
         foreach (long size in Examples(parameters))
         {

@@ -28,12 +28,14 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account)
     }
 
     /// <inheritdoc cref="SubmitAsync(IEnumerable{Command}, CancellationToken)"/>
-    public Task<TransactionEffects> SubmitAsync(TransactionBuilder transaction, CancellationToken cancellationToken) => _client.SubmitAsync(transaction, cancellationToken);
+    public Task<TransactionEffects> SubmitAsync(TransactionBuilder transaction, CancellationToken cancellationToken) =>
+        _client.SubmitAsync(transaction, cancellationToken);
 }
 
 /// <summary>Looks into what a transaction did.</summary>
 internal static class Effects
 {
     /// <summary>The one event of a kind.</summary>
-    public static T Event<T>(this TransactionEffects effects) where T : EventBody => effects.Events.Select(static item => item.Body).OfType<T>().Single();
+    public static T Event<T>(this TransactionEffects effects) where T : EventBody =>
+        effects.Events.Select(static item => item.Body).OfType<T>().Single();
 }

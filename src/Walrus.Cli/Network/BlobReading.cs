@@ -20,7 +20,9 @@ internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConso
         catch (BlobRefusedException missing) when (missing.Code == "BLOB_NOT_FOUND")
         {
             if (await gateway.Ledger.TryFindPastEndAsync(blob, cancellationToken) is { } end)
-                throw new CommandFailedException($"Blob {blob} {end.Describe()}.", "Store it again. `walrus extend` keeps a blob for longer, if it is run before the end.");
+                throw new CommandFailedException(
+                    $"Blob {blob} {end.Describe()}.",
+                    "Store it again. `walrus extend` keeps a blob for longer, if it is run before the end.");
             throw;
         }
     }

@@ -49,7 +49,9 @@ internal sealed class Gateway : IDisposable
     public static RedStuffParameters ParametersOf(LedgerInfo info) =>
         info.Shards is >= RedStuffParameters.MinShards and <= RedStuffParameters.MaxShards
             ? new RedStuffParameters(info.Shards)
-            : throw new CommandFailedException($"The gateway reports a network of {info.Shards} shards, which is not possible.", "Choose another gateway with --url or WALRUS_URL.");
+            : throw new CommandFailedException(
+                $"The gateway reports a network of {info.Shards} shards, which is not possible.",
+                "Choose another gateway with --url or WALRUS_URL.");
 
     /// <inheritdoc/>
     public void Dispose()
@@ -73,7 +75,8 @@ internal static class GatewaySockets
     public static HttpMessageHandler CreateHandler(bool followsRedirects = true)
     {
         GatewayProxy proxy = GatewayProxy.OfProcess();
-        return new ProxyBlame(new SocketsHttpHandler { ConnectCallback = ConnectAsync, Proxy = proxy, AllowAutoRedirect = followsRedirects }, proxy);
+        return new ProxyBlame(
+            new SocketsHttpHandler { ConnectCallback = ConnectAsync, Proxy = proxy, AllowAutoRedirect = followsRedirects }, proxy);
     }
 
     private static void KeepAlive(Socket socket)

@@ -49,7 +49,8 @@ internal sealed class ProxyBlame(HttpMessageHandler inner, IWebProxy proxies) : 
             if (answer.IsSuccessStatusCode || answer.Content.Headers.ContentType?.MediaType != "text/html")
                 return answer;
             using (answer)
-                throw new HttpRequestException(HttpRequestError.ProxyTunnelError, $"{(int)answer.StatusCode} {answer.ReasonPhrase}", statusCode: answer.StatusCode);
+                throw new HttpRequestException(
+                    HttpRequestError.ProxyTunnelError, $"{(int)answer.StatusCode} {answer.ReasonPhrase}", statusCode: answer.StatusCode);
         }
         catch (HttpRequestException failure)
         {

@@ -6,18 +6,23 @@ namespace Walrus.Cli.Network;
 /// <summary>Says why the ledger refused a transaction, and what its user can do.</summary>
 internal static class LedgerFailure
 {
-    private const string OtherObject = "`walrus list-blobs` and `walrus list-staked-wal` show what the account owns, `walrus info committee` shows the storage nodes. For another account, use --wallet.";
+    private const string OtherObject =
+        "`walrus list-blobs` and `walrus list-staked-wal` show what the account owns, `walrus info committee` shows the storage nodes. "
+        + "For another account, use --wallet.";
 
-    private const string MoreWal = "Add WAL to the account with `walrus send-wal`, or `walrus get-wal` on a development network. Or choose another account with --wallet.";
+    private const string MoreWal = "Add WAL to the account with `walrus send-wal`, or `walrus get-wal` on a development network. "
+        + "Or choose another account with --wallet.";
 
     private static readonly Dictionary<string, (string Why, string Next)> Known = new(StringComparer.Ordinal)
     {
         [Reason.EInsufficientBalance] = ("the account does not have enough WAL", MoreWal),
         ["ACCOUNT_NOT_FOUND"] = ("the account has never received WAL", MoreWal),
         [Reason.EStorageExceeded] = ("the network does not have enough free space", "Try fewer epochs, or try again later."),
-        [Reason.EInvalidBlobId] = ("the blob id does not match the root hash and the size", "Copy all three from the output of `walrus encode`."),
+        [Reason.EInvalidBlobId] =
+            ("the blob id does not match the root hash and the size", "Copy all three from the output of `walrus encode`."),
         [Reason.EBlobDenied] = ("the network has blocked this blob", "It cannot be registered."),
-        [Reason.EInvalidEpochsAhead] = ("the network does not store blobs for that long", "Try fewer epochs: `walrus info epoch` shows the maximum."),
+        [Reason.EInvalidEpochsAhead] =
+            ("the network does not store blobs for that long", "Try fewer epochs: `walrus info epoch` shows the maximum."),
         [Reason.EObjectNotFound] = ("there is no such object", OtherObject),
         [Reason.ENotOwner] = ("the object belongs to another account", OtherObject),
         [Reason.EWrongObjectKind] = ("the object is of another kind", OtherObject),
@@ -26,26 +31,33 @@ internal static class LedgerFailure
         [Reason.EBlobNotDeletable] = ("the blob was stored as permanent", "It stays until it expires."),
         [Reason.EMissingMetadata] = ("the blob has no such attribute", "`walrus get-blob-attribute` shows those it has."),
         [Reason.EStakeBelowThreshold] = ("the minimum stake is 1 WAL", "Use a larger amount."),
-        [Reason.EPoolIsNotActive] = ("the storage node no longer accepts stakes", "Choose another node: `walrus info committee` lists them."),
-        [Reason.ENotAuthorized] = ("the account may not do this for the storage node", "Use --wallet with the account that registered the node, or with the one that it has authorized."),
-        [Reason.ENotInCommittee] = ("the storage node is not in the committee of this epoch", "Only members vote: `walrus info committee` lists them."),
+        [Reason.EPoolIsNotActive] =
+            ("the storage node no longer accepts stakes", "Choose another node: `walrus info committee` lists them."),
+        [Reason.ENotAuthorized] = (
+            "the account may not do this for the storage node",
+            "Use --wallet with the account that registered the node, or with the one that it has authorized."),
+        [Reason.ENotInCommittee] =
+            ("the storage node is not in the committee of this epoch", "Only members vote: `walrus info committee` lists them."),
         [Reason.EDuplicateVote] = ("the storage node has voted for this already", "Nothing is left to do."),
         [Reason.ENameTaken] = ("another storage node has this name", "Choose another name."),
         [Reason.EInvalidNodeProfile] = ("a name has 1 to 100 bytes, a URL at most 259", "Choose a shorter one."),
         [Reason.EInvalidProofOfPossession] = ("the epoch changed in the meantime", "Run the command again."),
         [Reason.EWithdrawDirectly] = ("the stake is not active yet", "`walrus withdraw-stake` returns it at once."),
         [Reason.ENotWithdrawing] = ("the withdrawal was not requested yet", "Run `walrus request-withdraw-stake` first."),
-        [Reason.EWithdrawEpochNotReached] = ("the stake cannot be withdrawn yet", "`walrus list-staked-wal` shows the epoch from which it can."),
+        [Reason.EWithdrawEpochNotReached] =
+            ("the stake cannot be withdrawn yet", "`walrus list-staked-wal` shows the epoch from which it can."),
         [Reason.EChannelNotFound] = ("the account has no read balance at this gateway", "`walrus read-balance deposit` opens one."),
         [Reason.EChannelClosing] = ("the read balance is closed", "Take it back with `walrus read-balance withdraw` first."),
-        [Reason.EChannelNotClosed] = ("the read balance cannot be withdrawn yet", "Run `walrus read-balance close`, then wait for the epoch that it prints."),
+        [Reason.EChannelNotClosed] =
+            ("the read balance cannot be withdrawn yet", "Run `walrus read-balance close`, then wait for the epoch that it prints."),
     };
 
     /// <summary>
     /// The failure of a command whose transaction was refused. Scripts find the ledger's own name of the reason in parentheses.
     /// </summary>
     public static CommandFailedException Explain(TransactionAbortedException refused) =>
-        Find(refused.Reason) ?? Explain(refused.Reason, "it does not allow this at the moment", "Check the options of the command, or try again later.");
+        Find(refused.Reason)
+        ?? Explain(refused.Reason, "it does not allow this at the moment", "Check the options of the command, or try again later.");
 
     /// <summary>The failure that a reason means, or null if it is not one that users meet.</summary>
     public static CommandFailedException? Find(string reason) =>

@@ -9,7 +9,8 @@ namespace Walrus.Cli.Network;
 internal static class NetworkCommand
 {
     /// <summary>Gives a command --url and the work that it does with a gateway.</summary>
-    public static Command Asks(this Command command, CommandConsole console, Func<Gateway, ParseResult, CancellationToken, Task<IReport>> work)
+    public static Command Asks(
+        this Command command, CommandConsole console, Func<Gateway, ParseResult, CancellationToken, Task<IReport>> work)
     {
         Option<string> url = NetworkOptions.Url();
         command.Options.Add(url);
@@ -22,7 +23,8 @@ internal static class NetworkCommand
     }
 
     /// <summary>Gives a command --wallet and --url, and the work that it does for an account.</summary>
-    public static Command Signs(this Command command, CommandConsole console, Func<AccountSession, ParseResult, CancellationToken, Task<IReport>> work)
+    public static Command Signs(
+        this Command command, CommandConsole console, Func<AccountSession, ParseResult, CancellationToken, Task<IReport>> work)
     {
         Option<string> wallet = AccountKey.Option();
         command.Options.Add(wallet);

@@ -12,7 +12,8 @@ namespace Walrus.Cli.Network;
 /// <summary>Errors of the network in the words of its user: what failed, whether WAL was spent, what to type next.</summary>
 internal static class NetworkFailure
 {
-    private const string NotReached = "Is the network running? `walrus up` starts one on this machine. Choose another gateway with --url or WALRUS_URL.";
+    private const string NotReached =
+        "Is the network running? `walrus up` starts one on this machine. Choose another gateway with --url or WALRUS_URL.";
 
     private const string CheckCertificate = "Use https:// only with a server that has a certificate, and use a host name that is in it. "
         + "To trust a private authority, name its PEM file in SSL_CERT_FILE (Linux) or add it to the system's trust store.";
@@ -23,24 +24,29 @@ internal static class NetworkFailure
         WalrusException { Error: WalrusError.VerificationFailed or WalrusError.StaleState } untrusted =>
             new(untrusted.Message, "Check that --genesis is the genesis of this network, or choose another gateway with --url."),
         WalrusException { InnerException: { } cause } when Explain(cause) is { } explained => explained,
-        WalrusException failed => new(failed.Message, failed.IsTransient ? "`walrus health` shows which storage nodes are down." : "Check the arguments of the command."),
+        WalrusException failed => new(
+            failed.Message,
+            failed.IsTransient ? "`walrus health` shows which storage nodes are down." : "Check the arguments of the command."),
         LedgerApiException { Reason: LedgerApiException.NotAGateway } other =>
             new(other.Message, "Name the gateway with --url or WALRUS_URL."),
         LedgerApiException or GatewayUnreachableException when AdviseOnTls(exception) is { } advice => new(exception.Message, advice),
         LedgerApiException { Code: null } silent => new(silent.Message, NotReached),
         LedgerApiException { Reason: "OUTCOME_UNKNOWN" } unknown =>
             new(unknown.Message, "The transaction may have gone through. Check its result before you run the command again."),
-        LedgerApiException { Reason: { } reason } refused => LedgerFailure.Find(reason) ?? new($"{refused.Message} ({reason})", "Nothing was spent. Check the options of the command, or try again later."),
+        LedgerApiException { Reason: { } reason } refused => LedgerFailure.Find(reason)
+            ?? new($"{refused.Message} ({reason})", "Nothing was spent. Check the options of the command, or try again later."),
         LedgerApiException refused => new(refused.Message, "Nothing was spent. Check the options of the command, or try again later."),
         TransactionAbortedException refused => LedgerFailure.Explain(refused),
         StoreRefusedException refused => StoreRefusal.Explain(refused),
-        StoreInterruptedException broken => new(broken.Message, "It may have been stored anyway: if `walrus list-blobs` does not show it, run the command again."),
+        StoreInterruptedException broken =>
+            new(broken.Message, "It may have been stored anyway: if `walrus list-blobs` does not show it, run the command again."),
         ReadTooDearException dear => new(
             $"Reading the blob costs up to {WalOption.ToText(dear.Needed)}; the limit is {WalOption.ToText(dear.Limit)}.",
             $"Nothing was paid beyond the limit. To read the blob, use --pay-up-to {WalOption.ToText(dear.Needed)[..^4]}."),
         GatewayUnreachableException silent => new(silent.Message, NotReached),
         BlobRefusedException refused => new(refused.Message, "Check the blob id, and that --url names a gateway of the blob's network."),
-        ReadPaymentException failed => new(failed.Message, "Deposits that were not spent stay in the read balance: `walrus read-balance show`."),
+        ReadPaymentException failed =>
+            new(failed.Message, "Deposits that were not spent stay in the read balance: `walrus read-balance show`."),
         _ => null,
     };
 
@@ -55,7 +61,8 @@ internal static class NetworkFailure
 /// <summary>Says why a gateway did not store a blob, who has paid for what, and what its user can do.</summary>
 internal static class StoreRefusal
 {
-    private const string PaidForSpace = "The gateway may have paid for space already. Run the same command again within this epoch: it uses that space and does not pay twice.";
+    private const string PaidForSpace = "The gateway may have paid for space already. "
+        + "Run the same command again within this epoch: it uses that space and does not pay twice.";
 
     /// <summary>
     /// The failure of a command whose blob was refused. Scripts find the gateway's own name of the reason in parentheses.
@@ -69,10 +76,13 @@ internal static class StoreRefusal
     private static string NextAfter(StoreRefusedException refused) => refused.Reason switch
     {
         "INSUFFICIENT_CONFIRMATIONS" => $"`walrus health` shows which storage nodes are down. {PaidForSpace}",
-        Reason.EInsufficientBalance => "Nothing was spent. The gateway pays for what it stores: its operator has to add WAL to its account. Or choose another gateway with --url.",
+        Reason.EInsufficientBalance =>
+            "Nothing was spent. The gateway pays for what it stores: its operator has to add WAL to its account. "
+            + "Or choose another gateway with --url.",
         Reason.EStorageExceeded => "Nothing was spent. Try fewer epochs, or try again later.",
         _ when refused.Message.Contains("token", StringComparison.OrdinalIgnoreCase) =>
-            "Nothing was spent. Each file needs a token of its own that allows this store: `walrus token` makes them for those who know the gateway's secret, and --token takes them.",
+            "Nothing was spent. Each file needs a token of its own that allows this store: "
+            + "`walrus token` makes them for those who know the gateway's secret, and --token takes them.",
         _ => NextAfter(refused.Code, refused.Status),
     };
 

@@ -22,5 +22,6 @@ internal static class PastBlobs
     }
 
     /// <summary>The blob's fate, as the end of a sentence.</summary>
-    public static string Describe(this BlobEnd end) => $"{(end.IsDeleted ? "was deleted" : "expired")} at {HumanText.Time(end.Time)}, epoch {end.Epoch}";
+    public static string Describe(this BlobEnd end) =>
+        $"{(end.IsDeleted ? "was deleted" : "expired")} at {HumanText.Time(end.Time)}, epoch {end.Epoch}";
 }

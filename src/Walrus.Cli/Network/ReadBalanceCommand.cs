@@ -16,27 +16,38 @@ internal static class ReadBalanceCommand
         amount.Required = true;
         return new Command("read-balance", "Manages the balance from which an account pays a gateway for reads.")
         {
-            Subcommand(console, "show", "Shows the balance and the price of reads.", null, static (channel, _, cancellationToken) => ShowAsync(channel, cancellationToken)),
-            Subcommand(console, "deposit", "Adds WAL to the balance, and opens it if there is none.", amount, async (channel, frost, cancellationToken) =>
-            {
-                await channel.DepositAsync(frost, cancellationToken);
-                return await ShowAsync(channel, cancellationToken);
-            }),
-            Subcommand(console, "close", "Closes the balance. It can be withdrawn after a whole epoch, in which the gateway settles.", null, static async (channel, _, cancellationToken) =>
-            {
-                Epoch from = await channel.CloseAsync(cancellationToken);
-                return new Report(output => output.WriteLine($"Closed. It can be withdrawn from epoch {from} on."), new FieldReport().Add("withdrawableFrom", from.Value).WriteJson);
-            }),
-            Subcommand(console, "withdraw", "Returns a closed balance to the account.", null, static async (channel, _, cancellationToken) =>
-            {
-                ulong frost = await channel.WithdrawAsync(cancellationToken);
-                return new Report(output => output.WriteLine($"Withdrawn: {HumanText.Wal(frost)}"), new FieldReport().Add("withdrawn", (long)frost).WriteJson);
-            }),
+            Subcommand(console, "show", "Shows the balance and the price of reads.", null, static (channel, _, cancellationToken) =>
+                ShowAsync(channel, cancellationToken)),
+            Subcommand(
+                console, "deposit", "Adds WAL to the balance, and opens it if there is none.",
+                amount, async (channel, frost, cancellationToken) =>
+                {
+                    await channel.DepositAsync(frost, cancellationToken);
+                    return await ShowAsync(channel, cancellationToken);
+                }),
+            Subcommand(
+                console, "close", "Closes the balance. It can be withdrawn after a whole epoch, in which the gateway settles.",
+                null, static async (channel, _, cancellationToken) =>
+                {
+                    Epoch from = await channel.CloseAsync(cancellationToken);
+                    return new Report(
+                        output => output.WriteLine($"Closed. It can be withdrawn from epoch {from} on."),
+                        new FieldReport().Add("withdrawableFrom", from.Value).WriteJson);
+                }),
+            Subcommand(
+                console, "withdraw", "Returns a closed balance to the account.", null, static async (channel, _, cancellationToken) =>
+                {
+                    ulong frost = await channel.WithdrawAsync(cancellationToken);
+                    return new Report(
+                        output => output.WriteLine($"Withdrawn: {HumanText.Wal(frost)}"),
+                        new FieldReport().Add("withdrawn", (long)frost).WriteJson);
+                }),
         };
     }
 
     private static Command Subcommand(
-        CommandConsole console, string name, string description, Option<string>? amount, Func<ReadChannelClient, ulong, CancellationToken, Task<IReport>> work)
+        CommandConsole console, string name, string description, Option<string>? amount,
+        Func<ReadChannelClient, ulong, CancellationToken, Task<IReport>> work)
     {
         Option<string> wallet = AccountKey.Option();
         Option<string> url = NetworkOptions.Url();
@@ -48,7 +59,8 @@ internal static class ReadBalanceCommand
             using Ed25519Account account = AccountKey.Load(parsed, wallet);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             ulong frost = amount is null ? 0 : parsed.Frost(amount) ?? 0;
-            console.Write(await work(new ReadChannelClient(gateway.Http, account), frost, cancellationToken), parsed.Has(SharedOptions.Json));
+            console.Write(
+                await work(new ReadChannelClient(gateway.Http, account), frost, cancellationToken), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }

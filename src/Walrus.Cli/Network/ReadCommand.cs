@@ -22,10 +22,16 @@ internal static class ReadCommand
     public static Command Create(CommandConsole console)
     {
         Argument<string> blob = new Argument<string>("BLOB_ID") { Description = "The blob id." }.AcceptBlobId();
-        Option<string> output = new("--out") { Description = "Write the blob to this file; to standard output if it is - or not given.", HelpName = "FILE" };
-        Option<string> strict = Flag.Create("--strict-consistency-check", "Have the gateway encode the whole blob again, and compare the blob id.");
+        Option<string> output =
+            new("--out") { Description = "Write the blob to this file; to standard output if it is - or not given.", HelpName = "FILE" };
+        Option<string> strict =
+            Flag.Create("--strict-consistency-check", "Have the gateway encode the whole blob again, and compare the blob id.");
         Option<string> skip = Flag.Create("--skip-consistency-check", "Do not check that the blob was encoded correctly.");
-        Option<string> genesis = new("--genesis") { Description = "Trust only this genesis: check the ledger's proof, and read from the storage nodes.", HelpName = "FILE" };
+        Option<string> genesis = new("--genesis")
+        {
+            Description = "Trust only this genesis: check the ledger's proof, and read from the storage nodes.",
+            HelpName = "FILE",
+        };
         ReadPayment payment = new();
         Option<string> url = NetworkOptions.Url();
         Command command = new("read", "Reads a blob, and pays for it where reading costs.") { blob, output, strict, skip, genesis, url };
@@ -41,36 +47,47 @@ internal static class ReadCommand
         {
             using Ed25519Account account = payment.LoadAccount(parsed);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
-            ConsistencyCheck check = parsed.Has(strict) ? ConsistencyCheck.Strict : parsed.Has(skip) ? ConsistencyCheck.Skip : ConsistencyCheck.Default;
-            CopyBlob copy = parsed.GetValue(genesis) is { } trusted ? Verified(gateway, trusted, console) : payment.Open(parsed, gateway, account, console, check).ReadAsync;
-            await ReadAsync(console, copy, BlobId.Parse(parsed.GetValue(blob)!), parsed.GetValue(output), parsed.Has(SharedOptions.Json), cancellationToken);
+            ConsistencyCheck check = parsed.Has(strict) ? ConsistencyCheck.Strict
+                : parsed.Has(skip) ? ConsistencyCheck.Skip : ConsistencyCheck.Default;
+            CopyBlob copy = parsed.GetValue(genesis) is { } trusted
+                ? Verified(gateway, trusted, console)
+                : payment.Open(parsed, gateway, account, console, check).ReadAsync;
+            await ReadAsync(
+                console, copy, BlobId.Parse(parsed.GetValue(blob)!), parsed.GetValue(output),
+                parsed.Has(SharedOptions.Json), cancellationToken);
         }));
         return command;
     }
 
-    private static CopyBlob Verified(Gateway gateway, string genesisFile, CommandConsole console) => async (blob, destination, cancellationToken) =>
-    {
-        byte[] genesis = BcsFormat.ToBytes(EvidenceFiles.Read<Genesis>(genesisFile, "genesis"));
-        using WalrusClient walrus = new(gateway.Http, new() { TrustedGenesis = genesis, NodeHandler = console.Network });
-        await using Stream content = await walrus.OpenReadAsync(blob, cancellationToken);
-        await content.CopyToAsync(destination, cancellationToken);
-        return new ReadReceipt(content.Length, 0, 0, 0);
-    };
+    private static CopyBlob Verified(Gateway gateway, string genesisFile, CommandConsole console) =>
+        async (blob, destination, cancellationToken) =>
+        {
+            byte[] genesis = BcsFormat.ToBytes(EvidenceFiles.Read<Genesis>(genesisFile, "genesis"));
+            using WalrusClient walrus = new(gateway.Http, new() { TrustedGenesis = genesis, NodeHandler = console.Network });
+            await using Stream content = await walrus.OpenReadAsync(blob, cancellationToken);
+            await content.CopyToAsync(destination, cancellationToken);
+            return new ReadReceipt(content.Length, 0, 0, 0);
+        };
 
-    private static async Task ReadAsync(CommandConsole console, CopyBlob copy, BlobId blob, string? file, bool asJson, CancellationToken cancellationToken)
+    private static async Task ReadAsync(
+        CommandConsole console, CopyBlob copy, BlobId blob, string? file, bool asJson, CancellationToken cancellationToken)
     {
         if (file is not (null or StandardOutput))
         {
             using OutputFile output = new(file);
             ReadReceipt receipt = await copy(blob, output.Stream, cancellationToken);
             output.Finish();
-            console.Write(new Report(text => Describe(blob, receipt, file).WriteText(text), json => ToJson(blob, receipt).Add("out", file).WriteJson(json)), asJson);
+            console.Write(
+                new Report(
+                    text => Describe(blob, receipt, file).WriteText(text), json => ToJson(blob, receipt).Add("out", file).WriteJson(json)),
+                asJson);
         }
         else if (asJson)
         {
             using MemoryStream bytes = new();
             ReadReceipt receipt = await copy(blob, bytes, cancellationToken);
-            console.Write(ToJson(blob, receipt).Add("blob", Convert.ToBase64String(bytes.GetBuffer().AsSpan(0, (int)bytes.Length))), asJson);
+            console.Write(
+                ToJson(blob, receipt).Add("blob", Convert.ToBase64String(bytes.GetBuffer().AsSpan(0, (int)bytes.Length))), asJson);
         }
         else
         {

@@ -10,7 +10,8 @@ namespace Walrus.Cli.Network;
 /// <summary>The options of commands that read, where reading may cost.</summary>
 internal sealed class ReadPayment
 {
-    private readonly Option<string> _limit = WalOption.Create("--pay-up-to", "Pay for reading, from the account of --wallet, up to this amount.");
+    private readonly Option<string> _limit =
+        WalOption.Create("--pay-up-to", "Pay for reading, from the account of --wallet, up to this amount.");
     private readonly Option<string> _wallet = AccountKey.Option();
 
     public void AddTo(Command command)
@@ -24,6 +25,10 @@ internal sealed class ReadPayment
         parsed.Frost(_limit) is null ? Ed25519Account.FromSeed(new byte[Ed25519Account.SeedLength]) : AccountKey.Load(parsed, _wallet);
 
     /// <summary>Reads from a gateway, and pays within the limit.</summary>
-    public BlobReading Open(ParseResult parsed, Gateway gateway, Ed25519Account account, CommandConsole console, ConsistencyCheck check = ConsistencyCheck.Default) =>
-        new(gateway, new ReadPayer(gateway.Http, account, new ReadPaymentOptions { Limit = parsed.Frost(_limit) ?? 0, Check = check }), console);
+    public BlobReading Open(
+        ParseResult parsed, Gateway gateway, Ed25519Account account, CommandConsole console,
+        ConsistencyCheck check = ConsistencyCheck.Default) =>
+        new(
+            gateway,
+            new ReadPayer(gateway.Http, account, new ReadPaymentOptions { Limit = parsed.Frost(_limit) ?? 0, Check = check }), console);
 }

@@ -11,8 +11,10 @@ internal static class RegisterCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Option<string> blob = new("--blob-id") { Description = "The blob id, as `walrus encode` prints it.", HelpName = "ID", Required = true };
-        Option<string> root = HashOption.Create("--root-hash", "Root of the Merkle tree over the sliver pairs, as `walrus encode` prints it.");
+        Option<string> blob =
+            new("--blob-id") { Description = "The blob id, as `walrus encode` prints it.", HelpName = "ID", Required = true };
+        Option<string> root =
+            HashOption.Create("--root-hash", "Root of the Merkle tree over the sliver pairs, as `walrus encode` prints it.");
         Option<string> size = NumberOption.Create("--size", "BYTES", "Size of the blob before encoding.", 0, long.MaxValue);
         Option<string> epochs = NumberOption.Create("--epochs", "N", "Number of epochs to store the blob for.", 1, 1000);
         size.Required = epochs.Required = true;
@@ -20,13 +22,17 @@ internal static class RegisterCommand
         Option<string> deletable = Flag.Create("--deletable", "Let the owner delete the blob before its last epoch.");
         Option<string> wallet = AccountKey.Option();
         Option<string> url = NetworkOptions.Url();
-        Command command = new("register", "Registers a blob for a client that uploads to the nodes itself.") { blob, root, size, epochs, deletable, wallet, url };
+        Command command = new("register", "Registers a blob for a client that uploads to the nodes itself.")
+        {
+            blob, root, size, epochs, deletable, wallet, url,
+        };
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Ed25519Account account = AccountKey.Load(parsed, wallet);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             Registration wanted = new(
-                BlobId.Parse(parsed.GetValue(blob)!), parsed.Hash(root), parsed.Number(size, 0), (uint)parsed.Number(epochs, 0), parsed.Has(deletable));
+                BlobId.Parse(parsed.GetValue(blob)!), parsed.Hash(root), parsed.Number(size, 0),
+                (uint)parsed.Number(epochs, 0), parsed.Has(deletable));
             console.Write(ToReport(await wanted.SubmitAsync(gateway.Ledger, account, cancellationToken)), parsed.Has(SharedOptions.Json));
         }));
         return command;

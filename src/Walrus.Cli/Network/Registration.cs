@@ -21,7 +21,9 @@ internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint E
     {
         LedgerInfo info = await ledger.GetInfoAsync(cancellationToken);
         if (Epochs > info.MaxEpochsAhead)
-            throw new CommandFailedException($"Invalid value '{Epochs}' for --epochs: the network stores blobs for 1 to {info.MaxEpochsAhead} epochs.", "Nothing was spent.");
+            throw new CommandFailedException(
+                $"Invalid value '{Epochs}' for --epochs: the network stores blobs for 1 to {info.MaxEpochsAhead} epochs.",
+                "Nothing was spent.");
         ulong encoded = (ulong)Gateway.ParametersOf(info).EncodedLength(Size);
         TransactionBuilder commands = new TransactionBuilder()
             .Add(new ReserveSpace(encoded, Epochs), out ObjectArgument space)
@@ -29,7 +31,8 @@ internal sealed record Registration(BlobId Blob, Bytes32 Root, long Size, uint E
         TransactionEffects effects = await new AccountClient(ledger, account).SubmitAsync(commands, cancellationToken);
         BlobRegistered registered = effects.Event<BlobRegistered>();
         LedgerStorage storage = new(space.Resolve(effects.Digest), registered.Epoch, registered.EndEpoch, encoded);
-        LedgerBlob blob = new(registered.ObjectId, Blob, (ulong)Size, registered.Epoch, CertifiedEpoch: null, Deletable, storage, Attributes: []);
+        LedgerBlob blob =
+            new(registered.ObjectId, Blob, (ulong)Size, registered.Epoch, CertifiedEpoch: null, Deletable, storage, Attributes: []);
         return new Registered(blob, effects.Cost.Storage + effects.Cost.Write, effects.Digest);
     }
 }

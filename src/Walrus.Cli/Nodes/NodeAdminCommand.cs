@@ -14,50 +14,60 @@ namespace Walrus.Cli.Nodes;
 /// <summary><c>walrus node-admin</c>: what the official command lets operators do with the rewards and the votes of their nodes.</summary>
 internal static class NodeAdminCommand
 {
-    public static Command Create(CommandConsole console) => new("node-admin", "Collects the commission of a storage node, votes for it, and authorizes others to do so.")
+    public static Command Create(CommandConsole console) => new(
+        "node-admin", "Collects the commission of a storage node, votes for it, and authorizes others to do so.")
     {
         CreateCollect(console),
         CreateVote(console),
-        CreateAuthorize(console, "set-commission-authorized", "Authorizes an account to collect the commission.", static (node, authority) => new SetCommissionReceiver(node, authority)),
-        CreateAuthorize(console, "set-governance-authorized", "Authorizes an account to vote for the node.", static (node, authority) => new SetGovernanceAuthority(node, authority)),
+        CreateAuthorize(
+            console, "set-commission-authorized", "Authorizes an account to collect the commission.",
+            static (node, authority) => new SetCommissionReceiver(node, authority)),
+        CreateAuthorize(console, "set-governance-authorized", "Authorizes an account to vote for the node.", static (node, authority) =>
+            new SetGovernanceAuthority(node, authority)),
     };
 
     private static Command CreateCollect(CommandConsole console)
     {
         Option<string> id = NodeOptions.Id();
-        return new Command("collect-commission", "Pays the commission of a storage node to the account.") { id }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            TransactionEffects effects = await session.SubmitAsync([new CollectCommission(parsed.Node(id))], cancellationToken);
-            ulong amount = effects.Event<CommissionCollected>().Amount;
-            return new Report(output => output.WriteLine($"Collected: {HumanText.Wal(amount)}"), json => new FieldReport().Add("amount", (long)amount).WriteJson(json));
-        });
+        return new Command("collect-commission", "Pays the commission of a storage node to the account.") { id }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                TransactionEffects effects = await session.SubmitAsync([new CollectCommission(parsed.Node(id))], cancellationToken);
+                ulong amount = effects.Event<CommissionCollected>().Amount;
+                return new Report(output => output.WriteLine($"Collected: {HumanText.Wal(amount)}"), json =>
+                    new FieldReport().Add("amount", (long)amount).WriteJson(json));
+            });
     }
 
     private static Command CreateVote(CommandConsole console)
     {
-        Option<string> id = NodeOptions.Id(), digest = HashOption.Create("--digest", "Digest of the code, on which the operators have agreed.");
-        return new Command("vote-for-upgrade", "Votes for the code that the network is to run.") { id, digest }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            Bytes32 code = parsed.Hash(digest);
-            TransactionEffects effects = await session.SubmitAsync([new VoteUpgrade(parsed.Node(id), code)], cancellationToken);
-            bool isAgreed = effects.Events.Select(static item => item.Body).OfType<ContractUpgradeQuorumReached>().Any();
-            return new Report(
-                output => output.WriteLine(isAgreed ? "Voted. A quorum has voted for this code." : "Voted."),
-                json =>
-                {
-                    json.WriteStartObject();
-                    json.WriteString("digest", code.ToString());
-                    json.WriteBoolean("quorumReached", isAgreed);
-                    json.WriteEndObject();
-                });
-        });
+        Option<string> id = NodeOptions.Id(),
+            digest = HashOption.Create("--digest", "Digest of the code, on which the operators have agreed.");
+        return new Command("vote-for-upgrade", "Votes for the code that the network is to run.") { id, digest }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                Bytes32 code = parsed.Hash(digest);
+                TransactionEffects effects = await session.SubmitAsync([new VoteUpgrade(parsed.Node(id), code)], cancellationToken);
+                bool isAgreed = effects.Events.Select(static item => item.Body).OfType<ContractUpgradeQuorumReached>().Any();
+                return new Report(
+                    output => output.WriteLine(isAgreed ? "Voted. A quorum has voted for this code." : "Voted."),
+                    json =>
+                    {
+                        json.WriteStartObject();
+                        json.WriteString("digest", code.ToString());
+                        json.WriteBoolean("quorumReached", isAgreed);
+                        json.WriteEndObject();
+                    });
+            });
     }
 
-    private static Command CreateAuthorize(CommandConsole console, string name, string description, Func<ObjectArgument, Authority, Walrus.Ledger.Commands.Command> authorize)
+    private static Command CreateAuthorize(
+        CommandConsole console, string name, string description, Func<ObjectArgument, Authority, Walrus.Ledger.Commands.Command> authorize)
     {
         Option<string> id = NodeOptions.Id();
         Option<string> account = new Option<string>("--address") { Description = "This account.", HelpName = "ADDRESS" }.AcceptAddress();
-        Option<string> item = new Option<string>("--object") { Description = "The owner of this object.", HelpName = "ID" }.AcceptObjectId();
+        Option<string> item =
+            new Option<string>("--object") { Description = "The owner of this object.", HelpName = "ID" }.AcceptObjectId();
         Command command = new(name, description) { id, account, item };
         command.Validators.Add(result =>
         {
@@ -66,11 +76,14 @@ internal static class NodeAdminCommand
         });
         return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
-            Authority authority = parsed.GetValue(account) is { } address ? Authority.Of(Address.Parse(address)) : Authority.Of(ObjectId.Parse(parsed.GetValue(item)!));
+            Authority authority = parsed.GetValue(account) is { } address
+                ? Authority.Of(Address.Parse(address))
+                : Authority.Of(ObjectId.Parse(parsed.GetValue(item)!));
             await session.SubmitAsync([authorize(parsed.Node(id), authority)], cancellationToken);
             return new Report(
                 output => output.WriteLine($"Authorized: {authority}"),
-                json => new FieldReport().Add("nodeId", parsed.Node(id).ToString()).Add("address", authority.Account?.ToString()).Add("object", authority.Object?.ToString()).WriteJson(json));
+                json => new FieldReport().Add("nodeId", parsed.Node(id).ToString()).Add("address", authority.Account?.ToString())
+                    .Add("object", authority.Object?.ToString()).WriteJson(json));
         });
     }
 }

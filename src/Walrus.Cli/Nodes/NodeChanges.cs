@@ -15,15 +15,17 @@ internal static class NodeChanges
     public static Command CreateSetUrl(CommandConsole console)
     {
         Option<string> id = NodeOptions.Id(), url = NodeOptions.PublicUrl();
-        return new Command("set-url", "Changes the URL at which a storage node is reached.") { id, url }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellationToken);
-            NodeProfile profile = node.Profile with { Url = parsed.GetValue(url)!.TrimEnd('/') };
-            await session.SubmitAsync([new ChangeNodeProfile(node.Id, profile)], cancellationToken);
-            return new Report(
-                output => new FieldReport().Add("name", profile.Name).Add("url", profile.Url).WriteText(output),
-                json => new FieldReport().Add("nodeId", node.Id.ToString()).Add("nodeName", profile.Name).Add("nodeUrl", profile.Url).WriteJson(json));
-        });
+        return new Command("set-url", "Changes the URL at which a storage node is reached.") { id, url }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellationToken);
+                NodeProfile profile = node.Profile with { Url = parsed.GetValue(url)!.TrimEnd('/') };
+                await session.SubmitAsync([new ChangeNodeProfile(node.Id, profile)], cancellationToken);
+                return new Report(
+                    output => new FieldReport().Add("name", profile.Name).Add("url", profile.Url).WriteText(output),
+                    json => new FieldReport().Add("nodeId", node.Id.ToString()).Add("nodeName", profile.Name)
+                        .Add("nodeUrl", profile.Url).WriteJson(json));
+            });
     }
 
     public static Command CreateSetVotes(CommandConsole console)

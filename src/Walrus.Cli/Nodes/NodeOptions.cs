@@ -12,11 +12,17 @@ internal static class NodeOptions
 {
     /// <summary>The node, by its id on the ledger.</summary>
     public static Option<string> Id() =>
-        new Option<string>("--node-id") { Description = "The storage node, as `walrus info committee` shows it.", HelpName = "ID", Required = true }.AcceptObjectId();
+        new Option<string>("--node-id")
+        {
+            Description = "The storage node, as `walrus info committee` shows it.",
+            HelpName = "ID",
+            Required = true,
+        }.AcceptObjectId();
 
     /// <summary>Where clients and other nodes reach a node; the server has an option of the same name.</summary>
     public static Option<string> PublicUrl() =>
-        new Option<string>("--public-url") { Description = "URL at which the node is reached.", HelpName = "URL", Required = true }.Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
+        new Option<string>("--public-url") { Description = "URL at which the node is reached.", HelpName = "URL", Required = true }
+            .Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
 
     public static Argument<string> NodeArgument() => new("NODE") { Description = "Name or id of the node, as `walrus status` shows it." };
 
@@ -42,7 +48,8 @@ internal static class NodeOptions
     /// <exception cref="CommandFailedException">There is no such node.</exception>
     public static async Task<LedgerNode> RequireNodeAsync(this AccountSession session, ObjectId id, CancellationToken cancellationToken)
     {
-        CommandFailedException missing = new($"There is no storage node {id}.", "`walrus info committee` lists the storage nodes of this epoch.");
+        CommandFailedException missing =
+            new($"There is no storage node {id}.", "`walrus info committee` lists the storage nodes of this epoch.");
         try
         {
             return await session.Gateway.Ledger.GetNodeAsync(id, cancellationToken) ?? throw missing;

@@ -24,13 +24,25 @@ internal static class RegisterNodeCommand
 
     public static Command Create(CommandConsole console)
     {
-        Option<string> name = new("--node-name") { Description = "Name of the node: the --node-name of its server.", HelpName = "NAME", Required = true };
+        Option<string> name =
+            new("--node-name") { Description = "Name of the node: the --node-name of its server.", HelpName = "NAME", Required = true };
         Option<string> address = NodeOptions.PublicUrl();
-        Option<string> folder = new("--keys") { Description = "Folder of the node's key files, which is keys in its data folder. Missing files are created.", HelpName = "DIR", Required = true };
-        Option<string> commission = NumberOption.Create("--commission-rate", "N", "Share of the rewards that the operator keeps, in basis points (100 are 1 %); 0 if not given.", 0, 10_000);
+        Option<string> folder = new("--keys")
+        {
+            Description = "Folder of the node's key files, which is keys in its data folder. Missing files are created.",
+            HelpName = "DIR",
+            Required = true,
+        };
+        Option<string> commission = NumberOption.Create(
+            "--commission-rate", "N",
+            "Share of the rewards that the operator keeps, in basis points (100 are 1 %); 0 if not given.", 0, 10_000);
         VoteOptions votes = new();
         Option<string> url = NetworkOptions.Url();
-        Command command = new("register", "Registers a new storage node. Unless told otherwise, it votes for the current prices and offers 1000 GB.") { name, address, folder, commission, url };
+        Command command =
+            new("register", "Registers a new storage node. Unless told otherwise, it votes for the current prices and offers 1000 GB.")
+            {
+                name, address, folder, commission, url,
+            };
         votes.AddTo(command, required: false);
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
@@ -40,7 +52,8 @@ internal static class RegisterNodeCommand
             LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellationToken);
             BlsSecretKey key = keys.Protocol(parsed.GetValue(name)!);
             RegisterNode order = new(
-                new NodeProfile(parsed.GetValue(name)!, parsed.GetValue(address)!.TrimEnd('/'), ReadOnlyMemory<byte>.Empty, NodeMetadata.Empty),
+                new NodeProfile(
+                    parsed.GetValue(name)!, parsed.GetValue(address)!.TrimEnd('/'), ReadOnlyMemory<byte>.Empty, NodeMetadata.Empty),
                 key.PublicKey,
                 ProofOfPossession.Prove(key, network.Epoch, account.Address).Bytes,
                 (ushort)parsed.Number(commission, 0),
@@ -69,10 +82,12 @@ internal static class RegisterNodeCommand
     private static Report ToReport(ObjectId node, NodeProfile profile, string keyFile, ulong? minStake) => new(
         output =>
         {
-            new FieldReport().Add("node id", node.ToString()).Add("name", profile.Name).Add("url", profile.Url).Add("key file", keyFile).WriteText(output);
+            new FieldReport().Add("node id", node.ToString()).Add("name", profile.Name)
+                .Add("url", profile.Url).Add("key file", keyFile).WriteText(output);
             if (minStake is { } least)
                 output.WriteLine($"Its first shard takes a stake of {HumanText.Wal(least)}.");
             output.WriteLine($"It gets shards when enough WAL is staked with it: walrus stake --node-ids {node} --amounts WAL");
         },
-        json => new FieldReport().Add("nodeId", node.ToString()).Add("nodeName", profile.Name).Add("nodeUrl", profile.Url).Add("wallet", keyFile).WriteJson(json));
+        json => new FieldReport().Add("nodeId", node.ToString()).Add("nodeName", profile.Name)
+            .Add("nodeUrl", profile.Url).Add("wallet", keyFile).WriteJson(json));
 }

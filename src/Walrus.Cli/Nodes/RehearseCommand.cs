@@ -18,9 +18,11 @@ internal static class RehearseCommand
     public static Command Create(CommandConsole console)
     {
         Argument<int> index = new("INDEX") { Description = "Position of the node in the network, from 0." };
-        Option<string> token = new("--admin-token-file") { Description = "File with the gateway's admin token.", HelpName = "FILE", Required = true };
+        Option<string> token =
+            new("--admin-token-file") { Description = "File with the gateway's admin token.", HelpName = "FILE", Required = true };
         Option<string> url = NetworkOptions.Url();
-        Command command = new("rehearse", "Lists the shards that the node could not prove if a storage challenge were held now.") { index, token, url };
+        Command command =
+            new("rehearse", "Lists the shards that the node could not prove if a storage challenge were held now.") { index, token, url };
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
@@ -28,14 +30,16 @@ internal static class RehearseCommand
             if (secret.Any(char.IsControl))
                 throw new CommandFailedException($"The file '{parsed.GetValue(token)}' must hold one line of text.", OtherToken);
             // A large node reads for minutes, so the request has no time limit.
-            console.Write(await RehearseAsync(gateway.Uploads, parsed.GetValue(index), secret, cancellationToken), parsed.Has(SharedOptions.Json));
+            console.Write(
+                await RehearseAsync(gateway.Uploads, parsed.GetValue(index), secret, cancellationToken), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }
 
     private static async Task<FieldReport> RehearseAsync(HttpClient http, int index, string token, CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = new(HttpMethod.Post, $"admin/v1/nodes/{index}/rehearse") { Headers = { Authorization = new("Bearer", token) } };
+        using HttpRequestMessage request =
+            new(HttpMethod.Post, $"admin/v1/nodes/{index}/rehearse") { Headers = { Authorization = new("Bearer", token) } };
         try
         {
             using HttpResponseMessage response = await http.SendAsync(request, cancellationToken);
@@ -48,7 +52,8 @@ internal static class RehearseCommand
         }
         catch (Exception foreign) when (foreign is JsonException or FormatException or InvalidOperationException)
         {
-            throw new CommandFailedException($"The answer is not the report of a rehearsal: {foreign.Message}", "Check that --url names a gateway.");
+            throw new CommandFailedException(
+                $"The answer is not the report of a rehearsal: {foreign.Message}", "Check that --url names a gateway.");
         }
     }
 
@@ -56,8 +61,11 @@ internal static class RehearseCommand
     {
         if (code == HttpStatusCode.Unauthorized)
             return new("The gateway refused the admin token.", OtherToken);
-        string reason = ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope) ? envelope.Message : body.Length == 0 ? "nothing" : Encoding.UTF8.GetString(body);
-        return new($"The gateway answered {(int)code}: {reason}", "Check the node's index, and that the gateway was started with --admin-token-file.");
+        string reason = ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope) ? envelope.Message
+            : body.Length == 0 ? "nothing" : Encoding.UTF8.GetString(body);
+        return new(
+            $"The gateway answered {(int)code}: {reason}",
+            "Check the node's index, and that the gateway was started with --admin-token-file.");
     }
 
     private static FieldReport Describe(JsonElement report) => new FieldReport()

@@ -8,11 +8,13 @@ namespace Walrus.Cli.Nodes;
 /// <summary>Options for the standing votes of a storage node.</summary>
 internal sealed class VoteOptions
 {
-    private readonly Option<string> _storage = Price("--storage-price", "Vote for this price of storage, in FROST per MiB of encoded size and epoch.");
+    private readonly Option<string> _storage =
+        Price("--storage-price", "Vote for this price of storage, in FROST per MiB of encoded size and epoch.");
     private readonly Option<string> _write = Price("--write-price", "Vote for this price of writing, in FROST per MiB of encoded size.");
     private readonly Option<string> _read = Price("--read-price", "Vote for this price of reading, in FROST per MiB.");
-    private readonly Option<string> _capacity = new Option<string>("--node-capacity") { Description = "Encoded bytes that the node is willing to store.", HelpName = "BYTES" }
-        .Accept(static text => Quantity.TryParseSize(text, out long bytes) && bytes > 0, "a size such as 500GB");
+    private readonly Option<string> _capacity =
+        new Option<string>("--node-capacity") { Description = "Encoded bytes that the node is willing to store.", HelpName = "BYTES" }
+            .Accept(static text => Quantity.TryParseSize(text, out long bytes) && bytes > 0, "a size such as 500GB");
 
     private Option[] All => [_storage, _write, _read, _capacity];
 
@@ -26,7 +28,8 @@ internal sealed class VoteOptions
         command.Validators.Add(result =>
         {
             if (required && All.All(option => result.GetResult(option) is null))
-                result.AddError($"Say what to vote for: {string.Join(", ", All[..^1].Select(static option => option.Name))} or {All[^1].Name}.");
+                result.AddError(
+                    $"Say what to vote for: {string.Join(", ", All[..^1].Select(static option => option.Name))} or {All[^1].Name}.");
         });
     }
 
@@ -37,5 +40,6 @@ internal sealed class VoteOptions
         (ulong)parsed.Number(_read, (long)votes.ReadPrice),
         parsed.GetValue(_capacity) is { } text && Quantity.TryParseSize(text, out long bytes) ? (ulong)bytes : votes.NodeCapacity);
 
-    private static Option<string> Price(string name, string description) => NumberOption.Create(name, "FROST", description, 0, long.MaxValue);
+    private static Option<string> Price(string name, string description) =>
+        NumberOption.Create(name, "FROST", description, 0, long.MaxValue);
 }

@@ -17,11 +17,12 @@ internal static class AttributeCommands
     public static Command CreateGet(CommandConsole console)
     {
         Argument<string> blob = Blob();
-        return new Command("get-blob-attribute", "Shows the attributes of a blob object.") { blob }.Asks(console, async (gateway, parsed, cancellationToken) =>
-        {
-            LedgerBlob found = await gateway.Ledger.RequireBlobAsync(ObjectId.Parse(parsed.GetValue(blob)!), cancellationToken);
-            return new Report(output => WriteText(output, found), json => WriteJson(json, found));
-        });
+        return new Command("get-blob-attribute", "Shows the attributes of a blob object.") { blob }
+            .Asks(console, async (gateway, parsed, cancellationToken) =>
+            {
+                LedgerBlob found = await gateway.Ledger.RequireBlobAsync(ObjectId.Parse(parsed.GetValue(blob)!), cancellationToken);
+                return new Report(output => WriteText(output, found), json => WriteJson(json, found));
+            });
     }
 
     public static Command CreateSet(CommandConsole console)
@@ -40,34 +41,45 @@ internal static class AttributeCommands
             if (result.Tokens.Count % 2 != 0)
                 result.AddError("--attr takes a name and a value. Put the object id before it.");
         });
-        return new Command("set-blob-attribute", "Sets attributes of a blob object.") { blob, attributes }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            ObjectId id = ObjectId.Parse(parsed.GetValue(blob)!);
-            await session.SubmitAsync(parsed.GetValue(attributes)!.Chunk(2).Select(pair => new SetAttribute(id, pair[0], pair[1])), cancellationToken);
-            return Done("Attributes set.");
-        });
+        return new Command("set-blob-attribute", "Sets attributes of a blob object.") { blob, attributes }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                ObjectId id = ObjectId.Parse(parsed.GetValue(blob)!);
+                await session.SubmitAsync(
+                    parsed.GetValue(attributes)!.Chunk(2).Select(pair => new SetAttribute(id, pair[0], pair[1])), cancellationToken);
+                return Done("Attributes set.");
+            });
     }
 
     public static Command CreateRemoveFields(CommandConsole console)
     {
         Argument<string> blob = Blob();
-        Option<string[]> keys = new("--keys") { Description = "Names of the attributes.", HelpName = "KEY", AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore, Required = true };
-        return new Command("remove-blob-attribute-fields", "Removes some attributes of a blob object.") { blob, keys }.Signs(console, async (session, parsed, cancellationToken) =>
+        Option<string[]> keys = new("--keys")
         {
-            ObjectId id = ObjectId.Parse(parsed.GetValue(blob)!);
-            await session.SubmitAsync(parsed.GetValue(keys)!.Select(key => new RemoveAttribute(id, key)), cancellationToken);
-            return Done("Attributes removed.");
-        });
+            Description = "Names of the attributes.",
+            HelpName = "KEY",
+            AllowMultipleArgumentsPerToken = true,
+            Arity = ArgumentArity.OneOrMore,
+            Required = true,
+        };
+        return new Command("remove-blob-attribute-fields", "Removes some attributes of a blob object.") { blob, keys }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                ObjectId id = ObjectId.Parse(parsed.GetValue(blob)!);
+                await session.SubmitAsync(parsed.GetValue(keys)!.Select(key => new RemoveAttribute(id, key)), cancellationToken);
+                return Done("Attributes removed.");
+            });
     }
 
     public static Command CreateRemove(CommandConsole console)
     {
         Argument<string> blob = Blob();
-        return new Command("remove-blob-attribute", "Removes all attributes of a blob object.") { blob }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            await session.SubmitAsync([new TakeAttributes(ObjectId.Parse(parsed.GetValue(blob)!))], cancellationToken);
-            return Done("Attributes removed.");
-        });
+        return new Command("remove-blob-attribute", "Removes all attributes of a blob object.") { blob }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                await session.SubmitAsync([new TakeAttributes(ObjectId.Parse(parsed.GetValue(blob)!))], cancellationToken);
+                return Done("Attributes removed.");
+            });
     }
 
     private static Argument<string> Blob() => new Argument<string>("BLOB_OBJ_ID") { Description = "The blob object." }.AcceptObjectId();

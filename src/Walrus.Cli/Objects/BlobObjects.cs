@@ -57,7 +57,8 @@ internal static class BlobObjects
     /// <summary>A blob object that a user named.</summary>
     /// <exception cref="CommandFailedException">There is none of this id.</exception>
     public static async Task<LedgerBlob> RequireBlobAsync(this LedgerClient ledger, ObjectId id, CancellationToken cancellationToken) =>
-        await ledger.FindBlobAsync(id, cancellationToken) ?? throw new CommandFailedException($"There is no blob object {id}.", "`walrus list-blobs` shows the blob objects of the account.");
+        await ledger.FindBlobAsync(id, cancellationToken)
+        ?? throw new CommandFailedException($"There is no blob object {id}.", "`walrus list-blobs` shows the blob objects of the account.");
 
     public static bool IsOver(this LedgerBlob blob, NetworkDetails network) => blob.Storage.End <= network.Info.Epoch;
 

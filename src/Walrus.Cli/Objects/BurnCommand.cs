@@ -15,11 +15,20 @@ internal static class BurnCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Option<string[]> objects = new Option<string[]>("--object-ids") { Description = "Destroy these blob objects.", HelpName = "ID", AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore }.AcceptObjectIds();
+        Option<string[]> objects = new Option<string[]>("--object-ids")
+        {
+            Description = "Destroy these blob objects.",
+            HelpName = "ID",
+            AllowMultipleArgumentsPerToken = true,
+            Arity = ArgumentArity.OneOrMore,
+        }.AcceptObjectIds();
         Option<string> all = Flag.Create("--all", "Destroy all blob objects of the account.");
         Option<string> expired = Flag.Create("--all-expired", "Destroy all expired blob objects.");
         Option<string> yes = SharedOptions.Yes();
-        Command command = new("burn-blobs", "Destroys blob objects and their attributes. The network keeps the blobs until they expire.") { objects, all, expired, yes };
+        Command command = new("burn-blobs", "Destroys blob objects and their attributes. The network keeps the blobs until they expire.")
+        {
+            objects, all, expired, yes,
+        };
         command.Validators.Add(result =>
         {
             if (new Option[] { objects, all, expired }.Count(option => result.GetResult(option) is not null) != 1)
@@ -43,7 +52,8 @@ internal static class BurnCommand
         return blobs;
     }
 
-    private static async Task<List<LedgerBlob>> ListAsync(AccountSession session, Func<LedgerBlob, bool> isWanted, CancellationToken cancellationToken)
+    private static async Task<List<LedgerBlob>> ListAsync(
+        AccountSession session, Func<LedgerBlob, bool> isWanted, CancellationToken cancellationToken)
     {
         List<LedgerBlob> blobs = [];
         await foreach (LedgerBlob blob in session.Owned.GetBlobsAsync(cancellation: cancellationToken))
@@ -55,7 +65,8 @@ internal static class BurnCommand
         return blobs;
     }
 
-    private static async Task<List<LedgerBlob>> BurnAsync(AccountSession session, List<LedgerBlob> blobs, CancellationToken cancellationToken)
+    private static async Task<List<LedgerBlob>> BurnAsync(
+        AccountSession session, List<LedgerBlob> blobs, CancellationToken cancellationToken)
     {
         int burned = 0;
         try
@@ -70,7 +81,8 @@ internal static class BurnCommand
         }
         catch (Exception failure) when (burned > 0 && NetworkFailure.Explain(failure) is { } explained)
         {
-            throw new CommandFailedException($"Only {burned} of {blobs.Count} blob objects were destroyed. {explained.Message}", explained.Next);
+            throw new CommandFailedException(
+                $"Only {burned} of {blobs.Count} blob objects were destroyed. {explained.Message}", explained.Next);
         }
     }
 

@@ -46,7 +46,13 @@ internal static class DeleteCommand
     }
 
     private static Option<string[]> List(string name, string singular, string help, string description) =>
-        new(name, singular) { Description = description, HelpName = help, AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore };
+        new(name, singular)
+        {
+            Description = description,
+            HelpName = help,
+            AllowMultipleArgumentsPerToken = true,
+            Arity = ArgumentArity.OneOrMore,
+        };
 
     private static bool Confirm(CommandConsole console, List<Deletion> found, NetworkDetails network)
     {
@@ -72,7 +78,8 @@ internal static class DeleteCommand
             console.Write(report, asJson);
         foreach (Deletion deletion in failed[..^1])
             console.Error.WriteLine($"Error: '{deletion.Name.Visible()}' was not deleted: {deletion.Refusal!.Visible()}");
-        throw new CommandFailedException($"'{failed[^1].Name}' was not deleted: {failed[^1].Refusal}", "`walrus list-blobs` shows the blobs of the account.");
+        throw new CommandFailedException(
+            $"'{failed[^1].Name}' was not deleted: {failed[^1].Refusal}", "`walrus list-blobs` shows the blobs of the account.");
     }
 
     private static void WriteText(TextWriter output, List<Deletion> done)
@@ -94,7 +101,8 @@ internal sealed class DeletionSearch(AccountSession session, NetworkDetails netw
         FindBlobAsync("file", path, NetworkBlobId.Compute(path, network.Info, console, cancellationToken), cancellationToken);
 
     /// <summary>All objects of a blob.</summary>
-    public Task<Deletion> FindBlobAsync(BlobId blob, CancellationToken cancellationToken) => FindBlobAsync("blobId", blob.ToString(), blob, cancellationToken);
+    public Task<Deletion> FindBlobAsync(BlobId blob, CancellationToken cancellationToken) =>
+        FindBlobAsync("blobId", blob.ToString(), blob, cancellationToken);
 
     /// <summary>One object.</summary>
     public async Task<Deletion> FindObjectAsync(ObjectId id, CancellationToken cancellationToken)

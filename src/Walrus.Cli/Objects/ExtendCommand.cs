@@ -21,17 +21,21 @@ internal static class ExtendCommand
         Option<string> epochs = NumberOption.Create("--epochs-extended", "N", "Number of epochs to add.", 1, uint.MaxValue);
         epochs.Required = true;
         Option<string> shared = Flag.Create("--shared", "Extend a shared blob, which pays from its own funds.");
-        return new Command("extend", "Buys more epochs for a blob.") { blob, epochs, shared }.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            ObjectId id = ObjectId.Parse(parsed.GetValue(blob)!);
-            uint count = (uint)parsed.Number(epochs, 0);
-            NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
-            StorageExtended extended = await (parsed.Has(shared) ? ExtendSharedAsync(session, id, count, cancellationToken) : ExtendOwnAsync(session, id, count, cancellationToken));
-            return ToReport(id, extended, count, network);
-        });
+        return new Command("extend", "Buys more epochs for a blob.") { blob, epochs, shared }
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                ObjectId id = ObjectId.Parse(parsed.GetValue(blob)!);
+                uint count = (uint)parsed.Number(epochs, 0);
+                NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
+                StorageExtended extended = await (parsed.Has(shared)
+                    ? ExtendSharedAsync(session, id, count, cancellationToken)
+                    : ExtendOwnAsync(session, id, count, cancellationToken));
+                return ToReport(id, extended, count, network);
+            });
     }
 
-    private static async Task<StorageExtended> ExtendOwnAsync(AccountSession session, ObjectId id, uint epochs, CancellationToken cancellationToken)
+    private static async Task<StorageExtended> ExtendOwnAsync(
+        AccountSession session, ObjectId id, uint epochs, CancellationToken cancellationToken)
     {
         try
         {
@@ -40,11 +44,14 @@ internal static class ExtendCommand
         }
         catch (TransactionAbortedException other) when (other.Reason == Reason.ENotOwner)
         {
-            throw new CommandFailedException($"The blob object is shared, or belongs to another account ({other.Reason}).", "Nothing was spent. To extend a shared blob, use --shared. For another account, use --wallet.");
+            throw new CommandFailedException(
+                $"The blob object is shared, or belongs to another account ({other.Reason}).",
+                "Nothing was spent. To extend a shared blob, use --shared. For another account, use --wallet.");
         }
     }
 
-    private static async Task<StorageExtended> ExtendSharedAsync(AccountSession session, ObjectId id, uint epochs, CancellationToken cancellationToken)
+    private static async Task<StorageExtended> ExtendSharedAsync(
+        AccountSession session, ObjectId id, uint epochs, CancellationToken cancellationToken)
     {
         try
         {
@@ -53,7 +60,9 @@ internal static class ExtendCommand
         }
         catch (TransactionAbortedException poor) when (poor.Reason == Reason.EInsufficientBalance)
         {
-            throw new CommandFailedException($"The shared blob does not have enough funds ({poor.Reason}).", $"Nothing was spent. Add funds: walrus fund-shared-blob --shared-blob-obj-id {id} --amount WAL");
+            throw new CommandFailedException(
+                $"The shared blob does not have enough funds ({poor.Reason}).",
+                $"Nothing was spent. Add funds: walrus fund-shared-blob --shared-blob-obj-id {id} --amount WAL");
         }
     }
 

@@ -17,7 +17,8 @@ internal sealed class RemainingCopies(NetworkDetails network, CommandConsole con
     private readonly NodeConnections _nodes = new(console, network.Info, NodeTimeout);
 
     /// <summary>Whether the nodes still store the blob.</summary>
-    public static bool IsStored(BlobStatus? status) => status is BlobStatus.Permanent { IsCertified: true } or BlobStatus.Deletable { DeletableCounts.Certified: > 0 };
+    public static bool IsStored(BlobStatus? status) =>
+        status is BlobStatus.Permanent { IsCertified: true } or BlobStatus.Deletable { DeletableCounts.Certified: > 0 };
 
     /// <summary>The status of a blob, or null if too few nodes agree.</summary>
     public Task<BlobStatus?> AskAsync(BlobId blob, CancellationToken cancellationToken) =>

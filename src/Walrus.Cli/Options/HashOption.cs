@@ -7,7 +7,8 @@ namespace Walrus.Cli.Options;
 internal static class HashOption
 {
     public static Option<string> Create(string name, string description) =>
-        new Option<string>(name) { Description = description, HelpName = "HASH", Required = true }.Accept(static text => Find(text) is not null, "64 hexadecimal digits");
+        new Option<string>(name) { Description = description, HelpName = "HASH", Required = true }
+            .Accept(static text => Find(text) is not null, "64 hexadecimal digits");
 
     /// <summary>The hash given, which the command requires.</summary>
     public static Bytes32 Hash(this ParseResult parsed, Option<string> option) => Find(parsed.GetValue(option)!)!.Value;

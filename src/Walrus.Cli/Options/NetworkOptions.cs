@@ -29,13 +29,18 @@ internal static class NetworkOptions
         Uri? configured = parsed.Configuration()?.Gateway;
         if ((parsed.GetValue(url) ?? Environment.GetEnvironmentVariable(UrlVariable)) is not { } text)
             return configured;
-        return Find(text) ?? throw new CommandFailedException($"Invalid value '{text}' for {UrlVariable}: expected {UrlForm}.", "Correct it, or use --url.");
+        return Find(text)
+            ?? throw new CommandFailedException(
+                $"Invalid value '{text}' for {UrlVariable}: expected {UrlForm}.", "Correct it, or use --url.");
     }
 
     /// <summary>The address that a text is, or null.</summary>
     public static Uri? Find(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps) ? uri : null;
+        Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps)
+            ? uri
+            : null;
 
     private static Option<string> Url(string description) =>
-        new Option<string>("--url", "--rpc-url") { Description = description, HelpName = "URL" }.Accept(static text => Find(text) is not null, UrlForm);
+        new Option<string>("--url", "--rpc-url") { Description = description, HelpName = "URL" }
+            .Accept(static text => Find(text) is not null, UrlForm);
 }

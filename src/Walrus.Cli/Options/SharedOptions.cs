@@ -17,7 +17,9 @@ internal static class SharedOptions
 
     /// <summary>The number of shards, for a command that finds it out if it is not given.</summary>
     public static Option<string> OptionalShards() =>
-        Shards($"Shards of the network, 4 to 1000; those of the gateway's network if not given, or {PublicShards} without a gateway.", required: false);
+        Shards(
+            $"Shards of the network, 4 to 1000; those of the gateway's network if not given, or {PublicShards} without a gateway.",
+            required: false);
 
     /// <summary>The file that a command works on.</summary>
     public static Argument<string> File(string description) => new Argument<string>("FILE") { Description = description }.AcceptFile();
@@ -27,7 +29,12 @@ internal static class SharedOptions
 
     /// <summary>The blob object that a command works on.</summary>
     public static Option<string> BlobObject() =>
-        new Option<string>("--blob-obj-id") { Description = "The blob object, as `walrus list-blobs` shows it.", HelpName = "ID", Required = true }.AcceptObjectId();
+        new Option<string>("--blob-obj-id")
+        {
+            Description = "The blob object, as `walrus list-blobs` shows it.",
+            HelpName = "ID",
+            Required = true,
+        }.AcceptObjectId();
 
     /// <summary>The parameters that the number of shards stands for.</summary>
     public static RedStuffParameters Parameters(this ParseResult parsed, Option<string> shards) =>
@@ -35,7 +42,8 @@ internal static class SharedOptions
 
     private static Option<string> Shards(string description, bool required)
     {
-        Option<string> option = NumberOption.Create("--n-shards", "N", description, RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
+        Option<string> option =
+            NumberOption.Create("--n-shards", "N", description, RedStuffParameters.MinShards, RedStuffParameters.MaxShards);
         option.Required = required;
         return option;
     }

@@ -52,7 +52,8 @@ internal static class ValueRule
     /// Refuses everything but whole addresses. A shorter one would parse, but has probably lost digits and so has no owner.
     /// </summary>
     public static Option<string> AcceptAddress(this Option<string> option) =>
-        option.Accept(static text => text.Length == AddressLength && Address.TryParse(text, out _), "an address, 0x and 64 hexadecimal digits");
+        option.Accept(
+            static text => text.Length == AddressLength && Address.TryParse(text, out _), "an address, 0x and 64 hexadecimal digits");
 
     /// <summary>Refuses everything but blob ids.</summary>
     public static Option<string> AcceptBlobId(this Option<string> option) => option.Accept(IsBlobId, BlobIdForm);

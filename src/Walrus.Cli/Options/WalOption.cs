@@ -20,7 +20,8 @@ internal static class WalOption
 
     /// <summary>An amount, in FROST.</summary>
     /// <exception cref="FormatException">The text is none.</exception>
-    public static ulong ParseFrost(string text) => TryParse(text, out ulong frost) ? frost : throw new FormatException($"'{text}' is not {Form}.");
+    public static ulong ParseFrost(string text) =>
+        TryParse(text, out ulong frost) ? frost : throw new FormatException($"'{text}' is not {Form}.");
 
     /// <summary>The amount given, in FROST; null if none is.</summary>
     public static ulong? Frost(this ParseResult parsed, Option<string> option) =>
@@ -37,7 +38,8 @@ internal static class WalOption
         string fraction = parts.Length > 1 ? parts[1] : "";
         if (parts.Length > 2 || fraction.Length > Decimals || (parts.Length == 2 && fraction.Length == 0))
             return false;
-        return UInt128.TryParse(parts[0] + fraction.PadRight(Decimals, '0'), NumberStyles.None, CultureInfo.InvariantCulture, out UInt128 amount)
+        return UInt128.TryParse(
+            parts[0] + fraction.PadRight(Decimals, '0'), NumberStyles.None, CultureInfo.InvariantCulture, out UInt128 amount)
             && parts[0].Length > 0 && amount > 0 && amount <= ulong.MaxValue && (frost = (ulong)amount) > 0;
     }
 }

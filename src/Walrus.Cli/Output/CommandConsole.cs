@@ -12,7 +12,8 @@ namespace Walrus.Cli.Output;
 /// <param name="errorIsTerminal">Whether <paramref name="error"/> is a terminal.</param>
 /// <param name="clock">Tells how long work takes.</param>
 /// <param name="bytes">Standard output for binary results; null where there is none.</param>
-internal sealed class CommandConsole(TextWriter output, TextWriter error, bool errorIsTerminal, TimeProvider clock, Stream? bytes = null) : IDisposable
+internal sealed class CommandConsole(
+    TextWriter output, TextWriter error, bool errorIsTerminal, TimeProvider clock, Stream? bytes = null) : IDisposable
 {
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
 

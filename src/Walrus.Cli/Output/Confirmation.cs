@@ -10,7 +10,9 @@ internal static class Confirmation
     public static bool Ask(this CommandConsole console, string question)
     {
         if (console.ReadAnswer is not { } read)
-            throw new CommandFailedException("This command needs a confirmation, and there is no terminal to ask at.", "Nothing was done. Use --yes to skip the question.");
+            throw new CommandFailedException(
+                "This command needs a confirmation, and there is no terminal to ask at.",
+                "Nothing was done. Use --yes to skip the question.");
         console.Error.Write($"{question.Visible()} [y/N] ");
         return read()?.Trim().ToUpperInvariant() is "Y" or "YES";
     }

@@ -27,7 +27,9 @@ internal sealed class FieldReport : IReport
         int width = _fields.Max(field => field.Name.Length);
         foreach ((string name, object value) in _fields)
         {
-            string text = value is IReadOnlyList<string> texts ? string.Join(", ", texts) : Convert.ToString(value, CultureInfo.InvariantCulture)!;
+            string text = value is IReadOnlyList<string> texts
+                ? string.Join(", ", texts)
+                : Convert.ToString(value, CultureInfo.InvariantCulture)!;
             output.WriteLine($"{name.PadRight(width)}  {text.Visible()}".TrimEnd());
         }
     }

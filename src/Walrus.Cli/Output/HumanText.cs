@@ -18,7 +18,8 @@ internal static class HumanText
         double size = bytes;
         for (; size >= 1024 && unit < Units.Length - 1; unit++)
             size /= 1024;
-        return string.Create(CultureInfo.InvariantCulture, $"{(unit == 0 || size >= 100 ? size.ToString("F0", CultureInfo.InvariantCulture) : size.ToString("0.##", CultureInfo.InvariantCulture))} {Units[unit]}");
+        string format = unit == 0 || size >= 100 ? "F0" : "0.##";
+        return $"{size.ToString(format, CultureInfo.InvariantCulture)} {Units[unit]}";
     }
 
     /// <summary>An amount of WAL; a very small one in FROST, of which a WAL has 10^9.</summary>
@@ -26,7 +27,8 @@ internal static class HumanText
         frost < FewFrost ? string.Create(CultureInfo.InvariantCulture, $"{frost} FROST") : WalOption.ToText(frost);
 
     /// <summary>A number of things: <c>1 file</c>, <c>2 files</c>.</summary>
-    public static string Count(int count, string thing) => string.Create(CultureInfo.InvariantCulture, $"{count} {thing}{(count == 1 ? "" : "s")}");
+    public static string Count(int count, string thing) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count} {thing}{(count == 1 ? "" : "s")}");
 
     /// <summary>A time to the minute, in UTC.</summary>
     public static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
@@ -37,8 +39,13 @@ internal static class HumanText
     /// <summary>A duration in its largest units: <c>1 h 30 min</c>.</summary>
     public static string Duration(TimeSpan duration)
     {
-        (long Count, string Unit)[] parts = [((long)duration.TotalDays, "d"), (duration.Hours, "h"), (duration.Minutes, "min"), (duration.Seconds, "s"), (duration.Milliseconds, "ms")];
-        string[] named = [.. parts.Where(static part => part.Count > 0).Take(2).Select(static part => string.Create(CultureInfo.InvariantCulture, $"{part.Count} {part.Unit}"))];
+        (long Count, string Unit)[] parts =
+        [
+            ((long)duration.TotalDays, "d"), (duration.Hours, "h"), (duration.Minutes, "min"),
+            (duration.Seconds, "s"), (duration.Milliseconds, "ms"),
+        ];
+        string[] named = [.. parts.Where(static part => part.Count > 0).Take(2)
+            .Select(static part => string.Create(CultureInfo.InvariantCulture, $"{part.Count} {part.Unit}"))];
         return named.Length == 0 ? "0 s" : string.Join(' ', named);
     }
 }

@@ -24,7 +24,8 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
     private TimeSpan _next = InitialDelay;
     private int _width;
 
-    private ProgressLine(TextWriter terminal, TimeProvider clock, string label, long total, bool isUpload, Func<long, string>? amount = null)
+    private ProgressLine(
+        TextWriter terminal, TimeProvider clock, string label, long total, bool isUpload, Func<long, string>? amount = null)
     {
         _terminal = terminal;
         _clock = clock;
@@ -41,7 +42,9 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
 
     /// <summary>The same for things that are counted.</summary>
     public static ProgressLine? StartCount(CommandConsole console, string label, long total, string thing) =>
-        console.ErrorIsTerminal ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false, count => HumanText.Count((int)count, thing)) : null;
+        console.ErrorIsTerminal
+            ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false, count => HumanText.Count((int)count, thing))
+            : null;
 
     /// <summary>
     /// The same for bytes that are sent. The blob is not stored before the storage nodes have confirmed it, which comes after the last

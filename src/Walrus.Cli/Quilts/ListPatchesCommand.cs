@@ -25,7 +25,8 @@ internal static class ListPatchesCommand
             BlobId id = BlobId.Parse(parsed.GetValue(quilt)!);
             LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellationToken);
             using Ed25519Account account = payment.LoadAccount(parsed);
-            using QuiltCopy copy = await QuiltCopy.FetchAsync(id, payment.Open(parsed, gateway, account, console), network, cancellationToken);
+            using QuiltCopy copy =
+                await QuiltCopy.FetchAsync(id, payment.Open(parsed, gateway, account, console), network, cancellationToken);
             QuiltIndex index = copy.Index;
             return new Report(output => QuiltTable.Write(output, index, id), json => QuiltJson.WriteListing(json, id, index));
         });

@@ -21,7 +21,8 @@ internal sealed class QuiltCopy : IDisposable
         _file = file;
         _blob = blob;
         _reader = new QuiltReader(metadata);
-        Index = _reader.ReadIndex(Columns(new QuiltColumns(new SliverIndex(0), new SliverIndex(_reader.CountIndexColumns(Column(new SliverIndex(0)))))));
+        Index = _reader.ReadIndex(
+            Columns(new QuiltColumns(new SliverIndex(0), new SliverIndex(_reader.CountIndexColumns(Column(new SliverIndex(0)))))));
     }
 
     /// <summary>The quilt's index.</summary>
@@ -29,16 +30,19 @@ internal sealed class QuiltCopy : IDisposable
 
     /// <summary>Fetches a quilt.</summary>
     /// <exception cref="CommandFailedException">The gateway sends another blob, or one that is not a quilt.</exception>
-    public static async Task<QuiltCopy> FetchAsync(BlobId quilt, BlobReading reading, LedgerInfo network, CancellationToken cancellationToken)
+    public static async Task<QuiltCopy> FetchAsync(
+        BlobId quilt, BlobReading reading, LedgerInfo network, CancellationToken cancellationToken)
     {
         FileStream file = TemporaryFile.Create();
         try
         {
             await reading.ReadAsync(quilt, file, cancellationToken);
             FileBlobSource blob = new(file.SafeFileHandle);
-            VerifiedBlobMetadata metadata = new BlobEncoder(Gateway.ParametersOf(network)).ComputeMetadata(blob, Work.Options(null, cancellationToken));
+            VerifiedBlobMetadata metadata =
+                new BlobEncoder(Gateway.ParametersOf(network)).ComputeMetadata(blob, Work.Options(null, cancellationToken));
             if (metadata.BlobId != quilt)
-                throw new CommandFailedException($"The gateway sent blob {metadata.BlobId} instead of {quilt}.", "Choose another gateway with --url.");
+                throw new CommandFailedException(
+                    $"The gateway sent blob {metadata.BlobId} instead of {quilt}.", "Choose another gateway with --url.");
             return new QuiltCopy(file, blob, metadata);
         }
         catch (InvalidQuiltException other)
@@ -64,7 +68,8 @@ internal sealed class QuiltCopy : IDisposable
         }
         catch (InvalidQuiltException missing)
         {
-            throw new CommandFailedException(missing.Message, "`walrus list-patches-in-quilt` shows the files of a quilt with their patch ids.");
+            throw new CommandFailedException(
+                missing.Message, "`walrus list-patches-in-quilt` shows the files of a quilt with their patch ids.");
         }
     }
 

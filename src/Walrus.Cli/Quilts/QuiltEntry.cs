@@ -13,17 +13,20 @@ namespace Walrus.Cli.Quilts;
 /// <param name="Given">What else the user says of it.</param>
 internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Given)
 {
-    private const string Form = """Expected {"path":"FILE","identifier":"NAME","tags":{"KEY":"VALUE"}}; identifier and tags are optional.""";
+    private const string Form =
+        """Expected {"path":"FILE","identifier":"NAME","tags":{"KEY":"VALUE"}}; identifier and tags are optional.""";
 
     /// <summary>The tags that the user gave; the content type defaults to that of the file name.</summary>
-    public QuiltTags Tags => Given.Entries.Any(static tag => tag.Key.Equals(FileTypes.Tag, StringComparison.OrdinalIgnoreCase)) || (FileTypes.Find(Identifier) ?? FileTypes.Find(Path)) is not { } type
+    public QuiltTags Tags => Given.Entries.Any(static tag => tag.Key.Equals(FileTypes.Tag, StringComparison.OrdinalIgnoreCase))
+        || (FileTypes.Find(Identifier) ?? FileTypes.Find(Path)) is not { } type
         ? Given
         : new QuiltTags([.. Given.Entries, new(FileTypes.Tag, type)]);
 
     /// <summary>Files by their names, and all files of folders by their paths below the folder.</summary>
-    public static IEnumerable<QuiltEntry> FromPaths(IEnumerable<string> paths, CommandConsole console) => paths.SelectMany(path => Directory.Exists(path)
-        ? FolderFiles.List(path, console).Select(file => new QuiltEntry(file, NameBelow(path, file), QuiltTags.Empty))
-        : [new QuiltEntry(path, System.IO.Path.GetFileName(path), QuiltTags.Empty)]);
+    public static IEnumerable<QuiltEntry> FromPaths(IEnumerable<string> paths, CommandConsole console) =>
+        paths.SelectMany(path => Directory.Exists(path)
+            ? FolderFiles.List(path, console).Select(file => new QuiltEntry(file, NameBelow(path, file), QuiltTags.Empty))
+            : [new QuiltEntry(path, System.IO.Path.GetFileName(path), QuiltTags.Empty)]);
 
     /// <summary>A file described in JSON.</summary>
     /// <exception cref="CommandFailedException">The text is something else.</exception>
@@ -32,9 +35,13 @@ internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Give
         try
         {
             using JsonDocument json = JsonDocument.Parse(text);
-            string path = (json.RootElement.TryGetProperty("path", out JsonElement file) ? file.GetString() : null) ?? throw new FormatException("There is no path.");
-            string identifier = json.RootElement.TryGetProperty("identifier", out JsonElement name) ? name.GetString() ?? "" : System.IO.Path.GetFileName(path);
-            return new QuiltEntry(path, identifier, json.RootElement.TryGetProperty("tags", out JsonElement tags) ? ReadTags(tags) : QuiltTags.Empty);
+            string path = (json.RootElement.TryGetProperty("path", out JsonElement file) ? file.GetString() : null)
+                ?? throw new FormatException("There is no path.");
+            string identifier = json.RootElement.TryGetProperty("identifier", out JsonElement name)
+                ? name.GetString() ?? ""
+                : System.IO.Path.GetFileName(path);
+            return new QuiltEntry(
+                path, identifier, json.RootElement.TryGetProperty("tags", out JsonElement tags) ? ReadTags(tags) : QuiltTags.Empty);
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)
         {
@@ -46,18 +53,21 @@ internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Give
     private static QuiltTags ReadTags(JsonElement tags) => new(tags.EnumerateObject().Select(static tag =>
         KeyValuePair.Create(tag.Name, tag.Value.ValueKind == JsonValueKind.String ? tag.Value.GetString()! : tag.Value.GetRawText())));
 
-    private static string NameBelow(string folder, string file) => System.IO.Path.GetRelativePath(folder, file).Replace(System.IO.Path.DirectorySeparatorChar, '/');
+    private static string NameBelow(string folder, string file) =>
+        System.IO.Path.GetRelativePath(folder, file).Replace(System.IO.Path.DirectorySeparatorChar, '/');
 }
 
 /// <summary>The files of a folder and of those below it.</summary>
 internal static class FolderFiles
 {
-    private static readonly EnumerationOptions Everything = new() { RecurseSubdirectories = true, AttributesToSkip = 0, IgnoreInaccessible = false };
+    private static readonly EnumerationOptions Everything =
+        new() { RecurseSubdirectories = true, AttributesToSkip = 0, IgnoreInaccessible = false };
 
     /// <summary>Lists the files. Links to folders are left out, with a warning: they may lead back to where they are.</summary>
     public static IEnumerable<string> List(string folder, CommandConsole console)
     {
-        FileSystemEnumerable<(string Path, bool IsFolder)> entries = new(folder, static (ref entry) => (entry.ToSpecifiedFullPath(), entry.IsDirectory), Everything)
+        FileSystemEnumerable<(string Path, bool IsFolder)> entries = new(
+            folder, static (ref entry) => (entry.ToSpecifiedFullPath(), entry.IsDirectory), Everything)
         {
             ShouldRecursePredicate = static (ref entry) => !IsLink(ref entry),
             ShouldIncludePredicate = static (ref entry) => !entry.IsDirectory || IsLink(ref entry),

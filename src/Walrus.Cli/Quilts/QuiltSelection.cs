@@ -8,10 +8,14 @@ namespace Walrus.Cli.Quilts;
 /// <summary>Which files of which quilts a user wants.</summary>
 internal sealed class QuiltSelection
 {
-    private readonly Option<string> _quilt = new Option<string>("--quilt-id") { Description = "Read from this quilt: all files, unless some are named.", HelpName = "ID" }.AcceptBlobId();
-    private readonly Option<string[]> _identifiers = List(["--identifiers", "--identifier"], "NAME", "Only the files with these identifiers.");
+    private readonly Option<string> _quilt =
+        new Option<string>("--quilt-id") { Description = "Read from this quilt: all files, unless some are named.", HelpName = "ID" }
+            .AcceptBlobId();
+    private readonly Option<string[]> _identifiers =
+        List(["--identifiers", "--identifier"], "NAME", "Only the files with these identifiers.");
     private readonly Option<string[]> _tag = List(["--tag"], "KEY> <VALUE", "Only the files with this tag.");
-    private readonly Option<string[]> _patches = List(["--quilt-patch-ids", "--quilt-patch-id", "--patch-ids"], "ID", "Read the files with these patch ids.")
+    private readonly Option<string[]> _patches = List(
+        ["--quilt-patch-ids", "--quilt-patch-id", "--patch-ids"], "ID", "Read the files with these patch ids.")
         .Accept(static text => QuiltPatchId.TryParse(text, out _), $"a patch id, {QuiltPatchId.TextLength} characters of URL-safe base64");
 
     public void AddTo(Command command)
@@ -50,10 +54,18 @@ internal sealed class QuiltSelection
     }
 
     private static Option<string[]> List(string[] names, string help, string description) =>
-        new(names[0], names[1..]) { Description = description, HelpName = help, AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore };
+        new(names[0], names[1..])
+        {
+            Description = description,
+            HelpName = help,
+            AllowMultipleArgumentsPerToken = true,
+            Arity = ArgumentArity.OneOrMore,
+        };
 
     private static QuiltPatch Find(QuiltIndex index, string name) =>
-        index.Find(name) ?? throw new CommandFailedException($"The quilt has no file '{name}'.", "`walrus list-patches-in-quilt` shows the files that it has.");
+        index.Find(name)
+        ?? throw new CommandFailedException(
+            $"The quilt has no file '{name}'.", "`walrus list-patches-in-quilt` shows the files that it has.");
 
     private IEnumerable<QuiltPatchId> Patches(ParseResult parsed) => (parsed.GetValue(_patches) ?? []).Select(QuiltPatchId.Parse);
 }

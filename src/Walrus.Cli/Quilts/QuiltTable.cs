@@ -11,7 +11,9 @@ internal static class QuiltTable
     {
         TextTable table = new("FILE", "PATCH ID", "TAGS");
         foreach (QuiltPatch patch in index.Patches)
-            table.Add(patch.Identifier, patch.IdIn(quilt).ToString(), string.Join(", ", patch.Tags.Entries.Select(static tag => $"{tag.Key}={tag.Value}")));
+            table.Add(
+                patch.Identifier, patch.IdIn(quilt).ToString(),
+                string.Join(", ", patch.Tags.Entries.Select(static tag => $"{tag.Key}={tag.Value}")));
         table.WriteTo(output);
     }
 }

@@ -19,7 +19,11 @@ internal static class ReadQuiltCommand
     {
         QuiltSelection selection = new();
         ReadPayment payment = new();
-        Option<string> folder = new("--out") { Description = "Write the files into this folder; one after another to standard output if not given.", HelpName = "DIR" };
+        Option<string> folder = new("--out")
+        {
+            Description = "Write the files into this folder; one after another to standard output if not given.",
+            HelpName = "DIR",
+        };
         Command command = new("read-quilt", "Reads files of a quilt.") { folder };
         selection.AddTo(command);
         payment.AddTo(command);
@@ -33,7 +37,8 @@ internal static class ReadQuiltCommand
             {
                 foreach (BlobId quilt in selection.QuiltsOf(parsed))
                 {
-                    QuiltCopy copy = await QuiltCopy.FetchAsync(quilt, payment.Open(parsed, gateway, account, console), network, cancellationToken);
+                    QuiltCopy copy =
+                        await QuiltCopy.FetchAsync(quilt, payment.Open(parsed, gateway, account, console), network, cancellationToken);
                     copies.Add(copy);
                     files.AddRange(selection.FilesOf(parsed, quilt, copy.Index).Select(copy.Read));
                 }
@@ -107,9 +112,12 @@ internal static class QuiltFolder
     {
         string root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
         string? path = identifier.Contains('\0') ? null : Path.GetFullPath(Path.Combine(root, identifier));
-        return path is not null && path.StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal) && !Path.EndsInDirectorySeparator(path)
+        return path is not null && path.StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal)
+            && !Path.EndsInDirectorySeparator(path)
             ? path
-            : throw new CommandFailedException($"The file '{identifier}' cannot be written below '{folder}'.", $"Nothing was written. Read it alone, without --out: --identifiers '{identifier}'");
+            : throw new CommandFailedException(
+                $"The file '{identifier}' cannot be written below '{folder}'.",
+                $"Nothing was written. Read it alone, without --out: --identifiers '{identifier}'");
     }
 
     private static void Copy(QuiltPatchData file, Stream output)

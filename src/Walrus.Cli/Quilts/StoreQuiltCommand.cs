@@ -25,8 +25,10 @@ internal static class StoreQuiltCommand
 
     public static Command Create(CommandConsole console)
     {
-        Option<string[]> paths = List("--paths", "PATH", "Files, and folders with all files below them. Their names are their identifiers.");
-        Option<string[]> blobs = List("--blobs", "JSON", """Files with identifiers and tags: {"path":"a.txt","identifier":"a","tags":{"k":"v"}}.""");
+        Option<string[]> paths =
+            List("--paths", "PATH", "Files, and folders with all files below them. Their names are their identifiers.");
+        Option<string[]> blobs =
+            List("--blobs", "JSON", """Files with identifiers and tags: {"path":"a.txt","identifier":"a","tags":{"k":"v"}}.""");
         StoreArguments options = new();
         Command command = new("store-quilt", "Stores many files as one blob, a quilt, from which each can be read alone.") { paths, blobs };
         command.Aliases.Add("write-quilt");
@@ -38,7 +40,9 @@ internal static class StoreQuiltCommand
         });
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            QuiltEntry[] files = [.. parsed.GetValue(paths) is { Length: > 0 } given ? QuiltEntry.FromPaths(given, console) : (parsed.GetValue(blobs) ?? []).Select(QuiltEntry.FromJson)];
+            QuiltEntry[] files = [.. parsed.GetValue(paths) is { Length: > 0 } given
+                ? QuiltEntry.FromPaths(given, console)
+                : (parsed.GetValue(blobs) ?? []).Select(QuiltEntry.FromJson)];
             if (files.Length == 0)
                 throw new CommandFailedException("There are no files in these folders.", "Nothing was stored.");
             using InputFiles open = new([.. files.Select(static file => file.Path)], console);
@@ -48,8 +52,11 @@ internal static class StoreQuiltCommand
                 return ReportDryRun(DryRun.Of("quilt", quilt, network.Info, options.EpochsFrom(parsed, network), console), quilt);
             using Ed25519Account? owner = options.FindOwner(parsed);
             using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellationToken);
-            StoreReceipt receipt = await store.StoreAsync(quilt, $"Storing {files.Length} files", options.ToOrder(parsed, network, owner?.Address), cancellationToken);
-            ObjectId? shared = owner is null ? null : await MarkAsync(new AccountSession(gateway, owner), receipt, options.IsShared(parsed), console, cancellationToken);
+            StoreReceipt receipt = await store.StoreAsync(
+                quilt, $"Storing {files.Length} files", options.ToOrder(parsed, network, owner?.Address), cancellationToken);
+            ObjectId? shared = owner is null
+                ? null
+                : await MarkAsync(new AccountSession(gateway, owner), receipt, options.IsShared(parsed), console, cancellationToken);
             return ReportStored(receipt, shared, quilt, network, options.PayerOf(parsed, store, owner));
         });
     }
@@ -61,16 +68,20 @@ internal static class StoreQuiltCommand
     {
         try
         {
-            return Quilt.Build(Gateway.ParametersOf(network), files.Zip(open.All, static (file, content) => new QuiltInput(file.Identifier, content.Source, file.Tags)));
+            return Quilt.Build(
+                Gateway.ParametersOf(network),
+                files.Zip(open.All, static (file, content) => new QuiltInput(file.Identifier, content.Source, file.Tags)));
         }
         catch (QuiltRefusedException refused)
         {
-            throw new CommandFailedException(refused.Message, "Nothing was stored. Choose other identifiers with --blobs, or store fewer files at a time.");
+            throw new CommandFailedException(
+                refused.Message, "Nothing was stored. Choose other identifiers with --blobs, or store fewer files at a time.");
         }
     }
 
     /// <summary>Marks the blob object as a quilt. A shared one has no owner to do that later, so that it is shared only then.</summary>
-    private static async Task<ObjectId?> MarkAsync(AccountSession session, StoreReceipt receipt, bool share, CommandConsole console, CancellationToken cancellationToken)
+    private static async Task<ObjectId?> MarkAsync(
+        AccountSession session, StoreReceipt receipt, bool share, CommandConsole console, CancellationToken cancellationToken)
     {
         if (receipt.Object is not { } blob)
             return null;
@@ -85,7 +96,9 @@ internal static class StoreQuiltCommand
         catch (Exception failure) when (NetworkFailure.Explain(failure) is { } explained)
         {
             if (share)
-                throw new CommandFailedException($"The quilt is stored as blob {receipt.BlobId}, but not shared: {explained.Message}", $"To share it: walrus share --blob-obj-id {blob}");
+                throw new CommandFailedException(
+                    $"The quilt is stored as blob {receipt.BlobId}, but not shared: {explained.Message}",
+                    $"To share it: walrus share --blob-obj-id {blob}");
             console.Error.WriteLine($"Warning: The quilt can be read, but is not marked as a quilt: {explained.Message.Visible()}");
             console.Error.WriteLine($"To mark it: walrus set-blob-attribute {blob} --attr {Mark.Name} {Mark.Value}");
             return null;
@@ -95,7 +108,8 @@ internal static class StoreQuiltCommand
     private static Report ReportStored(StoreReceipt receipt, ObjectId? shared, Quilt quilt, NetworkDetails network, string payer) => new(
         output =>
         {
-            FileOutcome.Describe(new FieldReport(), receipt with { SharedObject = shared ?? receipt.SharedObject }, network, payer).WriteText(output);
+            FileOutcome.Describe(new FieldReport(), receipt with { SharedObject = shared ?? receipt.SharedObject }, network, payer)
+                .WriteText(output);
             output.WriteLine();
             QuiltTable.Write(output, quilt.Index, receipt.BlobId);
         },

@@ -26,26 +26,37 @@ internal static class S3Command
 
     private static Command Env(CommandConsole console)
     {
-        Option<string> shell = new Option<string>("--shell") { Description = "Syntax of the output; sh if not given, which bash and zsh read too.", HelpName = "sh|powershell" }
-            .Accept(static text => text is "sh" or "powershell", "sh or powershell");
+        Option<string> shell = new Option<string>("--shell")
+        {
+            Description = "Syntax of the output; sh if not given, which bash and zsh read too.",
+            HelpName = "sh|powershell",
+        }.Accept(static text => text is "sh" or "powershell", "sh or powershell");
         return new Command("env", "Prints the variables for SDKs, aws, s5cmd, mc and rclone: eval \"$(walrus s3 env)\".") { shell }
-            .Locates(console, (server, _, parsed, _) => Task.FromResult(server.Export(forPowerShell: parsed.GetValue(shell) == "powershell")));
+            .Locates(
+                console, (server, _, parsed, _) => Task.FromResult(server.Export(forPowerShell: parsed.GetValue(shell) == "powershell")));
     }
 
     private static Command CreateKey(CommandConsole console)
     {
-        Option<string> user = new("--user") { Description = "User whose buckets the key reaches; the bucket's owner, or admin, if not given.", HelpName = "NAME" };
+        Option<string> user = new("--user")
+        {
+            Description = "User whose buckets the key reaches; the bucket's owner, or admin, if not given.",
+            HelpName = "NAME",
+        };
         Option<string> bucket = new("--bucket") { Description = "Limit the key to this bucket.", HelpName = "NAME" };
         Option<string> readOnly = Flag.Create("--read-only", "The key may only list and read.");
 
         // With a forgotten value, `--user --read-only` would create a key that may write.
         user.Accept(static text => !text.StartsWith("--", StringComparison.Ordinal), "a name");
-        return new Command("create", "Creates a key. Its secret is shown only once.") { user, bucket, readOnly }.Calls(console, async (s3, parsed, cancellationToken) =>
-        {
-            S3KeyBody key = await s3.CreateKeyAsync(parsed.GetValue(user), parsed.GetValue(bucket), parsed.Has(readOnly), cancellationToken);
-            FieldReport text = new FieldReport().Add("access key", key.AccessKey).Add("secret key", key.SecretKey).Add("user", key.User).Add("rights", key.Rights());
-            return new Report(text.WriteText, json => JsonSerializer.Serialize(json, key, S3Json.Default.S3KeyBody));
-        });
+        return new Command("create", "Creates a key. Its secret is shown only once.") { user, bucket, readOnly }
+            .Calls(console, async (s3, parsed, cancellationToken) =>
+            {
+                S3KeyBody key =
+                    await s3.CreateKeyAsync(parsed.GetValue(user), parsed.GetValue(bucket), parsed.Has(readOnly), cancellationToken);
+                FieldReport text = new FieldReport().Add("access key", key.AccessKey).Add("secret key", key.SecretKey)
+                    .Add("user", key.User).Add("rights", key.Rights());
+                return new Report(text.WriteText, json => JsonSerializer.Serialize(json, key, S3Json.Default.S3KeyBody));
+            });
     }
 
     private static Command ListKeys(CommandConsole console) =>
@@ -61,22 +72,24 @@ internal static class S3Command
     private static Command DeleteKey(CommandConsole console)
     {
         Argument<string> id = new("ACCESS_KEY") { Description = "The key, as `walrus s3 key list` shows it." };
-        return new Command("delete", "Deletes a key. It and its presigned links stop working at once.") { id }.Calls(console, async (s3, parsed, cancellationToken) =>
-        {
-            await s3.DeleteKeyAsync(parsed.GetRequiredValue(id), cancellationToken);
-            return new FieldReport().Add("deleted", parsed.GetValue(id));
-        });
+        return new Command("delete", "Deletes a key. It and its presigned links stop working at once.") { id }
+            .Calls(console, async (s3, parsed, cancellationToken) =>
+            {
+                await s3.DeleteKeyAsync(parsed.GetRequiredValue(id), cancellationToken);
+                return new FieldReport().Add("deleted", parsed.GetValue(id));
+            });
     }
 
     private static Command CreateBucket(CommandConsole console)
     {
         Argument<string> name = new("NAME") { Description = "3 to 63 lower-case letters, digits, dots and hyphens." };
         Option<string> isPublic = Flag.Create("--public", "Anyone may list and read it, and it is not encrypted.");
-        return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic }.Calls(console, async (s3, parsed, cancellationToken) =>
-        {
-            await s3.CreateBucketAsync(parsed.GetRequiredValue(name), parsed.Has(isPublic), cancellationToken);
-            return new FieldReport().Add("name", parsed.GetValue(name)).Add("access", parsed.Has(isPublic) ? "public" : "private");
-        });
+        return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic }
+            .Calls(console, async (s3, parsed, cancellationToken) =>
+            {
+                await s3.CreateBucketAsync(parsed.GetRequiredValue(name), parsed.Has(isPublic), cancellationToken);
+                return new FieldReport().Add("name", parsed.GetValue(name)).Add("access", parsed.Has(isPublic) ? "public" : "private");
+            });
     }
 
     private static Command SetBucket(CommandConsole console)
@@ -86,14 +99,17 @@ internal static class S3Command
     }
 
     private static Command ListBuckets(CommandConsole console) =>
-        new Command("list", "Lists the buckets that the key reaches, with their cost.").Calls(console, static async (s3, _, cancellationToken) =>
-        {
-            S3BucketBody[] buckets = (await s3.GetStatusAsync(cancellationToken)).Buckets;
-            TextTable table = new("NAME", "OWNER", "ACCESS", "BLOBS", "WAITING FILES", "COST PER EPOCH");
-            foreach (S3BucketBody bucket in buckets)
-                table.Add(bucket.Name, bucket.Owner, bucket.IsPublic ? "public" : "private", $"{bucket.Blobs}", $"{bucket.WaitingFiles}", HumanText.Wal(bucket.CostPerEpoch));
-            return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, buckets, S3Json.Default.S3BucketBodyArray));
-        });
+        new Command("list", "Lists the buckets that the key reaches, with their cost.")
+            .Calls(console, static async (s3, _, cancellationToken) =>
+            {
+                S3BucketBody[] buckets = (await s3.GetStatusAsync(cancellationToken)).Buckets;
+                TextTable table = new("NAME", "OWNER", "ACCESS", "BLOBS", "WAITING FILES", "COST PER EPOCH");
+                foreach (S3BucketBody bucket in buckets)
+                    table.Add(
+                        bucket.Name, bucket.Owner, bucket.IsPublic ? "public" : "private", $"{bucket.Blobs}",
+                        $"{bucket.WaitingFiles}", HumanText.Wal(bucket.CostPerEpoch));
+                return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, buckets, S3Json.Default.S3BucketBodyArray));
+            });
 
     private static Command Verify(CommandConsole console)
     {
@@ -123,7 +139,8 @@ internal static class S3Command
         json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
 
     public static Report Describe(S3SnapshotBody snapshot) => new(
-        new FieldReport().Add("snapshot of", HumanText.Time(snapshot.Taken)).Add("buckets", snapshot.Buckets).Add("objects", snapshot.Objects).WriteText,
+        new FieldReport().Add("snapshot of", HumanText.Time(snapshot.Taken))
+            .Add("buckets", snapshot.Buckets).Add("objects", snapshot.Objects).WriteText,
         json => JsonSerializer.Serialize(json, snapshot, S3Json.Default.S3SnapshotBody));
 
     public static Command Calls(
@@ -140,7 +157,9 @@ internal static class S3Command
             }
         });
 
-    private static Command Locates(this Command command, CommandConsole console, Func<S3Environment, HttpMessageHandler, ParseResult, CancellationToken, Task<IReport>> work)
+    private static Command Locates(
+        this Command command, CommandConsole console,
+        Func<S3Environment, HttpMessageHandler, ParseResult, CancellationToken, Task<IReport>> work)
     {
         S3Locator locator = new(command);
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
@@ -156,7 +175,8 @@ internal static class S3Command
     private static string NextAfter(string? code) => code switch
     {
         null => $"Is the server running? {S3Locator.Choices}",
-        "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "AccessDenied" => "The root key is in the server's data folder: name it with --data.",
+        "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "AccessDenied" =>
+            "The root key is in the server's data folder: name it with --data.",
         "SnapshotIsNewer" => "Run `walrus s3 restore` first. If the snapshot is useless or may be forged, add --discard-snapshot.",
         "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
         "NoSuchEntity" => "`walrus s3 key list` shows the keys.",

@@ -36,12 +36,14 @@ internal sealed class S3Environment
 
     private (string Name, string Value)[] Variables =>
     [
-        (EndpointVariable, Url), ("AWS_ACCESS_KEY_ID", _accessKey), ("AWS_SECRET_ACCESS_KEY", _secretKey), ("AWS_REGION", _region), ("AWS_DEFAULT_REGION", _region),
+        (EndpointVariable, Url), ("AWS_ACCESS_KEY_ID", _accessKey), ("AWS_SECRET_ACCESS_KEY", _secretKey),
+        ("AWS_REGION", _region), ("AWS_DEFAULT_REGION", _region),
 
         // For s5cmd, mc and rclone. mc takes the key literally, without percent-decoding.
         ("S3_ENDPOINT_URL", Url),
         ("MC_HOST_walrus", $"{_endpoint.Scheme}://{_accessKey}:{_secretKey}@{_endpoint.Authority}"),
-        ("RCLONE_CONFIG_WALRUS_TYPE", "s3"), ("RCLONE_CONFIG_WALRUS_PROVIDER", "Other"), ("RCLONE_CONFIG_WALRUS_ENDPOINT", Url), ("RCLONE_CONFIG_WALRUS_ENV_AUTH", "true"),
+        ("RCLONE_CONFIG_WALRUS_TYPE", "s3"), ("RCLONE_CONFIG_WALRUS_PROVIDER", "Other"),
+        ("RCLONE_CONFIG_WALRUS_ENDPOINT", Url), ("RCLONE_CONFIG_WALRUS_ENV_AUTH", "true"),
 
         // Older versions of rclone would ask for private objects, which a public bucket refuses.
         ("RCLONE_CONFIG_WALRUS_ACL", "bucket-owner-full-control"),
@@ -55,7 +57,8 @@ internal sealed class S3Environment
             ? [("REQUESTS_CA_BUNDLE", Path.GetFullPath(file))]
             : [];
 
-    public static Uri? FindEndpoint(string text) => NetworkOptions.Find(text) is { PathAndQuery: "/", UserInfo: "", Fragment: "" } url ? url : null;
+    public static Uri? FindEndpoint(string text) =>
+        NetworkOptions.Find(text) is { PathAndQuery: "/", UserInfo: "", Fragment: "" } url ? url : null;
 
     /// <summary>Reads lines of <c>NAME=value</c>, without quotes.</summary>
     public static S3Environment Parse(string source, string text) => new(source, name =>
@@ -67,16 +70,22 @@ internal sealed class S3Environment
     public IReport Export(bool forPowerShell) => new Report(
         output =>
         {
-            output.WriteLine(forPowerShell ? string.Join("; ", Conflicting.Select(static name => $"$env:{name} = $null")) : $"unset {string.Join(' ', Conflicting)};");
+            output.WriteLine(forPowerShell
+                ? string.Join("; ", Conflicting.Select(static name => $"$env:{name} = $null"))
+                : $"unset {string.Join(' ', Conflicting)};");
             foreach ((string name, string value) in Variables)
                 output.WriteLine(forPowerShell ? $"$env:{name} = {QuoteForPowerShell(value)}" : $"export {name}={Quote(value)};");
         },
-        json => Variables.Aggregate(new FieldReport(), static (fields, variable) => fields.Add(variable.Name, variable.Value)).WriteJson(json));
+        json =>
+            Variables.Aggregate(new FieldReport(), static (fields, variable) => fields.Add(variable.Name, variable.Value)).WriteJson(json));
 
     /// <summary>The text as one literal word of a POSIX shell.</summary>
     public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     // PowerShell also ends a string at typographic quotes, and may decode our output in another code page: only ASCII is safe.
     private static string QuoteForPowerShell(string text) =>
-        $"'{string.Concat(text.Select(static letter => letter == '\'' ? "''" : char.IsAscii(letter) ? $"{letter}" : $"' + [char]0x{(int)letter:x4} + '"))}'";
+        $"'{string.Concat(text.Select(EscapeForPowerShell))}'";
+
+    private static string EscapeForPowerShell(char letter) =>
+        letter == '\'' ? "''" : char.IsAscii(letter) ? $"{letter}" : $"' + [char]0x{(int)letter:x4} + '";
 }

@@ -12,19 +12,25 @@ namespace Walrus.Cli.S3;
 internal sealed class S3Locator
 {
     public const string Choices =
-        "Name the server's data folder with --data, a development gateway with --url, or S3 itself with --endpoint-url and a key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.";
+        "Name the server's data folder with --data, a development gateway with --url, "
+        + "or S3 itself with --endpoint-url and a key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.";
 
     private const int MaxBytes = 64 << 10;
 
-    private readonly Option<string> _data = new Option<string>("--data") { Description = "Data folder of the server; ./data if no server is named.", HelpName = "DIR" }
-        .Accept(static text => text.Length > 0, "a folder");
+    private readonly Option<string> _data =
+        new Option<string>("--data") { Description = "Data folder of the server; ./data if no server is named.", HelpName = "DIR" }
+            .Accept(static text => text.Length > 0, "a folder");
 
-    private readonly Option<string> _url = new Option<string>("--url") { Description = "Gateway of a development server on this machine.", HelpName = "URL" }
-        .Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
+    private readonly Option<string> _url =
+        new Option<string>("--url") { Description = "Gateway of a development server on this machine.", HelpName = "URL" }
+            .Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
 
     private readonly Option<string> _endpoint =
-        new Option<string>("--endpoint-url") { Description = "URL of S3 itself; the key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.", HelpName = "URL" }
-            .Accept(static text => S3Environment.FindEndpoint(text) is not null, S3Environment.EndpointForm);
+        new Option<string>("--endpoint-url")
+        {
+            Description = "URL of S3 itself; the key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+            HelpName = "URL",
+        }.Accept(static text => S3Environment.FindEndpoint(text) is not null, S3Environment.EndpointForm);
 
     /// <summary>Adds the options to a command.</summary>
     public S3Locator(Command command)
@@ -39,12 +45,16 @@ internal sealed class S3Locator
         });
     }
 
-    public async Task<S3Environment> FindAsync(ParseResult parsed, CommandConsole console, HttpMessageHandler network, CancellationToken cancellationToken)
+    public async Task<S3Environment> FindAsync(
+        ParseResult parsed, CommandConsole console, HttpMessageHandler network, CancellationToken cancellationToken)
     {
         if (parsed.GetValue(_endpoint) is { } endpoint)
-            return new S3Environment("The environment", name => name == S3Environment.EndpointVariable ? endpoint : Environment.GetEnvironmentVariable(name));
+            return new S3Environment(
+                "The environment", name => name == S3Environment.EndpointVariable ? endpoint : Environment.GetEnvironmentVariable(name));
         if (parsed.GetValue(_url) is { } url)
-            return S3Environment.Parse("The gateway's answer", await AskAsync(new Uri($"{url.TrimEnd('/')}/dev/v1/s3"), network, console.Clock, cancellationToken));
+            return S3Environment.Parse(
+                "The gateway's answer",
+                await AskAsync(new Uri($"{url.TrimEnd('/')}/dev/v1/s3"), network, console.Clock, cancellationToken));
 
         string file = Path.Combine(parsed.GetValue(_data) ?? "data", "s3.env");
         try
@@ -57,19 +67,26 @@ internal sealed class S3Locator
         }
     }
 
-    private static async Task<string> AskAsync(Uri route, HttpMessageHandler network, TimeProvider clock, CancellationToken cancellationToken)
+    private static async Task<string> AskAsync(
+        Uri route, HttpMessageHandler network, TimeProvider clock, CancellationToken cancellationToken)
     {
         using HttpClient http = new(network, disposeHandler: false) { MaxResponseContentBufferSize = MaxBytes };
         string gateway = $"{route.Scheme}://{route.Authority}";
         try
         {
-            using HttpResponseMessage answer = await http.GetAsync(route, cancellationToken).WaitAsync(S3Client.RequestTimeout, clock, cancellationToken);
-            return answer.IsSuccessStatusCode ? Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(cancellationToken)) : throw new CommandFailedException(
-                $"{gateway} answered HTTP {(int)answer.StatusCode}. Only a development gateway with S3 gives out the key, and only to its own user at localhost.", Choices);
+            using HttpResponseMessage answer =
+                await http.GetAsync(route, cancellationToken).WaitAsync(S3Client.RequestTimeout, clock, cancellationToken);
+            return answer.IsSuccessStatusCode
+                ? Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(cancellationToken))
+                : throw new CommandFailedException(
+                    $"{gateway} answered HTTP {(int)answer.StatusCode}. "
+                        + "Only a development gateway with S3 gives out the key, and only to its own user at localhost.",
+                    Choices);
         }
         catch (TimeoutException)
         {
-            throw new CommandFailedException($"The gateway at {gateway} did not answer within {S3Client.RequestTimeout.TotalSeconds} s.", Choices);
+            throw new CommandFailedException(
+                $"The gateway at {gateway} did not answer within {S3Client.RequestTimeout.TotalSeconds} s.", Choices);
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {

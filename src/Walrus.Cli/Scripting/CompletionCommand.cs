@@ -31,10 +31,17 @@ internal static class CompletionCommand
 
     public static Command Create(CommandConsole console)
     {
-        Argument<string> shell = new Argument<string>("SHELL") { Description = $"{string.Join(" or ", Scripts.Keys)}; bash if not given.", Arity = ArgumentArity.ZeroOrOne }
-            .Accept(Scripts.ContainsKey, string.Join(" or ", Scripts.Keys));
-        Option<string> option = new Option<string>("--shell") { Hidden = true }.Accept(Scripts.ContainsKey, string.Join(" or ", Scripts.Keys));
-        Command command = new("completion", "Prints a script that lets a shell complete commands and options: source <(walrus completion).") { shell, option };
+        Argument<string> shell = new Argument<string>("SHELL")
+        {
+            Description = $"{string.Join(" or ", Scripts.Keys)}; bash if not given.",
+            Arity = ArgumentArity.ZeroOrOne,
+        }.Accept(Scripts.ContainsKey, string.Join(" or ", Scripts.Keys));
+        Option<string> option =
+            new Option<string>("--shell") { Hidden = true }.Accept(Scripts.ContainsKey, string.Join(" or ", Scripts.Keys));
+        Command command = new("completion", "Prints a script that lets a shell complete commands and options: source <(walrus completion).")
+        {
+            shell, option,
+        };
         command.SetAction(parsed =>
         {
             console.Out.WriteLine(Scripts[parsed.GetValue(shell) ?? parsed.GetValue(option) ?? "bash"]);

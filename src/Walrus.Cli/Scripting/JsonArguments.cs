@@ -24,7 +24,8 @@ internal static class JsonArguments
                 || commands.ValueKind != JsonValueKind.Object || commands.EnumerateObject().ToArray() is not [JsonProperty chosen])
                 throw new FormatException($"expected an object with a '{CommandField}' that holds one command.");
             fields.AddRange(json.EnumerateObject().Where(static field => field.Name != CommandField));
-            command = command.Subcommands.FirstOrDefault(command => command.Name == ToKebab(chosen.Name) || command.Aliases.Contains(ToKebab(chosen.Name)))
+            command = command.Subcommands.FirstOrDefault(
+                command => command.Name == ToKebab(chosen.Name) || command.Aliases.Contains(ToKebab(chosen.Name)))
                 ?? throw new FormatException($"there is no command '{chosen.Name}'.");
             json = chosen.Value;
         }
@@ -44,14 +45,17 @@ internal static class JsonArguments
             else if (field.Value.ValueKind == JsonValueKind.True)
                 options.Add(option.Name);
         }
-        else if (command.Arguments.Any(argument => argument.Name.Replace("_", "", StringComparison.Ordinal).Equals(field.Name, StringComparison.OrdinalIgnoreCase)))
+        else if (command.Arguments.Any(
+            argument => argument.Name.Replace("_", "", StringComparison.Ordinal).Equals(field.Name, StringComparison.OrdinalIgnoreCase)))
         {
             arguments.AddRange(ValuesOf(field.Value));
         }
         else if (field.Name == CommandField && command.Arguments.Count == 1)
         {
             // Here it is an argument, there a command: {"info":{"command":"epoch"}}.
-            arguments.AddRange(field.Value.ValueKind == JsonValueKind.Object ? field.Value.EnumerateObject().Select(static chosen => chosen.Name) : ValuesOf(field.Value));
+            arguments.AddRange(field.Value.ValueKind == JsonValueKind.Object
+                ? field.Value.EnumerateObject().Select(static chosen => chosen.Name)
+                : ValuesOf(field.Value));
         }
         else
         {

@@ -11,7 +11,8 @@ internal static class JsonCommand
 
     public static Command Create(CommandConsole console)
     {
-        Argument<string> text = new("TEXT") { Description = "The command; read from standard input if not given.", Arity = ArgumentArity.ZeroOrOne };
+        Argument<string> text =
+            new("TEXT") { Description = "The command; read from standard input if not given.", Arity = ArgumentArity.ZeroOrOne };
         Command command = new("json", "Runs a command that is written as JSON, and prints its result as JSON.") { text };
         command.SetAction(parsed =>
         {

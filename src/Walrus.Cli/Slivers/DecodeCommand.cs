@@ -12,7 +12,8 @@ internal static class DecodeCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Argument<string> folder = new("DIR") { Description = $"Folder with {SliverFormat.MetadataName} and slivers, as encode writes them." };
+        Argument<string> folder =
+            new("DIR") { Description = $"Folder with {SliverFormat.MetadataName} and slivers, as encode writes them." };
         Option<string> shards = SharedOptions.RequiredShards();
         Option<string> file = new("--out") { Description = "The file to write.", HelpName = "FILE", Required = true };
         Command command = new("decode", "Rebuilds a blob from verified slivers, without a network.") { folder, shards, file };

@@ -17,14 +17,16 @@ internal static class MissingSlivers
         text.Append($"{sound(Axis.Primary)} primary and {sound(Axis.Secondary)} secondary ones in the folder are valid.");
         foreach (Axis axis in (Axis[])[Axis.Primary, Axis.Secondary])
         {
-            string missing = Ranges([.. folder.Missing(axis).Select(index => folder.Metadata.Parameters.PairOf(index, axis).Value).Order()]);
+            string missing =
+                Ranges([.. folder.Missing(axis).Select(index => folder.Metadata.Parameters.PairOf(index, axis).Value).Order()]);
             if (missing.Length > 0)
                 text.Append($"\nMissing {axis.ToString().ToLowerInvariant()} slivers, by pair: {missing}.");
         }
 
         int primaryWanted = folder.Required(Axis.Primary) - sound(Axis.Primary);
         int secondaryWanted = folder.Required(Axis.Secondary) - sound(Axis.Secondary);
-        return new CommandFailedException(text.ToString(), $"Add {primaryWanted} more primary slivers, or {secondaryWanted} more secondary ones.");
+        return new CommandFailedException(
+            text.ToString(), $"Add {primaryWanted} more primary slivers, or {secondaryWanted} more secondary ones.");
     }
 
     /// <summary>Ascending numbers with runs written as ranges, cut when there are many.</summary>

@@ -23,7 +23,9 @@ internal sealed class OutputFile : IDisposable
         if (IsNameOfOpenFile(path))
             throw new CommandFailedException($"'{path}' is not a regular file: it stands for a file that is open.", "Choose another name.");
         // The library would resolve a bare name against the root folder.
-        _path = new FileInfo(path).LinkTarget is null ? path : File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)!.FullName;
+        _path = new FileInfo(path).LinkTarget is null
+            ? path
+            : File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)!.FullName;
         RequirePlainFile(_path);
         _temporaryPath = $"{_path}.{Path.GetRandomFileName()}.part";
         try
@@ -60,7 +62,8 @@ internal sealed class OutputFile : IDisposable
 
     private static FileStream Create(string path, string model)
     {
-        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.None, BufferSize = 0 };
+        FileStreamOptions options =
+            new() { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.None, BufferSize = 0 };
         if (OperatingSystem.IsWindows() || !File.Exists(model))
             return new FileStream(path, options);
         UnixFileMode mode = File.GetUnixFileMode(model);

@@ -20,7 +20,8 @@ internal sealed record SliverDigests(string AllPrimaryData, string AllSecondaryD
     public static SliverDigests Compute(BlobEncoder encoder, IBlobSource source, EncodingOptions options, long batchBytes = BatchBytes)
     {
         RedStuffParameters parameters = encoder.Parameters;
-        long pairBytes = parameters.SliverLength(Axis.Primary, source.Length) + (long)parameters.SliverLength(Axis.Secondary, source.Length);
+        long pairBytes =
+            parameters.SliverLength(Axis.Primary, source.Length) + (long)parameters.SliverLength(Axis.Secondary, source.Length);
         int pairs = (int)Math.Clamp(batchBytes / pairBytes, 1, parameters.Shards);
         SliverFileBatch batch = new(parameters, source.Length, pairs);
         int[] starts = [.. Enumerable.Range(0, (parameters.Shards + pairs - 1) / pairs).Select(i => i * pairs)];

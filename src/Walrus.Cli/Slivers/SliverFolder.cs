@@ -39,7 +39,8 @@ internal sealed class SliverFolder
         if (!file.Exists)
         {
             throw new CommandFailedException(
-                $"'{path}' has no {SliverFormat.MetadataName}.", "The slivers cannot be verified without it. Copy it from another folder with slivers of the blob.");
+                $"'{path}' has no {SliverFormat.MetadataName}.",
+                "The slivers cannot be verified without it. Copy it from another folder with slivers of the blob.");
         }
 
         if (file.Length > MaxMetadataLength)
@@ -48,7 +49,8 @@ internal sealed class SliverFolder
         if (metadata.Pairs.Length != parameters.Shards)
         {
             throw new CommandFailedException(
-                $"The blob was encoded for {metadata.Pairs.Length} shards, not for {parameters.Shards}.", $"Use --n-shards {metadata.Pairs.Length}.");
+                $"The blob was encoded for {metadata.Pairs.Length} shards, not for {parameters.Shards}.",
+                $"Use --n-shards {metadata.Pairs.Length}.");
         }
 
         return new SliverFolder(path, VerifiedBlobMetadata.Verify(metadata.ComputeBlobId(), metadata, parameters));

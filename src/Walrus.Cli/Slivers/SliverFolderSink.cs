@@ -71,7 +71,8 @@ internal sealed class SliverFolderSink : ISliverSink, IDisposable
         byte[] header = SliverFormat.Header(length);
         SafeFileHandle file = Open(Path.Combine(folder, SliverFormat.NameOf(pair, axis)), parameters.Shards);
         RandomAccess.Write(file, header, 0);
-        RandomAccess.Write(file, SliverFormat.Trailer(parameters.SymbolSize(blobSize), parameters.SliverOf(pair, axis)), header.Length + length);
+        RandomAccess.Write(
+            file, SliverFormat.Trailer(parameters.SymbolSize(blobSize), parameters.SliverOf(pair, axis)), header.Length + length);
         return new SliverFile(file, header.Length);
     }
 
@@ -84,7 +85,8 @@ internal sealed class SliverFolderSink : ISliverSink, IDisposable
         }
         catch (IOException exception) when (exception.HResult == TooManyOpenFiles)
         {
-            throw new CommandFailedException(exception.Message, $"Allow this process {2 * shards + 100} open files: ulimit -n {2 * shards + 100}.");
+            throw new CommandFailedException(
+                exception.Message, $"Allow this process {2 * shards + 100} open files: ulimit -n {2 * shards + 100}.");
         }
     }
 }

@@ -20,9 +20,20 @@ internal static class StakeCommands
 {
     public static Command CreateStake(CommandConsole console)
     {
-        Option<string[]> nodes = new Option<string[]>("--node-ids", "--node-id") { Description = "The storage nodes.", HelpName = "ID", AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore, Required = true }.AcceptObjectIds();
-        Option<string[]> amounts = new Option<string[]>("--amounts", "--amount") { Description = "WAL for each of them, in the same order, or one amount for all; 1 if not given.", HelpName = "WAL", AllowMultipleArgumentsPerToken = true }
-            .Accept(WalOption.IsAmount, WalOption.Form);
+        Option<string[]> nodes = new Option<string[]>("--node-ids", "--node-id")
+        {
+            Description = "The storage nodes.",
+            HelpName = "ID",
+            AllowMultipleArgumentsPerToken = true,
+            Arity = ArgumentArity.OneOrMore,
+            Required = true,
+        }.AcceptObjectIds();
+        Option<string[]> amounts = new Option<string[]>("--amounts", "--amount")
+        {
+            Description = "WAL for each of them, in the same order, or one amount for all; 1 if not given.",
+            HelpName = "WAL",
+            AllowMultipleArgumentsPerToken = true,
+        }.Accept(WalOption.IsAmount, WalOption.Form);
         Command command = new("stake", "Stakes WAL with storage nodes, which earns a part of their rewards.") { nodes, amounts };
         command.Validators.Add(result =>
         {
@@ -32,7 +43,8 @@ internal static class StakeCommands
         return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
             ulong[] frost = [.. (parsed.GetValue(amounts) is { Length: > 0 } given ? given : ["1"]).Select(WalOption.ParseFrost)];
-            IEnumerable<StakeWal> stakes = parsed.GetValue(nodes)!.Select((node, index) => new StakeWal(ObjectId.Parse(node), frost[frost.Length == 1 ? 0 : index]));
+            IEnumerable<StakeWal> stakes =
+                parsed.GetValue(nodes)!.Select((node, index) => new StakeWal(ObjectId.Parse(node), frost[frost.Length == 1 ? 0 : index]));
             TransactionEffects effects = await session.SubmitAsync(stakes, cancellationToken);
             WalStaked[] staked = [.. effects.Events.Select(static item => item.Body).OfType<WalStaked>()];
             IReport table = await ReportAsync(session.Gateway.Ledger, staked.Select(static stake => stake.ObjectId), cancellationToken);
@@ -50,23 +62,29 @@ internal static class StakeCommands
     public static Command CreateRequest(CommandConsole console)
     {
         StakeSelection stakes = new(startsWithNode: true);
-        return stakes.AddTo(new Command("request-withdraw-stake", "Requests the withdrawal of stakes.")).Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            ObjectId[] ids = await stakes.FindAsync(parsed, session, cancellationToken);
-            await session.SubmitAsync(ids.Select(static id => new RequestWithdrawal(id)), cancellationToken);
-            return await ReportAsync(session.Gateway.Ledger, ids, cancellationToken);
-        });
+        return stakes.AddTo(new Command("request-withdraw-stake", "Requests the withdrawal of stakes."))
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                ObjectId[] ids = await stakes.FindAsync(parsed, session, cancellationToken);
+                await session.SubmitAsync(ids.Select(static id => new RequestWithdrawal(id)), cancellationToken);
+                return await ReportAsync(session.Gateway.Ledger, ids, cancellationToken);
+            });
     }
 
     public static Command CreateWithdraw(CommandConsole console)
     {
         StakeSelection stakes = new(startsWithNode: false);
-        return stakes.AddTo(new Command("withdraw-stake", "Returns stakes with their rewards to the account.")).Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            TransactionEffects effects = await session.SubmitAsync((await stakes.FindAsync(parsed, session, cancellationToken)).Select(static id => new WithdrawStake(id)), cancellationToken);
-            ulong paid = effects.Events.Select(static item => item.Body).OfType<StakeWithdrawn>().Aggregate(0UL, static (sum, stake) => sum + stake.Payout);
-            return new Report(output => output.WriteLine($"Withdrawn: {HumanText.Wal(paid)}"), json => new FieldReport().Add("withdrawn", (long)paid).WriteJson(json));
-        });
+        return stakes.AddTo(new Command("withdraw-stake", "Returns stakes with their rewards to the account."))
+            .Signs(console, async (session, parsed, cancellationToken) =>
+            {
+                TransactionEffects effects = await session.SubmitAsync(
+                    (await stakes.FindAsync(parsed, session, cancellationToken)).Select(static id => new WithdrawStake(id)),
+                    cancellationToken);
+                ulong paid = effects.Events.Select(static item => item.Body).OfType<StakeWithdrawn>()
+                    .Aggregate(0UL, static (sum, stake) => sum + stake.Payout);
+                return new Report(output => output.WriteLine($"Withdrawn: {HumanText.Wal(paid)}"), json =>
+                    new FieldReport().Add("withdrawn", (long)paid).WriteJson(json));
+            });
     }
 
     public static Command CreateList(CommandConsole console) =>
@@ -109,7 +127,9 @@ internal static class StakeCommands
                 return;
             TextTable table = new("STAKE", "AMOUNT", "COUNTS FROM", "LEAVES AT", "NODE ID");
             foreach (JsonElement stake in stakes)
-                table.Add(Text(stake, "id"), HumanText.Wal(ulong.Parse(Text(stake, "principal"), CultureInfo.InvariantCulture)), $"epoch {Text(stake, "activationEpoch")}", Leaves(stake), Text(stake, "node"));
+                table.Add(
+                    Text(stake, "id"), HumanText.Wal(ulong.Parse(Text(stake, "principal"), CultureInfo.InvariantCulture)),
+                    $"epoch {Text(stake, "activationEpoch")}", Leaves(stake), Text(stake, "node"));
             table.WriteTo(output);
         },
         json =>

@@ -23,7 +23,9 @@ internal sealed class StakeSelection(bool startsWithNode)
 
     private readonly Argument<string[]> _arguments = new Argument<string[]>(startsWithNode ? "NODE_ID STAKED_WAL_IDS" : "STAKED_WAL_IDS")
     {
-        Description = startsWithNode ? "A storage node, and the stakes with it; these can be left out if there is only one." : "The same without the option.",
+        Description = startsWithNode
+            ? "A storage node, and the stakes with it; these can be left out if there is only one."
+            : "The same without the option.",
         Arity = ArgumentArity.ZeroOrMore,
     }.AcceptObjectIds();
 
@@ -59,6 +61,7 @@ internal sealed class StakeSelection(bool startsWithNode)
         }
 
         return stakes.Count == 1 ? stakes[0] : throw new CommandFailedException(
-            $"The account has {Output.HumanText.Count(stakes.Count, "stake")} with storage node {node}.", "Name the stakes: `walrus list-staked-wal` shows them.");
+            $"The account has {Output.HumanText.Count(stakes.Count, "stake")} with storage node {node}.",
+            "Name the stakes: `walrus list-staked-wal` shows them.");
     }
 }

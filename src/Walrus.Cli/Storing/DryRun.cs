@@ -32,7 +32,8 @@ internal sealed record DryRun(string Path, BlobId BlobId, ulong Size, ulong Enco
         {
             TextTable table = new("FILE", "BLOB ID", "SIZE", "ENCODED", "COST");
             foreach (DryRun run in runs)
-                table.Add(run.Path, run.BlobId.ToString(), HumanText.Size(run.Size), HumanText.Size(run.EncodedSize), HumanText.Wal(run.Cost));
+                table.Add(
+                    run.Path, run.BlobId.ToString(), HumanText.Size(run.Size), HumanText.Size(run.EncodedSize), HumanText.Wal(run.Cost));
             table.WriteTo(output);
         },
         json =>

@@ -11,7 +11,8 @@ internal sealed record FileOutcome(string Path, StoreReceipt? Receipt, CommandFa
 {
     /// <summary>The report of a command that stored all its files.</summary>
     /// <exception cref="CommandFailedException">Some were not stored. The others are reported then.</exception>
-    public static IReport Report(IReadOnlyList<FileOutcome> outcomes, NetworkDetails network, string payer, CommandConsole console, bool asJson)
+    public static IReport Report(
+        IReadOnlyList<FileOutcome> outcomes, NetworkDetails network, string payer, CommandConsole console, bool asJson)
     {
         Report report = new(output => WriteText(output, outcomes, network, payer), json => WriteJson(json, outcomes));
         FileOutcome[] failed = [.. outcomes.Where(static outcome => outcome.Failure is not null)];
@@ -27,7 +28,8 @@ internal sealed record FileOutcome(string Path, StoreReceipt? Receipt, CommandFa
             console.Error.WriteLine(outcome.Failure.Next);
         }
 
-        throw new CommandFailedException($"{failed.Length} of {outcomes.Count} files were not stored.", "Run the command again with these files only.");
+        throw new CommandFailedException(
+            $"{failed.Length} of {outcomes.Count} files were not stored.", "Run the command again with these files only.");
     }
 
     /// <summary>The lines that describe a stored blob to people.</summary>
@@ -35,7 +37,11 @@ internal sealed record FileOutcome(string Path, StoreReceipt? Receipt, CommandFa
         .Add("blob id", receipt.BlobId.ToString())
         .Add(receipt.SharedObject is null ? "object id" : "shared object id", (receipt.SharedObject ?? receipt.Object)?.ToString())
         .Add("stored until", HumanText.Start(network, receipt.EndEpoch))
-        .Add("cost", receipt.Object is null ? "nothing: another permanent copy lasts as long, so no blob object was created" : $"{HumanText.Wal(receipt.Cost)}, paid by {payer}");
+        .Add(
+            "cost",
+            receipt.Object is null
+                ? "nothing: another permanent copy lasts as long, so no blob object was created"
+                : $"{HumanText.Wal(receipt.Cost)}, paid by {payer}");
 
     private static void WriteText(TextWriter output, IReadOnlyList<FileOutcome> outcomes, NetworkDetails network, string payer)
     {

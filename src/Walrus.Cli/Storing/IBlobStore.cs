@@ -27,7 +27,8 @@ internal sealed class GatewayStore(Gateway gateway, UploadTokens tokens, Command
     {
         using ProgressLine? progress = ProgressLine.StartUpload(console, label, source.Length);
         // One attempt: the user has one token for each file, and a second run of the command reuses what the first paid for.
-        using WalrusClient walrus = new(gateway.Uploads, new() { MaxAttempts = 1, UploadTokens = tokens.Next, Progress = new UploadProgress(progress) });
+        using WalrusClient walrus =
+            new(gateway.Uploads, new() { MaxAttempts = 1, UploadTokens = tokens.Next, Progress = new UploadProgress(progress) });
         return await walrus.PublishAsync(source, order, key: null, cancellationToken);
     }
 

@@ -13,10 +13,15 @@ internal sealed class Lifetime
 {
     private const string MaxKeyword = "max";
 
-    private readonly Option<string> _epochs = new Option<string>("--epochs") { Description = $"Number of epochs to store for, the current one included, or {MaxKeyword}; at least 7 days if not given.", HelpName = $"N|{MaxKeyword}" }
-        .Accept(static text => text == MaxKeyword || TryCount(text, out _), $"a whole number of at least 1, or {MaxKeyword}");
+    private readonly Option<string> _epochs = new Option<string>("--epochs")
+    {
+        Description = $"Number of epochs to store for, the current one included, or {MaxKeyword}; at least 7 days if not given.",
+        HelpName = $"N|{MaxKeyword}",
+    }.Accept(static text => text == MaxKeyword || TryCount(text, out _), $"a whole number of at least 1, or {MaxKeyword}");
 
-    private readonly Option<string> _time = new Option<string>("--earliest-expiry-time") { Description = "Store at least until this time: 2027-01-31T12:00:00Z.", HelpName = "TIME" }
+    private readonly Option<string> _time = new Option<string>(
+        "--earliest-expiry-time")
+    { Description = "Store at least until this time: 2027-01-31T12:00:00Z.", HelpName = "TIME" }
         .Accept(static text => TryTime(text, out _), "a time such as 2027-01-31T12:00:00Z");
 
     private readonly Option<string> _end = NumberOption.Create("--end-epoch", "E", "Store until this epoch begins.", 1, uint.MaxValue);
@@ -44,7 +49,9 @@ internal sealed class Lifetime
             return Require(parsed.Number(_end, 0) - network.Info.Epoch.Value, _end, end, network);
         if (parsed.GetValue(_epochs) is not { } epochs)
             return StoreOrder.Usual(network).Epochs;
-        return epochs == MaxKeyword ? network.Info.MaxEpochsAhead : Require(TryCount(epochs, out uint count) ? count : 0, _epochs, epochs, network);
+        return epochs == MaxKeyword
+            ? network.Info.MaxEpochsAhead
+            : Require(TryCount(epochs, out uint count) ? count : 0, _epochs, epochs, network);
     }
 
     private static long EpochsUntil(DateTimeOffset time, NetworkDetails network)
@@ -61,10 +68,12 @@ internal sealed class Lifetime
         Epoch now = network.Info.Epoch;
         throw new CommandFailedException(
             $"Invalid value '{value}' for {option.Name}: the network stores blobs for 1 to {most} epochs.",
-            $"Nothing was spent. The current epoch is {now}; the longest lifetime ends when epoch {now.Plus(most)} begins, about {HumanText.Time(network.EstimateStart(now.Plus(most)))}.");
+            $"Nothing was spent. The current epoch is {now}; the longest lifetime ends when epoch {now.Plus(most)} begins, "
+                + $"about {HumanText.Time(network.EstimateStart(now.Plus(most)))}.");
     }
 
-    private static bool TryCount(string text, out uint count) => uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count) && count > 0;
+    private static bool TryCount(string text, out uint count) =>
+        uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count) && count > 0;
 
     private static bool TryTime(string text, out DateTimeOffset time) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);

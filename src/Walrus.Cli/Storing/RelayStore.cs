@@ -23,7 +23,8 @@ namespace Walrus.Cli.Storing;
 /// <param name="account">Pays and signs; disposed with this.</param>
 /// <param name="network">The network.</param>
 /// <param name="console">Shows progress.</param>
-internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account account, NetworkDetails network, CommandConsole console) : IBlobStore
+internal sealed class RelayStore(
+    Uri url, Gateway gateway, Ed25519Account account, NetworkDetails network, CommandConsole console) : IBlobStore
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(10);
 
@@ -47,10 +48,14 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
         }
         catch (Exception failure) when (NetworkFailure.Explain(failure) is not null)
         {
-            throw new CommandFailedException($"There is no upload relay at {url}: {failure.Message}", "Nothing was spent. Correct --upload-relay: every gateway is a relay.");
+            throw new CommandFailedException(
+                $"There is no upload relay at {url}: {failure.Message}",
+                "Nothing was spent. Correct --upload-relay: every gateway is a relay.");
         }
 
-        throw new CommandFailedException($"The relay at {url} asks for a tip in a currency that this network does not have.", "Nothing was spent. Choose another relay: every gateway is one.");
+        throw new CommandFailedException(
+            $"The relay at {url} asks for a tip in a currency that this network does not have.",
+            "Nothing was spent. Choose another relay: every gateway is one.");
     }
 
     /// <inheritdoc/>
@@ -60,7 +65,9 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
         if (order is { Permanent: true, Force: false } && await FindPermanentAsync(metadata.BlobId, order, cancellationToken) is { } copy)
             return RelayReceipt.OfCopy(metadata.BlobId, copy);
         Registered? known = IgnoresResources ? null : await FindRegisteredAsync(metadata.BlobId, order, cancellationToken);
-        Registered registered = known ?? await new Registration(metadata.BlobId, metadata.Metadata.ComputeRoot(), source.Length, order.Epochs, !order.Permanent).SubmitAsync(gateway.Ledger, account, cancellationToken);
+        Registered registered = known
+            ?? await new Registration(metadata.BlobId, metadata.Metadata.ComputeRoot(), source.Length, order.Epochs, !order.Permanent)
+                .SubmitAsync(gateway.Ledger, account, cancellationToken);
         try
         {
             ConfirmationCertificate certificate = await UploadAsync(source, registered.Blob, label, cancellationToken);
@@ -72,7 +79,8 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
             string spent = registered.Cost > 0 ? $"{HumanText.Wal(registered.Cost)} were spent on it." : "Nothing more was spent.";
             CommandFailedException unfinished = new(
                 $"The blob is registered, but not stored: {(failure is StoreRefusedException ? failure : explained).Message}",
-                $"{spent} Run the same command again within this epoch: unless `walrus list-blobs` shows the blob as confirmed, it uses the same blob object and does not pay twice.");
+                $"{spent} Run the same command again within this epoch: unless `walrus list-blobs` shows the blob as confirmed, "
+                    + "it uses the same blob object and does not pay twice.");
             if (failure is not OperationCanceledException)
                 throw unfinished;
             console.Error.WriteLine($"Note: {unfinished.Message}\n{unfinished.Next}");
@@ -97,7 +105,8 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
     private async Task<BlobStatus.Permanent?> FindPermanentAsync(BlobId blob, StoreOrder order, CancellationToken cancellationToken)
     {
         using NodeConnections nodes = new(console, network.Info, NodeTimeout);
-        BlobStatus? status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info)).AskAsync(network.Info.Members, blob, cancellationToken);
+        BlobStatus? status = await new BlobStatusSurvey(nodes.Clients, Gateway.ParametersOf(network.Info))
+            .AskAsync(network.Info.Members, blob, cancellationToken);
         return status is BlobStatus.Permanent { IsCertified: true } copy && copy.EndEpoch >= EndOf(order) ? copy : null;
     }
 
@@ -115,10 +124,12 @@ internal sealed class RelayStore(Uri url, Gateway gateway, Ed25519Account accoun
 
     private Epoch EndOf(StoreOrder order) => network.Info.Epoch.Plus(order.Epochs);
 
-    private async Task<ConfirmationCertificate> UploadAsync(IBlobSource source, LedgerBlob blob, string label, CancellationToken cancellationToken)
+    private async Task<ConfirmationCertificate> UploadAsync(
+        IBlobSource source, LedgerBlob blob, string label, CancellationToken cancellationToken)
     {
         using ProgressLine? progress = ProgressLine.StartUpload(console, label, source.Length);
-        return await new RelayClient(_relay.Uploads).UploadAsync(source, blob.BlobId, blob.Deletable ? blob.Id : null, progress, cancellationToken);
+        return await new RelayClient(_relay.Uploads)
+            .UploadAsync(source, blob.BlobId, blob.Deletable ? blob.Id : null, progress, cancellationToken);
     }
 
     private async Task<(LedgerBlob Blob, ObjectId? Shared)> CertifyAsync(

@@ -14,15 +14,19 @@ namespace Walrus.Cli.Storing;
 internal sealed class StoreArguments
 {
     private readonly Lifetime _lifetime = new();
-    private readonly Option<string> _permanent = Flag.Create("--permanent", "Keep the blob until it expires: not even its owner can delete it.");
+    private readonly Option<string> _permanent =
+        Flag.Create("--permanent", "Keep the blob until it expires: not even its owner can delete it.");
     private readonly Option<string> _deletable = Flag.Create("--deletable", "Let the owner delete the blob; this is the default.");
     private readonly Option<string> _force = Flag.Create("--force", "Store a permanent blob even if another permanent copy lasts as long.");
-    private readonly Option<string> _ignoreResources = Flag.Create("--ignore-resources", "Buy new space, even if the account has registered the blob before.");
-    private readonly Option<string> _share = Flag.Create("--share", "Make the blob object public: it has no owner, and any account can extend it.");
+    private readonly Option<string> _ignoreResources =
+        Flag.Create("--ignore-resources", "Buy new space, even if the account has registered the blob before.");
+    private readonly Option<string> _share =
+        Flag.Create("--share", "Make the blob object public: it has no owner, and any account can extend it.");
     private readonly Option<string> _dryRun = Flag.Create("--dry-run", "Only show the encoded size and the cost.");
     private readonly Option<string> _token = UploadTokens.Option();
     private readonly RelayOptions _relay = new();
-    private readonly Option<string> _wallet = new("--wallet") { Description = AccountKey.Describe("that gets the blob object"), HelpName = "FILE" };
+    private readonly Option<string> _wallet =
+        new("--wallet") { Description = AccountKey.Describe("that gets the blob object"), HelpName = "FILE" };
 
     public void AddTo(Command command)
     {
@@ -54,11 +58,13 @@ internal sealed class StoreArguments
 
     /// <summary>Where to store: through the gateway, which pays, or through a relay, where the account pays.</summary>
     /// <exception cref="CommandFailedException">The account has no key file, or the relay does not work for it.</exception>
-    public async Task<IBlobStore> OpenStoreAsync(ParseResult parsed, Gateway gateway, NetworkDetails network, CommandConsole console, CancellationToken cancellationToken)
+    public async Task<IBlobStore> OpenStoreAsync(
+        ParseResult parsed, Gateway gateway, NetworkDetails network, CommandConsole console, CancellationToken cancellationToken)
     {
         if (_relay.UrlOf(parsed) is not { } url)
             return new GatewayStore(gateway, UploadTokens.Read(parsed, _token, console), console);
-        RelayStore store = new(url, gateway, AccountKey.Load(parsed, _wallet), network, console) { IgnoresResources = parsed.Has(_ignoreResources) };
+        RelayStore store =
+            new(url, gateway, AccountKey.Load(parsed, _wallet), network, console) { IgnoresResources = parsed.Has(_ignoreResources) };
         try
         {
             await store.RequireFreeAsync(cancellationToken);
@@ -92,7 +98,8 @@ internal sealed class RelayOptions
         HelpName = "URL",
     }.Accept(static text => NetworkOptions.Find(text) is not null, NetworkOptions.UrlForm);
 
-    private readonly Option<string> _noTipQuestion = Flag.Create("--skip-tip-confirmation", "Accepted and ignored: only relays without a tip can be used.");
+    private readonly Option<string> _noTipQuestion =
+        Flag.Create("--skip-tip-confirmation", "Accepted and ignored: only relays without a tip can be used.");
 
     private readonly Option<string> _childProcess = new Option<string>("--child-process-uploads")
     {

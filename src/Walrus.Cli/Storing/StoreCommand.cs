@@ -15,7 +15,11 @@ internal static class StoreCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Argument<string[]> files = new Argument<string[]>("FILES") { Description = "The files to store, each as a blob; - for standard input.", Arity = ArgumentArity.OneOrMore }.AcceptFile();
+        Argument<string[]> files = new Argument<string[]>("FILES")
+        {
+            Description = "The files to store, each as a blob; - for standard input.",
+            Arity = ArgumentArity.OneOrMore,
+        }.AcceptFile();
         StoreArguments options = new();
         FileHeaderOptions headers = new();
         Command command = new("store", "Stores files, each as a blob.") { files };
@@ -28,7 +32,8 @@ internal static class StoreCommand
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             open.RequireFit(Gateway.ParametersOf(network.Info));
             if (options.IsDryRun(parsed))
-                return DryRun.Report([.. open.All.Select(file => DryRun.Of(file.Path, file.Source, network.Info, options.EpochsFrom(parsed, network), console))]);
+                return DryRun.Report([.. open.All.Select(
+                    file => DryRun.Of(file.Path, file.Source, network.Info, options.EpochsFrom(parsed, network), console))]);
             using Ed25519Account? owner = options.IsShared(parsed) ? null : options.FindOwner(parsed);
             using IBlobStore store = await options.OpenStoreAsync(parsed, gateway, network, console, cancellationToken);
             StoreOrder order = options.ToOrder(parsed, network, owner?.Address);
@@ -36,7 +41,9 @@ internal static class StoreCommand
             long stored = 0;
             foreach ((string path, IBlobSource source) in open.All)
             {
-                string label = stored == 0 ? "Storing" : $"{HumanText.Size((ulong)stored)} of {HumanText.Size((ulong)open.Size)} stored. Storing";
+                string label = stored == 0
+                    ? "Storing"
+                    : $"{HumanText.Size((ulong)stored)} of {HumanText.Size((ulong)open.Size)} stored. Storing";
                 StoreOrder named = order with { File = headers.Of(parsed, path) };
                 outcomes.Add(await StoreAsync(store, path, source, label, named, cancellationToken));
                 stored += outcomes[^1].Failure is null ? source.Length : 0;

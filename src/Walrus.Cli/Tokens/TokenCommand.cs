@@ -18,14 +18,31 @@ internal sealed class TokenCommand
     private const int MaxTokens = 10_000;
     private const int IdBytes = 16;
 
-    private readonly Option<string> _secret = new("--secret") { Description = "File with the secret that the gateway has as --jwt-decode-secret; - for standard input.", HelpName = "FILE", Required = true };
-    private readonly Option<string> _algorithm = new("--algorithm") { Description = $"The gateway's --jwt-algorithm; {DefaultAlgorithm} if not given.", HelpName = "HS256|HS384|HS512" };
-    private readonly Option<string> _life = new Option<string>("--expires-in") { Description = $"How long the token is good: 60s, 1h; {DefaultLife} if not given.", HelpName = "TIME" }
-        .Accept(static text => Quantity.TryParseDuration(text, out TimeSpan time) && time >= TimeSpan.FromSeconds(1), "a duration of at least 1s, such as 60s or 1h");
-    private readonly Option<string> _epochs = NumberOption.Create("--max-epochs", "N", "Longest lifetime of what is stored.", 1, uint.MaxValue);
+    private readonly Option<string> _secret = new("--secret")
+    {
+        Description = "File with the secret that the gateway has as --jwt-decode-secret; - for standard input.",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private readonly Option<string> _algorithm = new("--algorithm")
+    {
+        Description = $"The gateway's --jwt-algorithm; {DefaultAlgorithm} if not given.",
+        HelpName = "HS256|HS384|HS512",
+    };
+    private readonly Option<string> _life = new Option<string>(
+        "--expires-in")
+    { Description = $"How long the token is good: 60s, 1h; {DefaultLife} if not given.", HelpName = "TIME" }
+        .Accept(
+            static text => Quantity.TryParseDuration(text, out TimeSpan time) && time >= TimeSpan.FromSeconds(1),
+            "a duration of at least 1s, such as 60s or 1h");
+    private readonly Option<string> _epochs =
+        NumberOption.Create("--max-epochs", "N", "Longest lifetime of what is stored.", 1, uint.MaxValue);
     private readonly Option<string> _size = NumberOption.Create("--max-size", "BYTES", "Size of the largest file.", 0, long.MaxValue);
-    private readonly Option<string> _receiver = new Option<string>("--send-object-to") { Description = "The account that has to get the blob object.", HelpName = "ADDRESS" }.AcceptAddress();
-    private readonly Option<string> _count = NumberOption.Create("--count", "N", "Number of tokens, as each is good for one file; 1 if not given.", 1, MaxTokens);
+    private readonly Option<string> _receiver =
+        new Option<string>("--send-object-to") { Description = "The account that has to get the blob object.", HelpName = "ADDRESS" }
+            .AcceptAddress();
+    private readonly Option<string> _count =
+        NumberOption.Create("--count", "N", "Number of tokens, as each is good for one file; 1 if not given.", 1, MaxTokens);
 
     private TokenCommand() => _algorithm.AcceptOnlyFromAmong(DefaultAlgorithm, "HS384", "HS512");
 
@@ -39,8 +56,13 @@ internal sealed class TokenCommand
         command.SetAction(parsed =>
         {
             byte[] secret = token.ReadSecret(parsed, console);
-            string[] tokens = [.. Enumerable.Range(0, (int)parsed.Number(token._count, 1)).Select(_ => token.Sign(parsed, secret, console.Clock.GetUtcNow()))];
-            console.Write(new Report(output => output.WriteLine(string.Join(Environment.NewLine, tokens)), new FieldReport().Add("tokens", tokens).WriteJson), parsed.Has(SharedOptions.Json));
+            string[] tokens = [.. Enumerable.Range(0, (int)parsed.Number(token._count, 1))
+                .Select(_ => token.Sign(parsed, secret, console.Clock.GetUtcNow()))];
+            console.Write(
+                new Report(
+                    output => output.WriteLine(string.Join(Environment.NewLine, tokens)),
+                    new FieldReport().Add("tokens", tokens).WriteJson),
+                parsed.Has(SharedOptions.Json));
             return ExitCodes.Done;
         });
         return command;
@@ -56,7 +78,8 @@ internal sealed class TokenCommand
             return Encoding.UTF8.GetBytes(text);
         return text.Length % 2 == 0 && text.Skip(2).All(char.IsAsciiHexDigit)
             ? Convert.FromHexString(text[2..])
-            : throw new CommandFailedException("The secret begins with 0x, but is not hexadecimal.", "Expected the value of the gateway's --jwt-decode-secret.");
+            : throw new CommandFailedException(
+                "The secret begins with 0x, but is not hexadecimal.", "Expected the value of the gateway's --jwt-decode-secret.");
     }
 
     private string Sign(ParseResult parsed, byte[] secret, DateTimeOffset now)

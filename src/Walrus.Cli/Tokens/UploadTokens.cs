@@ -12,14 +12,20 @@ internal sealed class UploadTokens
 {
     private const string Variable = "WALRUS_TOKEN";
     private const string StandardInput = "-";
-    private static readonly SearchValues<char> Letters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/=");
+    private static readonly SearchValues<char> Letters =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/=");
 
     private readonly Queue<string> _tokens;
 
     private UploadTokens(IEnumerable<string> tokens) => _tokens = new Queue<string>(tokens);
 
     public static Option<string> Option() =>
-        new("--token") { Description = $"File with the token that the gateway asks for, or one a line for several files; {Variable} if not given. `walrus token` makes them.", HelpName = "FILE" };
+        new("--token")
+        {
+            Description = $"File with the token that the gateway asks for, or one a line for several files; {Variable} if not given. "
+                + "`walrus token` makes them.",
+            HelpName = "FILE",
+        };
 
     /// <summary>The tokens of the file given, or of the environment, or none.</summary>
     /// <exception cref="CommandFailedException">There is no such file, or it holds something else.</exception>
@@ -29,7 +35,8 @@ internal sealed class UploadTokens
         string text = file is null ? Environment.GetEnvironmentVariable(Variable) ?? "" : ReadSecret(option, file, console);
         string[] tokens = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         if (tokens.Any(static token => token.AsSpan().ContainsAnyExcept(Letters)) || (tokens.Length == 0 && file is not null))
-            throw new CommandFailedException($"{(file is null ? Variable : $"'{file}'")} holds no token.", "Expected the output of `walrus token`.");
+            throw new CommandFailedException(
+                $"{(file is null ? Variable : $"'{file}'")} holds no token.", "Expected the output of `walrus token`.");
         return new UploadTokens(tokens);
     }
 

@@ -25,7 +25,8 @@ internal static class EvidenceFiles
         {
             // The decoder's complaint about plain text would be about a version that the first letter happens to spell.
             string detail = damaged is Core.ProtocolException && IsText(bytes) ? "." : $", or it is damaged: {damaged.Message}";
-            throw SavedRefusal.Find(path, bytes) ?? new CommandFailedException($"'{path}' is not a {name}{detail}", $"Fetch the {name} from the ledger API of a gateway.");
+            throw SavedRefusal.Find(path, bytes)
+                ?? new CommandFailedException($"'{path}' is not a {name}{detail}", $"Fetch the {name} from the ledger API of a gateway.");
         }
     }
 
@@ -35,7 +36,8 @@ internal static class EvidenceFiles
     private static byte[] FromJson(byte[] bytes, string name)
     {
         using JsonDocument document = JsonDocument.Parse(bytes);
-        return document.RootElement.TryGetProperty(name, out JsonElement text) && text.ValueKind == JsonValueKind.String && text.TryGetBytesFromBase64(out byte[]? value)
+        return document.RootElement.TryGetProperty(name, out JsonElement text)
+            && text.ValueKind == JsonValueKind.String && text.TryGetBytesFromBase64(out byte[]? value)
             ? value
             : throw new FormatException($"the JSON has no \"{name}\" in base64");
     }

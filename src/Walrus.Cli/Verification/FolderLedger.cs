@@ -17,30 +17,41 @@ internal static class FolderLedger
     private const string JournalFolder = "ledger";
     private const string CheckpointFolder = "checkpoints";
 
-    public static async Task<LedgerAuditReport> VerifyAsync(string folder, Genesis? expected, CommandConsole console, CancellationToken cancellationToken)
+    public static async Task<LedgerAuditReport> VerifyAsync(
+        string folder, Genesis? expected, CommandConsole console, CancellationToken cancellationToken)
     {
         string journalFolder = Path.Combine(folder, JournalFolder) is var inner && Directory.Exists(inner) ? inner : folder;
         if (!Directory.Exists(journalFolder) || !Directory.EnumerateFiles(journalFolder, "*.journal").Any())
-            throw new CommandFailedException($"There is no ledger in '{folder}'.", "Expected the data folder of a server, or the URL of a gateway.");
+            throw new CommandFailedException(
+                $"There is no ledger in '{folder}'.", "Expected the data folder of a server, or the URL of a gateway.");
         string checkpointFolder = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(journalFolder))!, CheckpointFolder);
-        await using ICheckpointStore checkpoints = Directory.Exists(checkpointFolder) ? new LocalCheckpointStore(checkpointFolder) : new MemoryCheckpointStore();
+        await using ICheckpointStore checkpoints = Directory.Exists(checkpointFolder)
+            ? new LocalCheckpointStore(checkpointFolder)
+            : new MemoryCheckpointStore();
         // Read before the journal: a running server keeps signing the blocks that it appends.
         byte[]? newest = await checkpoints.FindNewestAsync(cancellationToken);
         await using ILedgerJournal journal = new LocalLedgerJournal(journalFolder);
-        if (await journal.FindAsync(0, cancellationToken) is not { } first || BcsFormat.FromBytes<JournalEntry>(first.Bytes.Span) is not JournalEntry.Founding founding)
-            throw new CommandFailedException($"The journal in '{journalFolder}' does not begin with a genesis.", "The folder holds another kind of journal, or the journal is damaged.");
+        if (await journal.FindAsync(0, cancellationToken) is not { } first
+            || BcsFormat.FromBytes<JournalEntry>(first.Bytes.Span) is not JournalEntry.Founding founding)
+            throw new CommandFailedException(
+                $"The journal in '{journalFolder}' does not begin with a genesis.",
+                "The folder holds another kind of journal, or the journal is damaged.");
         GenesisChoice.Require(founding.Genesis, expected);
         LedgerAudit audit = new(founding.Genesis);
         if (newest is not null)
             audit.Expect(BcsFormat.FromBytes<Checkpoint>(newest));
-        using ProgressLine? progress = ProgressLine.StartCount(console, AuditRun.Label, await journal.GetHeadAsync(cancellationToken), "record");
+        using ProgressLine? progress =
+            ProgressLine.StartCount(console, AuditRun.Label, await journal.GetHeadAsync(cancellationToken), "record");
         return await new AuditRun(audit, FindHandoverAsync).FinishAsync(ReadBlocksAsync(journal, progress, cancellationToken));
 
         async Task<CommitteeHandover?> FindHandoverAsync(EpochTurn turn) =>
-            await checkpoints.FindHandoverAsync(turn.Header.Epoch, cancellationToken) is { } bytes ? BcsFormat.FromBytes<CommitteeHandover>(bytes) : null;
+            await checkpoints.FindHandoverAsync(turn.Header.Epoch, cancellationToken) is { } bytes
+                ? BcsFormat.FromBytes<CommitteeHandover>(bytes)
+                : null;
     }
 
-    private static async IAsyncEnumerable<Block> ReadBlocksAsync(ILedgerJournal journal, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private static async IAsyncEnumerable<Block> ReadBlocksAsync(
+        ILedgerJournal journal, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         bool isFirst = true;
         await foreach (JournalRecord record in journal.ReadAsync(0, cancellationToken))

@@ -13,16 +13,19 @@ internal static class GatewayLedger
 {
     private const int FetchedAhead = 8;
 
-    public static async Task<LedgerAuditReport> VerifyAsync(LedgerClient ledger, Genesis? expected, CommandConsole console, CancellationToken cancellationToken)
+    public static async Task<LedgerAuditReport> VerifyAsync(
+        LedgerClient ledger, Genesis? expected, CommandConsole console, CancellationToken cancellationToken)
     {
         Genesis genesis = await ledger.GetGenesisAsync(cancellationToken);
         GenesisChoice.Require(genesis, expected);
         ulong head = (await ledger.GetInfoAsync(cancellationToken)).HeadHeight;
         using ProgressLine? progress = ProgressLine.StartCount(console, AuditRun.Label, (long)head, "block");
-        return await new AuditRun(new LedgerAudit(genesis), turn => FindHandoverAsync(ledger, turn, cancellationToken)).FinishAsync(FetchBlocksAsync(ledger, head, progress, cancellationToken));
+        return await new AuditRun(new LedgerAudit(genesis), turn => FindHandoverAsync(ledger, turn, cancellationToken))
+            .FinishAsync(FetchBlocksAsync(ledger, head, progress, cancellationToken));
     }
 
-    private static async IAsyncEnumerable<Block> FetchBlocksAsync(LedgerClient ledger, ulong head, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private static async IAsyncEnumerable<Block> FetchBlocksAsync(
+        LedgerClient ledger, ulong head, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Queue<Task<Block>> coming = new();
         for (ulong fetched = 0, next = 1; fetched < head; fetched++)
@@ -34,7 +37,8 @@ internal static class GatewayLedger
         }
     }
 
-    private static async Task<CommitteeHandover?> FindHandoverAsync(LedgerClient ledger, EpochTurn turn, CancellationToken cancellationToken)
+    private static async Task<CommitteeHandover?> FindHandoverAsync(
+        LedgerClient ledger, EpochTurn turn, CancellationToken cancellationToken)
     {
         try
         {

@@ -11,7 +11,8 @@ internal static class GenesisChoice
         if (expected is not null && NetworkId.Of(expected) != NetworkId.Of(found))
         {
             throw new CommandFailedException(
-                $"The ledger belongs to network {NetworkId.Of(found)}, not to {NetworkId.Of(expected)}.", "Choose the genesis of this network with --genesis, or another ledger.");
+                $"The ledger belongs to network {NetworkId.Of(found)}, not to {NetworkId.Of(expected)}.",
+                "Choose the genesis of this network with --genesis, or another ledger.");
         }
     }
 }

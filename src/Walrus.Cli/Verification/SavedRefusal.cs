@@ -9,11 +9,13 @@ internal static class SavedRefusal
     private const int MaxLength = 1 << 20;
 
     /// <summary>The failure of a command that was given such a file; null if it is something else.</summary>
-    public static CommandFailedException? Find(string path) => new FileInfo(path).Length <= MaxLength ? Find(path, File.ReadAllBytes(path)) : null;
+    public static CommandFailedException? Find(string path) =>
+        new FileInfo(path).Length <= MaxLength ? Find(path, File.ReadAllBytes(path)) : null;
 
     /// <summary>The failure of a command that was given such a file, in the words of the gateway; null if it is something else.</summary>
     public static CommandFailedException? Find(string path, byte[] content) => FindMessage(content) is { } message
-        ? new CommandFailedException($"'{path}' holds an error of the gateway: {message}", "Correct the request, then fetch the file again.")
+        ? new CommandFailedException(
+            $"'{path}' holds an error of the gateway: {message}", "Correct the request, then fetch the file again.")
         : null;
 
     private static string? FindMessage(byte[] content)

@@ -14,8 +14,10 @@ internal static class VerifyChallengeCommand
     public static Command Create(CommandConsole console)
     {
         Argument<string> file = SharedOptions.File("The transcript, as GET /v1/challenges/EPOCH of a gateway answers it.");
-        Option<string> genesis = new("--genesis") { Description = "File with the genesis of the network that the transcript must be of.", HelpName = "FILE" };
-        Command command = new("challenge", "Recomputes an epoch's storage challenge, and says for each shard why it was paid or not.") { file, genesis };
+        Option<string> genesis =
+            new("--genesis") { Description = "File with the genesis of the network that the transcript must be of.", HelpName = "FILE" };
+        Command command =
+            new("challenge", "Recomputes an epoch's storage challenge, and says for each shard why it was paid or not.") { file, genesis };
         command.SetAction(parsed => Gateway.Run(_ =>
         {
             ChallengeTranscript transcript = Read(parsed.GetValue(file)!);
@@ -39,7 +41,9 @@ internal static class VerifyChallengeCommand
         catch (JsonException damaged)
         {
             string place = damaged.LineNumber is { } line ? $" in line {line + 1}" : "";
-            throw SavedRefusal.Find(path) ?? new CommandFailedException($"'{path}' is not a transcript, or it is damaged{place}.", "Fetch it from a gateway: GET /v1/challenges/EPOCH.");
+            throw SavedRefusal.Find(path)
+                ?? new CommandFailedException(
+                    $"'{path}' is not a transcript, or it is damaged{place}.", "Fetch it from a gateway: GET /v1/challenges/EPOCH.");
         }
     }
 
@@ -48,7 +52,9 @@ internal static class VerifyChallengeCommand
         // The genesis cannot tell whether the network has switched to ordering by the committee, which needs no chain.
         bool chainFits = transcript.ChallengeChainEnd == genesis.ChallengeChainEnd || transcript.ChallengeChainEnd == default;
         if (transcript.NetworkId != NetworkId.Of(genesis).Bytes || !chainFits)
-            throw new CommandFailedException($"The transcript is of network {new NetworkId(transcript.NetworkId)}, not of {NetworkId.Of(genesis)}.", "Choose the genesis of this network with --genesis.");
+            throw new CommandFailedException(
+                $"The transcript is of network {new NetworkId(transcript.NetworkId)}, not of {NetworkId.Of(genesis)}.",
+                "Choose the genesis of this network with --genesis.");
     }
 
     private static ChallengeAuditReport Verify(ChallengeTranscript transcript)

@@ -15,8 +15,13 @@ internal static class VerifyLedgerCommand
     public static Command Create(CommandConsole console)
     {
         Argument<string> source = new("DIR|URL") { Description = "Data folder of a server, its folder 'ledger', or the URL of a gateway." };
-        Option<string> genesis = new("--genesis") { Description = "File with the genesis that the ledger must begin with.", HelpName = "FILE" };
-        Command command = new("ledger", "Executes a whole ledger again, and checks headers, signatures, certificates, checkpoints and invariants.") { source, genesis };
+        Option<string> genesis =
+            new("--genesis") { Description = "File with the genesis that the ledger must begin with.", HelpName = "FILE" };
+        Command command =
+            new("ledger", "Executes a whole ledger again, and checks headers, signatures, certificates, checkpoints and invariants.")
+            {
+                source, genesis,
+            };
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             Genesis? expected = parsed.GetValue(genesis) is { } path ? EvidenceFiles.Read<Genesis>(path, "genesis") : null;
@@ -36,7 +41,8 @@ internal static class VerifyLedgerCommand
         return command;
     }
 
-    private static async Task<LedgerAuditReport> VerifyAsync(CommandConsole console, string source, Genesis? expected, CancellationToken cancellationToken)
+    private static async Task<LedgerAuditReport> VerifyAsync(
+        CommandConsole console, string source, Genesis? expected, CancellationToken cancellationToken)
     {
         try
         {

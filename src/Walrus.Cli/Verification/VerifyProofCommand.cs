@@ -16,9 +16,15 @@ internal static class VerifyProofCommand
     public static Command Create(CommandConsole console)
     {
         Argument<string> file = SharedOptions.File("The proof, as BCS or as JSON of the ledger API.");
-        Option<string> genesis = new("--genesis") { Description = "File with the network's genesis. Without it, the genesis of the gateway is trusted.", HelpName = "FILE" };
-        Option<string> blob = new Option<string>("--blob-id") { Description = "Refuse a proof of another blob.", HelpName = "ID" }.AcceptBlobId();
-        Option<string> height = NumberOption.Create("--min-height", "H", "Refuse a proof from before this height of the ledger.", 0, long.MaxValue);
+        Option<string> genesis = new("--genesis")
+        {
+            Description = "File with the network's genesis. Without it, the genesis of the gateway is trusted.",
+            HelpName = "FILE",
+        };
+        Option<string> blob =
+            new Option<string>("--blob-id") { Description = "Refuse a proof of another blob.", HelpName = "ID" }.AcceptBlobId();
+        Option<string> height =
+            NumberOption.Create("--min-height", "H", "Refuse a proof from before this height of the ledger.", 0, long.MaxValue);
         Option<string> url = NetworkOptions.Url();
         Command command = new("proof", "Checks that a proof shows a blob to be certified.") { file, genesis, blob, height, url };
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
@@ -47,7 +53,9 @@ internal static class VerifyProofCommand
         {
             AvailabilityStatement statement = LightClient.FromGenesis(genesis).Verify(proof, proof.Evidence.BlobId);
             if (statement.BlobId != blob)
-                throw new CommandFailedException($"The proof is valid, but of blob {statement.BlobId}, not of {blob}.", $"Fetch the right one: GET /v1/ledger/proofs/blobs/{blob}.");
+                throw new CommandFailedException(
+                    $"The proof is valid, but of blob {statement.BlobId}, not of {blob}.",
+                    $"Fetch the right one: GET /v1/ledger/proofs/blobs/{blob}.");
             statement.RequireCertified(demand);
             return statement;
         }
@@ -57,11 +65,14 @@ internal static class VerifyProofCommand
         }
         catch (StaleProofException stale)
         {
-            throw new CommandFailedException(stale.Message, "Fetch a newer proof: GET /v1/ledger/proofs/blobs/<blob id>?minHeight=<height>.");
+            throw new CommandFailedException(
+                stale.Message, "Fetch a newer proof: GET /v1/ledger/proofs/blobs/<blob id>?minHeight=<height>.");
         }
         catch (InvalidProofException invalid) when (invalid.Fault == ProofFault.WrongNetwork)
         {
-            throw new CommandFailedException($"{invalid.Message} ({invalid.Fault})", "Choose the genesis of the proof's network with --genesis, or a gateway of it with --url.");
+            throw new CommandFailedException(
+                $"{invalid.Message} ({invalid.Fault})",
+                "Choose the genesis of the proof's network with --genesis, or a gateway of it with --url.");
         }
         catch (InvalidProofException invalid)
         {

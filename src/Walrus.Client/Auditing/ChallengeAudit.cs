@@ -42,20 +42,23 @@ public sealed class ChallengeAudit
         foreach (TranscriptCommitment commitment in answers.Commitments)
         {
             if (!_committee.Holds(answers.Node, commitment.Shard) || !_committed.TryAdd(commitment.Shard, (answers.Round, commitment)))
-                throw new ChallengeAuditException($"Node {answers.Node} committed to answers of shard {commitment.Shard} twice, or does not hold it.");
+                throw new ChallengeAuditException(
+                    $"Node {answers.Node} committed to answers of shard {commitment.Shard} twice, or does not hold it.");
         }
     }
 
     private ChallengeAuditReport ToReport()
     {
-        ShardIndex[] unproven = [.. _committee.Holders.Select(static holder => holder.Key).Where(shard => OutcomeOf(shard) != ShardOutcome.Proven)];
+        ShardIndex[] unproven =
+            [.. _committee.Holders.Select(static holder => holder.Key).Where(shard => OutcomeOf(shard) != ShardOutcome.Proven)];
         int shards = _committee.Parameters.Shards;
         bool applied = _rounds.Count > 0 && 2 * (shards - unproven.Length) >= shards;
         if (_transcript.Events.OfType<TranscriptSettlement>().FirstOrDefault() is { } settlement
             && (settlement.Applied != applied || !settlement.Unproven.Order().SequenceEqual(unproven)))
             throw new ChallengeAuditException("The ledger settled the challenge otherwise than its commitments and disputes say.");
         return new ChallengeAuditReport(
-            _transcript.NetworkId, new Epoch(_transcript.Epoch), _rounds.Count, applied, [.. _committee.Holders.Select(holder => Find(holder.Key, holder.Value, applied))]);
+            _transcript.NetworkId, new Epoch(_transcript.Epoch), _rounds.Count, applied,
+            [.. _committee.Holders.Select(holder => Find(holder.Key, holder.Value, applied))]);
     }
 
     private ShardFinding Find(ShardIndex shard, ObjectId node, bool applied)
@@ -64,7 +67,9 @@ public sealed class ChallengeAudit
         bool isPaid = outcome == ShardOutcome.Proven || !applied;
         string reason = outcome == ShardOutcome.NotCommitted ? "committed to no answers" : Explain(shard);
         if (isPaid && outcome != ShardOutcome.Proven)
-            reason += _rounds.Count == 0 ? "; no round was opened" : "; fewer than half of all shards are proven, so no node loses anything";
+            reason += _rounds.Count == 0
+                ? "; no round was opened"
+                : "; fewer than half of all shards are proven, so no node loses anything";
         return new ShardFinding(shard, node, outcome, isPaid, reason);
     }
 
@@ -90,5 +95,6 @@ public sealed class ChallengeAudit
     }
 
     private int DisputingWeight(ShardIndex shard) =>
-        _committee.WeightOf(_transcript.Transactions.OfType<DisputedAnswers>().Where(dispute => dispute.Shards.Contains(shard)).Select(static dispute => dispute.Node));
+        _committee.WeightOf(_transcript.Transactions.OfType<DisputedAnswers>()
+            .Where(dispute => dispute.Shards.Contains(shard)).Select(static dispute => dispute.Node));
 }

@@ -23,7 +23,8 @@ public sealed record ChallengeTranscript(
     /// <summary>Reads the JSON form.</summary>
     /// <exception cref="JsonException">It is something else.</exception>
     public static ChallengeTranscript Read(Stream json) =>
-        JsonSerializer.Deserialize(json, TranscriptJson.Default.ChallengeTranscript) ?? throw new JsonException("A transcript is an object.");
+        JsonSerializer.Deserialize(json, TranscriptJson.Default.ChallengeTranscript)
+        ?? throw new JsonException("A transcript is an object.");
 
     /// <summary>Writes the JSON form.</summary>
     public void Write(Stream json) => JsonSerializer.Serialize(json, this, TranscriptJson.Default.ChallengeTranscript);
@@ -94,7 +95,8 @@ public sealed record TranscriptSettlement(bool Applied, ImmutableArray<ShardInde
 /// <param name="Answers">Answers of the shards that showed them.</param>
 /// <param name="Disputes">Pairs of shards that disagreed.</param>
 public sealed record TranscriptRound(
-    byte Round, ImmutableArray<TranscriptBlob> Blobs, ImmutableArray<TranscriptAnswers> Answers, ImmutableArray<TranscriptDispute> Disputes);
+    byte Round, ImmutableArray<TranscriptBlob> Blobs, ImmutableArray<TranscriptAnswers> Answers,
+    ImmutableArray<TranscriptDispute> Disputes);
 
 /// <summary>A challenged blob.</summary>
 /// <param name="Id">The blob.</param>
@@ -114,7 +116,8 @@ public sealed record TranscriptAnswers(ShardIndex Shard, ImmutableArray<Bytes32>
 /// <param name="Excused">Blobs that do not count, because they are invalid or were denied.</param>
 /// <param name="Symbols">What the disputed shard showed for values that differ.</param>
 public sealed record TranscriptDispute(
-    ShardIndex Shard, ShardIndex By, ReadOnlyMemory<byte>? Values, ReadOnlyMemory<byte> OwnValues, ImmutableArray<BlobId> Excused, ImmutableArray<TranscriptSymbol> Symbols);
+    ShardIndex Shard, ShardIndex By, ReadOnlyMemory<byte>? Values, ReadOnlyMemory<byte> OwnValues,
+    ImmutableArray<BlobId> Excused, ImmutableArray<TranscriptSymbol> Symbols);
 
 /// <summary>A symbol with its proof.</summary>
 /// <param name="Blob">The blob.</param>

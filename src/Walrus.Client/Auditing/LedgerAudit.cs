@@ -28,7 +28,8 @@ public sealed class LedgerAuditException : ProtocolException
 /// <param name="CheckpointHeight">Height of the newest checkpoint that holds, if there was one.</param>
 /// <param name="StateHash">Hash of the whole state.</param>
 public sealed record LedgerAuditReport(
-    NetworkId Network, ulong Height, Bytes32 Hash, Epoch Epoch, ulong Blocks, ulong Transactions, ulong Turns, ulong Handovers, ulong? CheckpointHeight, Bytes32 StateHash);
+    NetworkId Network, ulong Height, Bytes32 Hash, Epoch Epoch, ulong Blocks, ulong Transactions,
+    ulong Turns, ulong Handovers, ulong? CheckpointHeight, Bytes32 StateHash);
 
 /// <summary>
 /// Executes a whole ledger again, block by block, and holds it against the signatures of its committees. Everything that a header commits
@@ -61,13 +62,16 @@ public sealed class LedgerAudit
     {
         ArgumentNullException.ThrowIfNull(blocks);
         _certificates.Forget();
-        Parallel.ForEach(blocks.SelectMany(static block => block.Transactions, static (block, transaction) => (block.Header.Epoch, Transaction: transaction)), next =>
-        {
-            if (!next.Transaction.HasValidSignature || next.Epoch != _machine.Epoch)
-                return;
-            foreach (CertificateCheck check in _machine.CertificatesOf(next.Transaction.Transaction))
-                _certificates.CheckAhead(check);
-        });
+        Parallel.ForEach(
+            blocks.SelectMany(
+                static block => block.Transactions, static (block, transaction) => (block.Header.Epoch, Transaction: transaction)),
+            next =>
+            {
+                if (!next.Transaction.HasValidSignature || next.Epoch != _machine.Epoch)
+                    return;
+                foreach (CertificateCheck check in _machine.CertificatesOf(next.Transaction.Transaction))
+                    _certificates.CheckAhead(check);
+            });
     }
 
     /// <summary>Executes the next block. Returns the change of the epoch, if it makes one: then its hand-over can be checked.</summary>
@@ -95,7 +99,8 @@ public sealed class LedgerAudit
         ArgumentNullException.ThrowIfNull(turn);
         ArgumentNullException.ThrowIfNull(handover);
         if (handover.Checkpoint.Header != turn.Header)
-            throw new LedgerAuditException($"The hand-over of epoch {turn.Header.Epoch} is of another block than that at height {turn.Header.Height}.");
+            throw new LedgerAuditException(
+                $"The hand-over of epoch {turn.Header.Epoch} is of another block than that at height {turn.Header.Height}.");
         handover.Verify(turn.Outgoing, _certificates);
         _handovers++;
     }
@@ -116,7 +121,8 @@ public sealed class LedgerAudit
         if (LedgerInvariants.Check(_machine) is [string violated, ..])
             throw new LedgerAuditException($"At height {Height} an invariant does not hold: {violated}.");
         return new LedgerAuditReport(
-            _machine.Network, Height, _machine.Head.Hash, _machine.Epoch, _blocks, _transactions, _turns, _handovers, _checkpointHeight, _machine.StateHash());
+            _machine.Network, Height, _machine.Head.Hash, _machine.Epoch, _blocks, _transactions,
+            _turns, _handovers, _checkpointHeight, _machine.StateHash());
     }
 
     private void Check(Checkpoint checkpoint)
@@ -124,7 +130,9 @@ public sealed class LedgerAudit
         if (checkpoint.Header != _machine.Head.Header)
             throw new LedgerAuditException($"The committee signed another block at height {Height}.");
         Epoch epoch = checkpoint.Header.Epoch;
-        Walrus.Ledger.Committees.Committee? committee = _machine.CurrentCommittee.Epoch == epoch ? _machine.CurrentCommittee : _machine.PreviousCommittee;
+        Walrus.Ledger.Committees.Committee? committee = _machine.CurrentCommittee.Epoch == epoch
+            ? _machine.CurrentCommittee
+            : _machine.PreviousCommittee;
         if (committee is null || committee.Epoch != epoch)
             throw new LedgerAuditException($"No committee signs block {Height} of epoch {epoch}.");
         checkpoint.Verify(CommitteeRoster.Of(committee), _certificates);
@@ -135,7 +143,8 @@ public sealed class LedgerAudit
 /// <summary>Remembers the good ones of the certificates that were checked before the ledger asks for them. Thread-safe.</summary>
 internal sealed class CheckedCertificates(ICertificateVerifier inner) : ICertificateVerifier
 {
-    private readonly ConcurrentDictionary<Certificate, (CertificateCheck Check, CertifiedMessage Message)> _good = new(ReferenceEqualityComparer.Instance);
+    private readonly ConcurrentDictionary<Certificate, (CertificateCheck Check, CertifiedMessage Message)> _good =
+        new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Forgets what was not asked for.</summary>
     public void Forget() => _good.Clear();
@@ -154,7 +163,8 @@ internal sealed class CheckedCertificates(ICertificateVerifier inner) : ICertifi
 
     /// <inheritdoc/>
     public CertifiedMessage Verify(Certificate certificate, CertifyingCommittee committee, IntentType expected) =>
-        _good.TryRemove(certificate, out (CertificateCheck Check, CertifiedMessage Message) known) && ReferenceEquals(known.Check.Committee, committee) && known.Check.Type == expected
+        _good.TryRemove(certificate, out (CertificateCheck Check, CertifiedMessage Message) known)
+        && ReferenceEquals(known.Check.Committee, committee) && known.Check.Type == expected
             ? known.Message
             : inner.Verify(certificate, committee, expected);
 

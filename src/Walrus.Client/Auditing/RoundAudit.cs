@@ -37,14 +37,17 @@ internal sealed class RoundAudit
         _round = transcript.Rounds.FirstOrDefault(round => round.Round == opening.Round) ?? throw Wrong("is not shown", opening.Round);
         RequirePreimage(opening);
         ChallengeSeed seed = ChallengeSeed.OfRound(opening.Preimage, NoncesBefore(opening).Select(static nonce => nonce.Signature));
-        TranscriptOpening said = transcript.Events.OfType<TranscriptOpening>().FirstOrDefault(said => said.Round == opening.Round) ?? throw Wrong("has no event");
+        TranscriptOpening said = transcript.Events.OfType<TranscriptOpening>().FirstOrDefault(said => said.Round == opening.Round)
+            ?? throw Wrong("has no event");
         if (said.Seed != seed.Bytes)
             throw Wrong($"has the seed {seed.Bytes}, not {said.Seed}");
         RequireBlobs(seed, said);
-        _question = new ChallengeQuestion(committee.Parameters, seed.Bytes, _round.Blobs.Select(blob => (blob.Id, committee.Parameters.SymbolSize(blob.Size))));
+        _question = new ChallengeQuestion(
+            committee.Parameters, seed.Bytes, _round.Blobs.Select(blob => (blob.Id, committee.Parameters.SymbolSize(blob.Size))));
         foreach (TranscriptAnswers shown in _round.Answers)
         {
-            if (shown.Answers.Length != committee.Parameters.Shards || !_answers.TryAdd(shown.Shard, new ShardAnswers(shown.Shard, shown.Answers)))
+            if (shown.Answers.Length != committee.Parameters.Shards
+                || !_answers.TryAdd(shown.Shard, new ShardAnswers(shown.Shard, shown.Answers)))
                 throw Wrong($"shows answers of shard {shown.Shard} twice, or not with every shard");
         }
     }
@@ -71,7 +74,8 @@ internal sealed class RoundAudit
         if (!_answers.TryGetValue(dispute.Shard, out ShardAnswers? theirs))
             return PairVerdict.Dispute;
         Bytes32 own = AnswerFormat.Answer(_question.Seed, dispute.By, dispute.Shard, dispute.OwnValues.Span);
-        if (dispute.OwnValues.Length != _question.ValuesLength || (_answers.TryGetValue(dispute.By, out ShardAnswers? shown) && shown[dispute.Shard] != own))
+        if (dispute.OwnValues.Length != _question.ValuesLength
+            || (_answers.TryGetValue(dispute.By, out ShardAnswers? shown) && shown[dispute.Shard] != own))
             throw Wrong($"shows values of shard {dispute.By} that are not behind its answer");
         ILookup<(BlobId, Axis, SymbolId), CellProof> proofs = dispute.Symbols.Select(Read).ToLookup(
             static proof => (proof.Metadata.BlobId, proof.Symbol.SourceAxis, proof.Symbol.Id));
@@ -86,7 +90,8 @@ internal sealed class RoundAudit
         {
             BlobMetadata metadata = BcsFormat.FromBytes<BlobMetadata>(shown.Metadata.Span);
             return new CellProof(
-                BcsFormat.FromBytes<GeneralRecoverySymbol>(shown.Symbol.Span), VerifiedBlobMetadata.Verify(shown.Blob, metadata, _committee.Parameters));
+                BcsFormat.FromBytes<GeneralRecoverySymbol>(shown.Symbol.Span),
+                VerifiedBlobMetadata.Verify(shown.Blob, metadata, _committee.Parameters));
         }
         catch (ProtocolException invalid)
         {
@@ -101,7 +106,8 @@ internal sealed class RoundAudit
             return;
         if (_transcript.Epoch > LastEpoch)
             throw Wrong($"is of epoch {_transcript.Epoch}, for which no hash chain is long enough");
-        if (ChallengeChain.Hash(opening.Preimage, ChallengeChain.ElementOf(new Epoch(_transcript.Epoch), opening.Round)) != _transcript.ChallengeChainEnd)
+        if (ChallengeChain.Hash(opening.Preimage, ChallengeChain.ElementOf(new Epoch(_transcript.Epoch), opening.Round))
+            != _transcript.ChallengeChainEnd)
             throw Wrong("was opened with another hash than the next of the network's chain");
     }
 
@@ -115,7 +121,8 @@ internal sealed class RoundAudit
         ];
         if (!ShardWeights.IsQuorum(_committee.WeightOf(nonces.Select(static nonce => nonce.Node)), _committee.Parameters.Shards))
             throw Wrong("was opened before a quorum had revealed its nonces");
-        byte[] message = new ProtocolMessage(new Epoch(_transcript.Epoch), new ChallengeNonceMessage(_transcript.NetworkId, opening.Round)).ToBytes();
+        byte[] message =
+            new ProtocolMessage(new Epoch(_transcript.Epoch), new ChallengeNonceMessage(_transcript.NetworkId, opening.Round)).ToBytes();
         foreach (RevealedNonce nonce in nonces)
         {
             if (!IsSigned(message, nonce))
@@ -129,7 +136,8 @@ internal sealed class RoundAudit
     {
         try
         {
-            return BlsVerifier.Verify(BlsPublicKey.Parse(_committee[nonce.Node].PublicKey.Span), message, BlsSignature.Parse(nonce.Signature.Span));
+            return BlsVerifier.Verify(
+                BlsPublicKey.Parse(_committee[nonce.Node].PublicKey.Span), message, BlsSignature.Parse(nonce.Signature.Span));
         }
         catch (Exception malformed) when (malformed is InvalidKeyException or InvalidSignatureException)
         {
@@ -143,7 +151,8 @@ internal sealed class RoundAudit
         BigInteger length = ChallengeWindow.LengthFor(said.Eligible);
         Bytes32[] starts =
         [
-            .. Enumerable.Range(0, (int)Math.Min(said.Windows, MaxWindows)).Select(i => seed.WindowStart(new Epoch(_transcript.Epoch), default, (uint)i)).Order(),
+            .. Enumerable.Range(0, (int)Math.Min(said.Windows, MaxWindows))
+                .Select(i => seed.WindowStart(new Epoch(_transcript.Epoch), default, (uint)i)).Order(),
         ];
         for (int i = 0; i < _round.Blobs.Length; i++)
         {
@@ -158,5 +167,6 @@ internal sealed class RoundAudit
         }
     }
 
-    private ChallengeAuditException Wrong(string what, byte? round = null) => new($"Round {round ?? _round.Round} of the transcript {what}.");
+    private ChallengeAuditException Wrong(string what, byte? round = null) =>
+        new($"Round {round ?? _round.Round} of the transcript {what}.");
 }

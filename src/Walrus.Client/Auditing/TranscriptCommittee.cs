@@ -31,7 +31,9 @@ internal sealed class TranscriptCommittee
 
     /// <exception cref="ChallengeAuditException">The node is not in the committee.</exception>
     public TranscriptMember this[ObjectId node] =>
-        _members.TryGetValue(node, out TranscriptMember? member) ? member : throw new ChallengeAuditException($"Node {node} is not in the committee.");
+        _members.TryGetValue(node, out TranscriptMember? member)
+            ? member
+            : throw new ChallengeAuditException($"Node {node} is not in the committee.");
 
     public bool Holds(ObjectId node, ShardIndex shard) => _holders.TryGetValue(shard, out ObjectId holder) && holder == node;
 

@@ -107,7 +107,8 @@ public sealed class MemoryBudget
             return null;
         try
         {
-            return new WorkingShare(await _working.QueueAsync(Math.Min(bytes, WorkingBytes), wait, cancellationToken).ConfigureAwait(false), _time);
+            return new WorkingShare(
+                await _working.QueueAsync(Math.Min(bytes, WorkingBytes), wait, cancellationToken).ConfigureAwait(false), _time);
         }
         catch (MemoryBudgetException)
         {
@@ -143,7 +144,8 @@ public sealed class MemoryBudget
             {
                 if (e is OperationCanceledException)
                     throw;
-                throw new MemoryBudgetException(waiter.Bytes, TotalBytes, $"{waiter.Bytes} bytes of memory were not free within {wait.TotalSeconds:0.###} s.");
+                throw new MemoryBudgetException(
+                    waiter.Bytes, TotalBytes, $"{waiter.Bytes} bytes of memory were not free within {wait.TotalSeconds:0.###} s.");
             }
         }
 

@@ -96,7 +96,8 @@ public sealed class CommitteeSnapshot
             if (shard.Value >= _memberOfShard.Length)
                 throw new ArgumentException($"{member} has shard {shard} of a network of {_memberOfShard.Length}.", argument);
             if (_memberOfShard[shard.Value] != ushort.MaxValue)
-                throw new ArgumentException($"Shard {shard} is assigned twice, to {Members[_memberOfShard[shard.Value]]} and {member}.", argument);
+                throw new ArgumentException(
+                    $"Shard {shard} is assigned twice, to {Members[_memberOfShard[shard.Value]]} and {member}.", argument);
             _memberOfShard[shard.Value] = (ushort)index;
         }
     }

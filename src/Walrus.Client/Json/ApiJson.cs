@@ -29,7 +29,9 @@ internal static class ApiJson
         catch (JsonException malformed)
         {
             // The serializer's own messages name internal types, and users read these.
-            throw MissingNames(json, typeof(T)).FirstOrDefault() is { } name ? Missing(name) : new FormatException($"'{malformed.Path}' is malformed.", malformed);
+            throw MissingNames(json, typeof(T)).FirstOrDefault() is { } name
+                ? Missing(name)
+                : new FormatException($"'{malformed.Path}' is malformed.", malformed);
         }
     }
 
@@ -43,13 +45,15 @@ internal static class ApiJson
     {
         (JsonValueKind.Array, { ElementType: { } element }) => json.EnumerateArray().SelectMany(item => MissingNames(item, element)),
         (JsonValueKind.Object, var info) => info.Properties.SelectMany(member =>
-            json.TryGetProperty(member.Name, out JsonElement value) ? MissingNames(value, member.PropertyType) : member.IsRequired ? [member.Name] : []),
+            json.TryGetProperty(member.Name, out JsonElement value) ? MissingNames(value, member.PropertyType)
+                : member.IsRequired ? [member.Name] : []),
         _ => [],
     };
 
     private static JsonSerializerOptions Create(Action<JsonTypeInfo> configure)
     {
-        JsonSerializerOptions options = new(ApiJsonContext.Default.Options) { TypeInfoResolver = ApiJsonContext.Default.WithAddedModifier(configure) };
+        JsonSerializerOptions options =
+            new(ApiJsonContext.Default.Options) { TypeInfoResolver = ApiJsonContext.Default.WithAddedModifier(configure) };
         // Only read-only options cache their metadata.
         options.MakeReadOnly();
         return options;
@@ -122,7 +126,9 @@ internal sealed record Amount(ulong Value)
 
     /// <exception cref="FormatException">The text is not such a number.</exception>
     public static Amount Parse(string text) =>
-        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong value) ? value : throw new FormatException("Expected an amount.");
+        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)
+            ? value
+            : throw new FormatException("Expected an amount.");
 
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }
@@ -130,7 +136,8 @@ internal sealed record Amount(ulong Value)
 internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, static amount => amount.ToString());
 
 [JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
+    GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
     Converters = [typeof(AmountConverter)])]
 [JsonSerializable(typeof(LedgerInfoBody))]
 [JsonSerializable(typeof(AccountBody))]

@@ -11,18 +11,22 @@ namespace Walrus.Client.Json;
 
 /// <summary>The answer to a store (HTTP API 5.1). This file has the bodies of publisher, aggregator, relay and controls.</summary>
 [Union]
-internal sealed record BlobStoreResultBody(NewlyCreatedBody? NewlyCreated = null, AlreadyCertifiedBody? AlreadyCertified = null, MarkedInvalidBody? MarkedInvalid = null);
+internal sealed record BlobStoreResultBody(
+    NewlyCreatedBody? NewlyCreated = null, AlreadyCertifiedBody? AlreadyCertified = null, MarkedInvalidBody? MarkedInvalid = null);
 
 internal sealed record NewlyCreatedBody(
-    BlobBody BlobObject, [Unread] ResourceOperationBody ResourceOperation, [Description("FROST.")] ulong Cost, [OmitNull] ObjectId? SharedBlobObject);
+    BlobBody BlobObject, [Unread] ResourceOperationBody ResourceOperation,
+    [Description("FROST.")] ulong Cost, [OmitNull] ObjectId? SharedBlobObject);
 
 [Keywords("""{"oneOf":[{"required":["event"]},{"required":["object"]}]}""")]
-internal sealed record AlreadyCertifiedBody(BlobId BlobId, [Unread, OmitNull] ObjectId? Object, [Unread, OmitNull] EventIdBody? Event, uint EndEpoch);
+internal sealed record AlreadyCertifiedBody(
+    BlobId BlobId, [Unread, OmitNull] ObjectId? Object, [Unread, OmitNull] EventIdBody? Event, uint EndEpoch);
 
 internal sealed record MarkedInvalidBody(BlobId BlobId, [Unread] EventIdBody Event);
 
 internal sealed record BlobBody(
-    ObjectId Id, [Unread] uint RegisteredEpoch, BlobId BlobId, [Unread] ulong Size, [Unread, Keywords("""{"enum":["RS2"]}""")] string EncodingType,
+    ObjectId Id, [Unread] uint RegisteredEpoch, BlobId BlobId, [Unread] ulong Size,
+    [Unread, Keywords("""{"enum":["RS2"]}""")] string EncodingType,
     [Unread] uint? CertifiedEpoch, StorageResourceBody Storage, [Unread] bool Deletable)
 {
     public static BlobBody Of(LedgerBlob blob) => new(
@@ -30,7 +34,8 @@ internal sealed record BlobBody(
         new StorageResourceBody(blob.Storage.Id, blob.Storage.Start.Value, blob.Storage.End.Value, blob.Storage.Size), blob.Deletable);
 }
 
-internal sealed record StorageResourceBody([Unread] ObjectId Id, [Unread] uint StartEpoch, [Description("Exclusive.")] uint EndEpoch, [Unread] ulong StorageSize);
+internal sealed record StorageResourceBody(
+    [Unread] ObjectId Id, [Unread] uint StartEpoch, [Description("Exclusive.")] uint EndEpoch, [Unread] ulong StorageSize);
 
 [Union, Keywords("""{"description":"Where the space came from."}""")]
 internal sealed record ResourceOperationBody(
@@ -52,19 +57,22 @@ internal sealed record StoredPatchBody(
     [Keywords("""{"minItems":2,"maxItems":2}"""), Description("The first column, and the one after the last.")] ushort[] Range)
 {
     public static StoredPatchBody[] Of(BlobId quilt, IEnumerable<QuiltPatch> files) =>
-        [.. files.Select(file => new StoredPatchBody(file.Identifier, file.IdIn(quilt).ToString(), [file.Columns.Start.Value, file.Columns.End.Value]))];
+        [.. files.Select(
+            file => new StoredPatchBody(file.Identifier, file.IdIn(quilt).ToString(), [file.Columns.Start.Value, file.Columns.End.Value]))];
 }
 
 /// <summary>A file in the listing of a quilt (HTTP API 4.6).</summary>
 internal sealed record QuiltPatchBody(
-    string Identifier, [Keywords(QuiltPatchBody.IdSchema)][property: JsonPropertyName("patch_id")] string PatchId, OrderedDictionary<string, string> Tags)
+    string Identifier, [Keywords(QuiltPatchBody.IdSchema)][property: JsonPropertyName("patch_id")] string PatchId,
+    OrderedDictionary<string, string> Tags)
 {
     public const string IdSchema = """{"$ref":"#/components/schemas/QuiltPatchId"}""";
 }
 
 /// <summary>The relay's answer (HTTP API 8). Its lists of bytes are lists of numbers, not base64.</summary>
 internal sealed record RelayedBlobBody(
-    [Unread, Keywords("""{"minItems":32,"maxItems":32}"""), Description("The 32 bytes of the id.")][property: JsonPropertyName("blob_id")] List<byte> BlobId,
+    [Unread, Keywords("""{"minItems":32,"maxItems":32}"""),
+        Description("The 32 bytes of the id.")][property: JsonPropertyName("blob_id")] List<byte> BlobId,
     [property: JsonPropertyName("confirmation_certificate")] CertificateBody Certificate);
 
 internal sealed record CertificateBody(
@@ -82,11 +90,14 @@ internal sealed record ProblemBody(
 /// <summary><c>GET /v1/read-channels/{reader}</c>.</summary>
 internal sealed record ReadTermsBody(
     Address Gateway, Amount ReadPricePerMib,
-    [Description("Epoch in which a voucher must still be good.")][property: JsonPropertyName("leastExpiry")] uint MinExpiry, ChannelBody? Channel)
+    [Description("Epoch in which a voucher must still be good.")][property: JsonPropertyName("leastExpiry")] uint MinExpiry,
+    ChannelBody? Channel)
 {
-    public static ReadTermsBody Of(PaymentTerms terms) => new(terms.Gateway, terms.PricePerMib, terms.LeastExpiry.Value, terms.Channel is { } open
-        ? new ChannelBody(open.Channel, open.Balance, open.SettledBytes, open.CoveredBytes, open.DeliveredBytes, open.WithdrawableFrom?.Value)
-        : null);
+    public static ReadTermsBody Of(PaymentTerms terms) => new(
+        terms.Gateway, terms.PricePerMib, terms.LeastExpiry.Value, terms.Channel is { } open
+            ? new ChannelBody(
+                open.Channel, open.Balance, open.SettledBytes, open.CoveredBytes, open.DeliveredBytes, open.WithdrawableFrom?.Value)
+            : null);
 
     public static PaymentTerms Read(JsonElement json)
     {
@@ -97,7 +108,8 @@ internal sealed record ReadTermsBody(
     }
 }
 
-internal sealed record ChannelBody(ObjectId Id, Amount Balance, Amount SettledBytes, Amount CoveredBytes, Amount DeliveredBytes, uint? WithdrawableFrom)
+internal sealed record ChannelBody(
+    ObjectId Id, Amount Balance, Amount SettledBytes, Amount CoveredBytes, Amount DeliveredBytes, uint? WithdrawableFrom)
 {
     public ChannelTerms ToTerms() => new(
         Id, Balance, SettledBytes, CoveredBytes, DeliveredBytes, RequiredBytes: Math.Min(CoveredBytes.Value, ulong.MaxValue - 1) + 1,
@@ -107,7 +119,8 @@ internal sealed record ChannelBody(ObjectId Id, Amount Balance, Amount SettledBy
 /// <summary>The nodes, as development controls and the admin API list them (interfaces 4).</summary>
 internal sealed record NodeListBody(NodeBody[] Nodes);
 
-internal sealed record NodeBody(int Index, string Id, string Name, string Url, string State, IReadOnlyList<int> Shards, string? Status, int? Backlog, ScrubBody? Scrub);
+internal sealed record NodeBody(
+    int Index, string Id, string Name, string Url, string State, IReadOnlyList<int> Shards, string? Status, int? Backlog, ScrubBody? Scrub);
 
 internal sealed record ScrubBody(bool Running, DateTimeOffset? Ended, long Entries, long Damaged);
 

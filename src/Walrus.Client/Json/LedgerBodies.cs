@@ -27,7 +27,8 @@ internal sealed record LedgerInfoBody(
     HeadBody Head)
 {
     public LedgerInfo ToInfo() => new(
-        ObjectId.Parse(NetworkId).Bytes, new Epoch(Epoch), EpochState, (int)NShards, MaxEpochsAhead, Prices.StoragePricePerUnit, Prices.WritePricePerUnit,
+        ObjectId.Parse(NetworkId).Bytes, new Epoch(Epoch), EpochState, (int)NShards,
+        MaxEpochsAhead, Prices.StoragePricePerUnit, Prices.WritePricePerUnit,
         Head.Height, [.. Committee.Members.Select(static member => member.ToMember())])
     {
         ReadPrice = Prices.ReadPricePerMib?.Value ?? 0,
@@ -35,21 +36,25 @@ internal sealed record LedgerInfoBody(
 
     public NetworkDetails ToDetails() => new(
         ToInfo(), ParseTime(Head.Time ?? throw ApiJson.Missing("time")), EpochStart is null ? null : ParseTime(EpochStart),
-        TimeSpan.FromMilliseconds(EpochDurationMs ?? throw ApiJson.Missing("epochDurationMs")), Committee.ToDetails(), NextCommittee?.ToDetails());
+        TimeSpan.FromMilliseconds(EpochDurationMs ?? throw ApiJson.Missing("epochDurationMs")),
+        Committee.ToDetails(), NextCommittee?.ToDetails());
 
-    private static DateTimeOffset ParseTime(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
+    private static DateTimeOffset ParseTime(string text) =>
+        DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
 }
 
 internal sealed record PricesBody(Amount StoragePricePerUnit, Amount WritePricePerUnit, [AlwaysSent] Amount? ReadPricePerMib);
 
 internal sealed record CapacityBody(Amount TotalBytes, Amount UsedBytes);
 
-internal sealed record HeadBody(ulong Height, [Unread, Keywords(KeywordsAttribute.Hash)] string Hash, [AlwaysSent, Keywords(KeywordsAttribute.Time)] string? Time);
+internal sealed record HeadBody(
+    ulong Height, [Unread, Keywords(KeywordsAttribute.Hash)] string Hash, [AlwaysSent, Keywords(KeywordsAttribute.Time)] string? Time);
 
 internal sealed record CommitteeBody([Unread] uint Epoch, MemberBody[] Members)
 {
     public ImmutableArray<MemberDetails> ToDetails() => [.. Members.Select(static member =>
-        new MemberDetails(member.ToMember(), member.BlsKey ?? throw ApiJson.Missing("blsKey"), member.Stake ?? throw ApiJson.Missing("stake")))];
+        new MemberDetails(
+            member.ToMember(), member.BlsKey ?? throw ApiJson.Missing("blsKey"), member.Stake ?? throw ApiJson.Missing("stake")))];
 }
 
 internal sealed record MemberBody(
@@ -61,7 +66,9 @@ internal sealed record MemberBody(
     public LedgerMember ToMember() => new(
         NodeId,
         Name ?? throw ApiJson.Missing("name"),
-        Url is { Length: <= MaxUrlLength } && Uri.TryCreate(Url, UriKind.Absolute, out Uri? url) ? url : throw new FormatException("'url' is not a URL."),
+        Url is { Length: <= MaxUrlLength } && Uri.TryCreate(Url, UriKind.Absolute, out Uri? url)
+            ? url
+            : throw new FormatException("'url' is not a URL."),
         [.. Shards.Select(static shard => new ShardIndex(shard))])
     {
         NetworkKey = NetworkKey,
@@ -69,9 +76,11 @@ internal sealed record MemberBody(
 }
 
 internal sealed record AccountBody(
-    Address Address, Amount Balance, ulong Nonce, OwnedObjectBody[] Objects, [Description("Where the next page begins; null: there is none.")] ObjectId? After)
+    Address Address, Amount Balance, ulong Nonce, OwnedObjectBody[] Objects,
+    [Description("Where the next page begins; null: there is none.")] ObjectId? After)
 {
-    public LedgerAccount ToAccount() => new(Address, Balance, Nonce, [.. Objects.Select(static item => new OwnedObject(item.Id, item.Type))], After);
+    public LedgerAccount ToAccount() =>
+        new(Address, Balance, Nonce, [.. Objects.Select(static item => new OwnedObject(item.Id, item.Type))], After);
 }
 
 internal sealed record OwnedObjectBody(ObjectId Id, string Type, [OmitNull] BlobId? BlobId);
@@ -81,7 +90,8 @@ internal sealed record StorageReservationBody(
     uint StartEpoch, [Description("Exclusive.")] uint EndEpoch, Amount StorageSize);
 
 internal sealed record BlobStorageBody(
-    ObjectId Id, [Unread, Description("null: it is shared.")] Address? Owner, uint StartEpoch, [Description("Exclusive.")] uint EndEpoch, Amount StorageSize);
+    ObjectId Id, [Unread, Description("null: it is shared.")] Address? Owner, uint StartEpoch,
+    [Description("Exclusive.")] uint EndEpoch, Amount StorageSize);
 
 internal sealed record BlobObjectBody(
     [Unread, Keywords("""{"const":"blob"}""")] string Type, ObjectId Id, [Unread, Description("null: it is shared.")] Address? Owner,
@@ -98,13 +108,15 @@ internal sealed record SharedBlobBody([Keywords("""{"const":"sharedBlob"}""")] s
 
 /// <summary>The schema of an event depends on its kind; the gateway derives it from the ledger's records.</summary>
 [Keywords("""{"$ref":"#/components/schemas/Event"}""")]
-internal sealed record LedgerEventBody(ulong Position, ulong Height, [Unread] uint? TxIndex, [Unread] uint EventSeq, string Kind, JsonElement Fields)
+internal sealed record LedgerEventBody(
+    ulong Position, ulong Height, [Unread] uint? TxIndex, [Unread] uint EventSeq, string Kind, JsonElement Fields)
 {
     public LedgerEventAnswer ToEvent() => new(Position, Height, Kind, Fields);
 }
 
 internal sealed record EventPageBody(
-    LedgerEventBody[] Events, [Description("Position to continue from.")] ulong Next, [Description("Position of the next event that will happen.")] ulong End)
+    LedgerEventBody[] Events, [Description("Position to continue from.")] ulong Next,
+    [Description("Position of the next event that will happen.")] ulong End)
 {
     public static LedgerEventPage Read(JsonElement json)
     {
@@ -114,7 +126,8 @@ internal sealed record EventPageBody(
 }
 
 internal sealed record EffectsBody(
-    string Digest, ulong Height, [Keywords("""{"enum":["ok","aborted"]}""")] string Status, [OmitNull] string? Reason, [OmitNull] uint? CommandIndex,
+    string Digest, ulong Height, [Keywords("""{"enum":["ok","aborted"]}""")] string Status,
+    [OmitNull] string? Reason, [OmitNull] uint? CommandIndex,
     CostBody Cost, ObjectId[] Created, ObjectId[] Mutated, ObjectId[] Deleted, LedgerEventBody[] Events);
 
 internal sealed record CostBody(Amount Storage, Amount Write, Amount Other);
@@ -127,7 +140,8 @@ internal sealed record HeaderBody(
     uint Version, string NetworkId, ulong Height, [Keywords(KeywordsAttribute.Hash)] string Previous,
     [Keywords(KeywordsAttribute.Time)] string Time, ulong TimestampMs, uint Epoch,
     [Keywords(KeywordsAttribute.Hash)] string TxRoot, [Keywords(KeywordsAttribute.Hash)] string EventRoot,
-    [Keywords(KeywordsAttribute.Hash)] string AvailabilityRoot, [Keywords(KeywordsAttribute.Hash)] string CommitteeHash, string? NextCommitteeHash);
+    [Keywords(KeywordsAttribute.Hash)] string AvailabilityRoot,
+    [Keywords(KeywordsAttribute.Hash)] string CommitteeHash, string? NextCommitteeHash);
 
 internal sealed record BlockTransactionBody(
     string Digest, Address Sender, ulong Nonce, uint ExpiryEpoch,
@@ -136,7 +150,8 @@ internal sealed record BlockTransactionBody(
 
 internal sealed record ProofBody(
     BlobId BlobId, [Keywords("""{"enum":["absent","certified","invalid"]}""")] string Availability, uint? CertifiedUntil, bool Permanent,
-    ulong Height, uint Epoch, [Keywords(KeywordsAttribute.Time)] string Time, string NetworkId, [Description("BCS; all that verifiers read.")] byte[] Proof);
+    ulong Height, uint Epoch, [Keywords(KeywordsAttribute.Time)] string Time, string NetworkId,
+    [Description("BCS; all that verifiers read.")] byte[] Proof);
 
 internal sealed record CheckpointBody([Description("BCS.")] byte[] Checkpoint);
 

@@ -17,19 +17,22 @@ internal sealed record PermanentBody(
     [Description("Exclusive.")] uint EndEpoch, bool IsCertified, EventIdBody StatusEvent, CountsBody DeletableCounts,
     [Description("null: it is not certified yet.")] uint? InitialCertifiedEpoch);
 
-internal sealed record DeletableBody([Description("null: it is not certified yet.")] uint? InitialCertifiedEpoch, CountsBody DeletableCounts);
+internal sealed record DeletableBody(
+    [Description("null: it is not certified yet.")] uint? InitialCertifiedEpoch, CountsBody DeletableCounts);
 
 internal sealed record InvalidBody(EventIdBody Event);
 
 internal sealed record CountsBody(
-    [property: JsonPropertyName("count_deletable_total")] uint Total, [property: JsonPropertyName("count_deletable_certified")] uint Certified);
+    [property: JsonPropertyName("count_deletable_total")] uint Total,
+    [property: JsonPropertyName("count_deletable_certified")] uint Certified);
 
 [Keywords("""{"$ref":"#/components/schemas/EventId"}""")]
 internal sealed record EventIdBody(string TxDigest, Amount EventSeq);
 
 /// <summary>A node's view of itself (HTTP API 7.7).</summary>
 internal sealed record HealthInfoBody(
-    UptimeBody Uptime, uint Epoch, byte[] PublicKey, [Keywords("""{"examples":["Active"]}""")] string NodeStatus, EventProgress EventProgress,
+    UptimeBody Uptime, uint Epoch, byte[] PublicKey,
+    [Keywords("""{"examples":["Active"]}""")] string NodeStatus, EventProgress EventProgress,
     ShardSummaryBody ShardSummary, [OmitNull, Description("Only when asked for with details.")] ShardDetailBody? ShardDetail,
     [Description("Height of the node's ledger.")] ulong? LatestCheckpointSequenceNumber);
 
@@ -41,4 +44,5 @@ internal sealed record OwnedShardsBody(int Unknown, int Ready, int InTransfer, i
 
 internal sealed record ShardDetailBody(ShardBody[] Owned, ShardBody[] Other);
 
-internal sealed record ShardBody(ushort Shard, [Keywords("""{"enum":["unknown","ready","inTransfer","inRecovery","readOnly"]}""")] string Status);
+internal sealed record ShardBody(
+    ushort Shard, [Keywords("""{"enum":["unknown","ready","inTransfer","inRecovery","readOnly"]}""")] string Status);

@@ -27,7 +27,8 @@ public static class BlobEnds
     /// <param name="now">The current epoch.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or the storage nodes do not sign what it says.</exception>
-    public static async Task<Epoch?> FindComingEndAsync(this LedgerClient ledger, BlobId blob, Epoch now, CancellationToken cancellation = default)
+    public static async Task<Epoch?> FindComingEndAsync(
+        this LedgerClient ledger, BlobId blob, Epoch now, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(ledger);
         AvailabilityValue? value = (await ledger.GetProofAsync(blob, now, cancellation: cancellation).ConfigureAwait(false)).Evidence.Value;

@@ -22,7 +22,10 @@ public sealed class FaucetClient(HttpClient http)
         string order = string.Create(CultureInfo.InvariantCulture, $$"""{"address":"{{recipient}}","amount":"{{frost}}"}""");
         using HttpRequestMessage request = new(HttpMethod.Post, new Uri("/dev/v1/faucet", UriKind.Relative))
         {
-            Content = new ByteArrayContent(Encoding.UTF8.GetBytes(order)) { Headers = { ContentType = new MediaTypeHeaderValue(WalrusJson.MediaType) } },
+            Content = new ByteArrayContent(Encoding.UTF8.GetBytes(order))
+            {
+                Headers = { ContentType = new MediaTypeHeaderValue(WalrusJson.MediaType) },
+            },
         };
         using HttpResponseMessage paid = await _ledger.SendAsync(request, cancellation).ConfigureAwait(false);
     }

@@ -15,7 +15,8 @@ namespace Walrus.Client.Ledger;
 /// <param name="HeadHeight">Height of the last block.</param>
 /// <param name="Members">The committee, in certificate order.</param>
 public sealed record LedgerInfo(
-    Bytes32 NetworkId, Epoch Epoch, string EpochState, int Shards, uint MaxEpochsAhead, ulong StoragePrice, ulong WritePrice, ulong HeadHeight,
+    Bytes32 NetworkId, Epoch Epoch, string EpochState, int Shards, uint MaxEpochsAhead,
+    ulong StoragePrice, ulong WritePrice, ulong HeadHeight,
     ImmutableArray<LedgerMember> Members)
 {
     /// <summary>FROST per MiB read.</summary>

@@ -33,16 +33,20 @@ public sealed class LedgerClient(HttpClient http)
         GetJsonAsync(InfoPath, static json => ApiJson.Read<LedgerInfoBody>(json).ToInfo(), cancellation);
 
     /// <summary>An account and a page of what it owns.</summary>
-    public Task<LedgerAccount> GetAccountAsync(Address address, ObjectId? after = null, int limit = 100, CancellationToken cancellation = default) =>
+    public Task<LedgerAccount> GetAccountAsync(
+        Address address, ObjectId? after = null, int limit = 100, CancellationToken cancellation = default) =>
         GetJsonAsync(Path($"/v1/ledger/accounts/{address}?limit={limit}{(after is { } id ? $"&after={id}" : "")}"),
             static json => ApiJson.Read<AccountBody>(json).ToAccount(), cancellation);
 
     /// <summary>An object.</summary>
     public Task<LedgerObjectAnswer> GetObjectAsync(ObjectId id, CancellationToken cancellation = default) =>
-        GetJsonAsync($"/v1/ledger/objects/{id}", static json => new LedgerObjectAnswer(ObjectId.Parse(json.Text("id")), json.Text("type"), json.Clone()), cancellation);
+        GetJsonAsync(
+            $"/v1/ledger/objects/{id}",
+            static json => new LedgerObjectAnswer(ObjectId.Parse(json.Text("id")), json.Text("type"), json.Clone()), cancellation);
 
     /// <summary>A page of events from a position on, of some kinds if any are named.</summary>
-    public Task<LedgerEventPage> GetEventsAsync(ulong from, int limit = 100, IReadOnlyCollection<string>? kinds = null, CancellationToken cancellation = default) =>
+    public Task<LedgerEventPage> GetEventsAsync(
+        ulong from, int limit = 100, IReadOnlyCollection<string>? kinds = null, CancellationToken cancellation = default) =>
         GetJsonAsync(Path($"/v1/ledger/events?from={from}&limit={limit}{Kinds(kinds)}"), EventPageBody.Read, cancellation);
 
     /// <summary>A block.</summary>
@@ -50,10 +54,12 @@ public sealed class LedgerClient(HttpClient http)
         GetBcsAsync<Block>(Path($"/v1/ledger/blocks/{height}"), cancellation);
 
     /// <summary>The genesis of the network, as the gateway says.</summary>
-    public Task<Genesis> GetGenesisAsync(CancellationToken cancellation = default) => GetBcsAsync<Genesis>("/v1/ledger/genesis", cancellation);
+    public Task<Genesis> GetGenesisAsync(CancellationToken cancellation = default) =>
+        GetBcsAsync<Genesis>("/v1/ledger/genesis", cancellation);
 
     /// <summary>The newest checkpoint, of the head if its committee signs in time.</summary>
-    public Task<Checkpoint> GetCheckpointAsync(CancellationToken cancellation = default) => GetBcsAsync<Checkpoint>("/v1/ledger/checkpoint", cancellation);
+    public Task<Checkpoint> GetCheckpointAsync(CancellationToken cancellation = default) =>
+        GetBcsAsync<Checkpoint>("/v1/ledger/checkpoint", cancellation);
 
     /// <summary>The hand-over of an epoch's committee.</summary>
     public Task<CommitteeHandover> GetHandoverAsync(Epoch epoch, CancellationToken cancellation = default) =>
@@ -63,7 +69,8 @@ public sealed class LedgerClient(HttpClient http)
     /// An availability proof of a height of at least <paramref name="minHeight"/>, with the hand-overs from the committee of
     /// <paramref name="fromEpoch"/> on.
     /// </summary>
-    public Task<AvailabilityProof> GetProofAsync(BlobId blob, Epoch fromEpoch, ulong minHeight = 0, CancellationToken cancellation = default) =>
+    public Task<AvailabilityProof> GetProofAsync(
+        BlobId blob, Epoch fromEpoch, ulong minHeight = 0, CancellationToken cancellation = default) =>
         GetBcsAsync<AvailabilityProof>(Path($"/v1/ledger/proofs/blobs/{blob}?fromEpoch={fromEpoch}&minHeight={minHeight}"), cancellation);
 
     /// <summary>Orders a transaction. When the outcome stays unknown, send the same once more: it is applied once.</summary>
@@ -80,7 +87,8 @@ public sealed class LedgerClient(HttpClient http)
         return PostAsync("/v1/ledger/simulate", transaction.Bytes.ToArray(), cancellation);
     }
 
-    internal static string Kinds(IReadOnlyCollection<string>? kinds) => kinds is { Count: > 0 } ? $"&kind={string.Join(',', kinds.Select(Uri.EscapeDataString))}" : "";
+    internal static string Kinds(IReadOnlyCollection<string>? kinds) =>
+        kinds is { Count: > 0 } ? $"&kind={string.Join(',', kinds.Select(Uri.EscapeDataString))}" : "";
 
     internal static string Path(FormattableString path) => path.ToString(CultureInfo.InvariantCulture);
 
@@ -89,7 +97,8 @@ public sealed class LedgerClient(HttpClient http)
     {
         try
         {
-            HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+            HttpResponseMessage answer =
+                await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
             answer.RequestMessage ??= request;
             string? sign = FindSignOfOtherServer(answer);
             if (sign is null && answer.IsSuccessStatusCode)
@@ -123,9 +132,11 @@ public sealed class LedgerClient(HttpClient http)
 
     private async Task<LedgerApiException> RefusalAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
-        using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, http.Timeout, cancellationToken).ConfigureAwait(false);
+        using PooledBytes? body =
+            await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, http.Timeout, cancellationToken).ConfigureAwait(false);
         return new LedgerApiException(
-            answer.StatusCode, body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? envelope : null);
+            answer.StatusCode,
+            body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? envelope : null);
     }
 
     internal async Task<T> GetJsonAsync<T>(string path, Func<JsonElement, T> read, CancellationToken cancellationToken)
@@ -142,23 +153,28 @@ public sealed class LedgerClient(HttpClient http)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri(path, UriKind.Relative));
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(WalrusJson.BcsMediaType));
-        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<T>(body.Span), cancellationToken).ConfigureAwait(false);
+        return await AnswerAsync(
+            request, MaxBcsBytes, static body => BcsFormat.FromBytes<T>(body.Span), cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<TransactionEffects> PostAsync(string path, byte[] transaction, CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = new(HttpMethod.Post, new Uri(path, UriKind.Relative)) { Content = new ByteArrayContent(transaction) };
+        using HttpRequestMessage request =
+            new(HttpMethod.Post, new Uri(path, UriKind.Relative)) { Content = new ByteArrayContent(transaction) };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue(WalrusJson.BcsMediaType);
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(WalrusJson.BcsMediaType));
-        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<TransactionEffects>(body.Span), cancellationToken).ConfigureAwait(false);
+        return await AnswerAsync(request, MaxBcsBytes, static body => BcsFormat.FromBytes<TransactionEffects>(body.Span), cancellationToken)
+            .ConfigureAwait(false);
     }
 
-    private async Task<T> AnswerAsync<T>(HttpRequestMessage request, int limit, Func<ReadOnlyMemory<byte>, T> read, CancellationToken cancellationToken)
+    private async Task<T> AnswerAsync<T>(
+        HttpRequestMessage request, int limit, Func<ReadOnlyMemory<byte>, T> read, CancellationToken cancellationToken)
     {
         try
         {
             using HttpResponseMessage answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
-            using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, limit, http.Timeout, cancellationToken).ConfigureAwait(false)
+            using PooledBytes body = await BoundedBody.ReadAsync(
+                answer.Content, limit, http.Timeout, cancellationToken).ConfigureAwait(false)
                 ?? throw new LedgerApiException($"The ledger API's answer exceeds {limit} bytes.");
             return read(body.Memory);
         }

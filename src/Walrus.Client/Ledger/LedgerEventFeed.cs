@@ -20,7 +20,8 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
     {
         while (true)
         {
-            await using IAsyncEnumerator<LedgerEventAnswer> connection = ConnectAsync(from, kinds, cancellation).GetAsyncEnumerator(cancellation);
+            await using IAsyncEnumerator<LedgerEventAnswer> connection =
+                ConnectAsync(from, kinds, cancellation).GetAsyncEnumerator(cancellation);
             while (await MovesAsync(connection, cancellation).ConfigureAwait(false))
             {
                 from = connection.Current.Position + 1;
@@ -38,7 +39,8 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
         {
             return await connection.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (Exception broken) when (!cancellationToken.IsCancellationRequested && broken is IOException or LedgerApiException { Code: null or >= System.Net.HttpStatusCode.InternalServerError })
+        catch (Exception broken) when (!cancellationToken.IsCancellationRequested
+            && broken is IOException or LedgerApiException { Code: null or >= System.Net.HttpStatusCode.InternalServerError })
         {
             return false;
         }
@@ -47,7 +49,8 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
     private async IAsyncEnumerable<LedgerEventAnswer> ConnectAsync(
         ulong from, IReadOnlyCollection<string>? kinds, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, new Uri(LedgerClient.Path($"/v1/ledger/events?from={from}{LedgerClient.Kinds(kinds)}"), UriKind.Relative));
+        using HttpRequestMessage request =
+            new(HttpMethod.Get, new Uri(LedgerClient.Path($"/v1/ledger/events?from={from}{LedgerClient.Kinds(kinds)}"), UriKind.Relative));
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/event-stream"));
         using HttpResponseMessage answer = await ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
         Stream body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);

@@ -38,9 +38,11 @@ public static class LedgerNodes
     private static NodeProfile ReadProfile(JsonElement json)
     {
         JsonElement metadata = json.Member("metadata");
-        BlobAttributes extra = BlobAttributes.From(metadata.Member("extra").EnumerateObject().Select(static item => KeyValuePair.Create(item.Name, item.Value.GetString() ?? "")));
+        BlobAttributes extra = BlobAttributes.From(
+            metadata.Member("extra").EnumerateObject().Select(static item => KeyValuePair.Create(item.Name, item.Value.GetString() ?? "")));
         return new NodeProfile(
-            json.Text("name"), json.Text("url"), json.Base64("networkKey"), new NodeMetadata(metadata.Text("imageUrl"), metadata.Text("projectUrl"), metadata.Text("description"), extra));
+            json.Text("name"), json.Text("url"), json.Base64("networkKey"),
+            new NodeMetadata(metadata.Text("imageUrl"), metadata.Text("projectUrl"), metadata.Text("description"), extra));
     }
 
     private static NodeVotes ReadVotes(JsonElement json) =>

@@ -16,17 +16,21 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
 
     /// <summary>The account's blob objects, in the order of their ids; of one blob only, if one is named.</summary>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
-    public async IAsyncEnumerable<LedgerBlob> GetBlobsAsync(BlobId? blob = null, [EnumeratorCancellation] CancellationToken cancellation = default)
+    public async IAsyncEnumerable<LedgerBlob> GetBlobsAsync(
+        BlobId? blob = null, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        await foreach (LedgerObjectAnswer item in GetAsync(BlobType, owned => blob is null || owned.BlobId == blob, cancellation).ConfigureAwait(false))
+        await foreach (LedgerObjectAnswer item in GetAsync(
+            BlobType, owned => blob is null || owned.BlobId == blob, cancellation).ConfigureAwait(false))
             yield return ApiJson.Read<BlobObjectBody>(item.Fields).ToBlob();
     }
 
     /// <summary>The account's objects of a type, such as <c>stakedWal</c>, in the order of their ids.</summary>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
-    public IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, CancellationToken cancellation = default) => GetAsync(type, static _ => true, cancellation);
+    public IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, CancellationToken cancellation = default) =>
+        GetAsync(type, static _ => true, cancellation);
 
-    private async IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, Func<OwnedObjectBody, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<LedgerObjectAnswer> GetAsync(
+        string type, Func<OwnedObjectBody, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ObjectId? after = null;
         do
@@ -34,10 +38,12 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
             string path = LedgerClient.Path($"/v1/ledger/accounts/{owner}?limit={PageSize}{(after is null ? "" : $"&after={after}")}");
             AccountBody? page = await FindPageAsync(path, cancellationToken).ConfigureAwait(false);
             after = page?.After;
-            IEnumerable<ObjectId> ids = page?.Objects.Where(owned => owned.Type == type && isWanted(owned)).Select(static owned => owned.Id) ?? [];
+            IEnumerable<ObjectId> ids =
+                page?.Objects.Where(owned => owned.Type == type && isWanted(owned)).Select(static owned => owned.Id) ?? [];
             foreach (ObjectId[] some in ids.Chunk(AtOnce))
             {
-                foreach (LedgerObjectAnswer? item in await Task.WhenAll(some.Select(id => FindAsync(id, cancellationToken))).ConfigureAwait(false))
+                foreach (LedgerObjectAnswer? item in await Task.WhenAll(
+                    some.Select(id => FindAsync(id, cancellationToken))).ConfigureAwait(false))
                 {
                     if (item is not null)
                         yield return item;

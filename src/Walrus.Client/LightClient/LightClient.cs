@@ -87,7 +87,8 @@ public sealed class LightClient
         LedgerClient ledger, BlobId blob, ProofDemand? demand = null, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(ledger);
-        AvailabilityProof proof = await ledger.GetProofAsync(blob, Trusted.Epoch, (demand ?? ProofDemand.None).MinHeight, cancellation).ConfigureAwait(false);
+        AvailabilityProof proof =
+            await ledger.GetProofAsync(blob, Trusted.Epoch, (demand ?? ProofDemand.None).MinHeight, cancellation).ConfigureAwait(false);
         return RequireCertified(proof, blob, demand);
     }
 }

@@ -11,4 +11,5 @@ namespace Walrus.Client.Payments;
 /// <param name="RequiredBytes">What the next voucher has to promise in all, to cover what was asked for.</param>
 /// <param name="WithdrawableFrom">First epoch in which the balance can be taken back; null while the channel is open.</param>
 public sealed record ChannelTerms(
-    ObjectId Channel, ulong Balance, ulong SettledBytes, ulong CoveredBytes, ulong DeliveredBytes, ulong RequiredBytes, Epoch? WithdrawableFrom);
+    ObjectId Channel, ulong Balance, ulong SettledBytes, ulong CoveredBytes,
+    ulong DeliveredBytes, ulong RequiredBytes, Epoch? WithdrawableFrom);

@@ -41,7 +41,8 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     /// </summary>
     /// <exception cref="ReadPaymentException">The gateway refuses for another reason, or sends other bytes than the requested
     /// ones.</exception>
-    public async Task<ErrorEnvelope?> CopyAsync(BlobId blob, ByteRange? part, long length, SignedVoucher? voucher, Stream destination, CancellationToken cancellationToken)
+    public async Task<ErrorEnvelope?> CopyAsync(
+        BlobId blob, ByteRange? part, long length, SignedVoucher? voucher, Stream destination, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, PathOf(blob));
         if (part is { } range)
@@ -55,7 +56,8 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
             return envelope is { Status: ErrorStatus.PaymentRequired } ? envelope : throw Refusal(blob, answer, envelope);
         }
 
-        if (answer.StatusCode != (part is null ? HttpStatusCode.OK : HttpStatusCode.PartialContent) || answer.Content.Headers.ContentLength != length)
+        if (answer.StatusCode != (part is null ? HttpStatusCode.OK : HttpStatusCode.PartialContent)
+            || answer.Content.Headers.ContentLength != length)
             throw new ReadPaymentException("The gateway sent other bytes than the requested ones.");
         await CopyAsync(answer.Content, length, destination, cancellationToken).ConfigureAwait(false);
         return null;
@@ -77,8 +79,11 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     {
         try
         {
-            using PooledBytes? body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, http.Timeout, cancellationToken).ConfigureAwait(false);
-            return body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? envelope : null;
+            using PooledBytes? body = await BoundedBody.ReadAsync(
+                answer.Content, StorageNodeLimits.OtherBody, http.Timeout, cancellationToken).ConfigureAwait(false);
+            return body is not null && ErrorEnvelope.TryParse(body.Memory, (int)answer.StatusCode, out ErrorEnvelope? envelope)
+                ? envelope
+                : null;
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
@@ -128,7 +133,9 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     {
         try
         {
-            return await body.ReadAtLeastAsync(buffer.AsMemory(0, (int)Math.Min(buffer.Length, left)), 1, throwOnEndOfStream: true, cancellationToken).ConfigureAwait(false);
+            return await body.ReadAtLeastAsync(
+                buffer.AsMemory(0, (int)Math.Min(buffer.Length, left)), 1, throwOnEndOfStream: true,
+                cancellationToken).ConfigureAwait(false);
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {

@@ -43,7 +43,9 @@ public sealed record PaymentTerms(Address Gateway, ulong PricePerMib, Epoch Leas
         ArgumentNullException.ThrowIfNull(metadata);
         string gateway = metadata.GetValueOrDefault("gateway", "");
         return new PaymentTerms(
-            Address.TryParse(gateway, out Address address) ? address : throw new FormatException($"'{gateway}' is not the address of a gateway."),
+            Address.TryParse(gateway, out Address address)
+                ? address
+                : throw new FormatException($"'{gateway}' is not the address of a gateway."),
             Number(metadata, "readPricePerMib"),
             EpochOf(metadata, "leastExpiry"),
             Number(metadata, "readBytes"),
@@ -62,10 +64,13 @@ public sealed record PaymentTerms(Address Gateway, ulong PricePerMib, Epoch Leas
     private static string Text(ulong value) => value.ToString(CultureInfo.InvariantCulture);
 
     private static ulong Number(IReadOnlyDictionary<string, string> metadata, string name) =>
-        metadata.TryGetValue(name, out string? text) && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)
+        metadata.TryGetValue(name, out string? text)
+        && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)
             ? value
             : throw new FormatException($"'{name}' is not a whole number.");
 
     private static Epoch EpochOf(IReadOnlyDictionary<string, string> metadata, string name) =>
-        Number(metadata, name) is var number and <= uint.MaxValue ? new Epoch((uint)number) : throw new FormatException($"'{name}' is not an epoch.");
+        Number(metadata, name) is var number and <= uint.MaxValue
+            ? new Epoch((uint)number)
+            : throw new FormatException($"'{name}' is not an epoch.");
 }

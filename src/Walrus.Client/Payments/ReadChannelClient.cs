@@ -47,7 +47,8 @@ public sealed class ReadChannelClient
     /// <summary>Takes the balance back; returns it, in FROST.</summary>
     public async Task<ulong> WithdrawAsync(CancellationToken cancellation = default)
     {
-        TransactionEffects effects = await SubmitAsync(static gateway => new WithdrawReadBalance(gateway), cancellation).ConfigureAwait(false);
+        TransactionEffects effects =
+            await SubmitAsync(static gateway => new WithdrawReadBalance(gateway), cancellation).ConfigureAwait(false);
         return effects.Events.Select(static item => item.Body).OfType<ReadChannelClosed>().Single().Amount;
     }
 

@@ -52,11 +52,13 @@ public sealed class ReadPayer
     /// <exception cref="ReadPaymentException">The gateway cannot be reached, refuses, or breaks off.</exception>
     /// <exception cref="LedgerApiException">The ledger API refuses.</exception>
     /// <exception cref="TransactionAbortedException">The deposit is refused: the account has less.</exception>
-    public Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellation = default) => ReadAsync(blob, destination, null, cancellation);
+    public Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellation = default) =>
+        ReadAsync(blob, destination, null, cancellation);
 
     /// <summary>The same, with reports of how far it is.</summary>
     /// <inheritdoc cref="ReadAsync(BlobId, Stream, CancellationToken)"/>
-    public async Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, IProgress<ReadProgress>? progress, CancellationToken cancellation)
+    public async Task<ReadReceipt> ReadAsync(
+        BlobId blob, Stream destination, IProgress<ReadProgress>? progress, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);
         (int vouchers, ulong promised, ulong deposited) = (_signer.Vouchers, _signer.Promised, _deposited);
@@ -72,7 +74,9 @@ public sealed class ReadPayer
 
         _signer.RequireAffordable(blob, VoucherSigner.Cost((ulong)size, terms.PricePerMib));
         for (long offset = 0; offset < size; offset += _options.StepBytes)
-            terms = await ReadStepAsync(blob, new ByteRange(offset, Math.Min(_options.StepBytes, size - offset)), size - offset, terms, destination, cancellation).ConfigureAwait(false);
+            terms = await ReadStepAsync(
+                blob, new ByteRange(offset, Math.Min(_options.StepBytes, size - offset)), size - offset,
+                terms, destination, cancellation).ConfigureAwait(false);
         return new ReadReceipt(size, _signer.Vouchers - vouchers, _signer.Promised - promised, _deposited - deposited);
     }
 
@@ -89,11 +93,21 @@ public sealed class ReadPayer
         for (int attempt = 1; ; attempt++)
         {
             terms = await FundAsync(blob, terms, (ulong)left, cancellationToken).ConfigureAwait(false);
-            ChannelTerms channel = terms.Channel ?? throw new ReadPaymentException("The gateway does not know the channel that was opened to it.");
+            ChannelTerms channel = terms.Channel
+                ?? throw new ReadPaymentException("The gateway does not know the channel that was opened to it.");
             SignedVoucher voucher = _signer.Sign(
-                blob, terms, channel, (ulong)step.Length, await NetworkAsync(cancellationToken).ConfigureAwait(false), terms.LeastExpiry.Plus(_options.SpareEpochs));
-            if (await _blobs.CopyAsync(blob, step, step.Length, voucher, destination, cancellationToken).ConfigureAwait(false) is not { } refusal)
-                return terms with { Channel = channel with { CoveredBytes = voucher.Voucher.CumulativeBytes, DeliveredBytes = channel.DeliveredBytes + (ulong)step.Length } };
+                blob, terms, channel, (ulong)step.Length, await NetworkAsync(cancellationToken).ConfigureAwait(false),
+                terms.LeastExpiry.Plus(_options.SpareEpochs));
+            if (await _blobs.CopyAsync(
+                blob, step, step.Length, voucher, destination, cancellationToken).ConfigureAwait(false) is not { } refusal)
+                return terms with
+                {
+                    Channel = channel with
+                    {
+                        CoveredBytes = voucher.Voucher.CumulativeBytes,
+                        DeliveredBytes = channel.DeliveredBytes + (ulong)step.Length,
+                    },
+                };
             if (attempt == Attempts || !IsToBeTriedAgain(refusal.Reason))
                 throw new VoucherRefusedException(refusal.Reason, refusal.Message);
             // Another read of this account, or a price that changed: the gateway has told where the channel stands.

@@ -13,7 +13,8 @@ public sealed class GatewayUnreachableException(Uri? gateway, Exception inner)
 /// <summary>The gateway does not give a blob, whether it is paid for or not.</summary>
 /// <param name="blob">The blob.</param>
 /// <param name="reason">The gateway's reason, or its HTTP status when it gives none.</param>
-public sealed class BlobRefusedException(BlobId blob, string reason) : ReadPaymentException($"The gateway refused to read blob {blob}: {reason}")
+public sealed class BlobRefusedException(BlobId blob, string reason)
+    : ReadPaymentException($"The gateway refused to read blob {blob}: {reason}")
 {
     /// <summary>The gateway's name of the reason, such as <c>BLOB_NOT_FOUND</c>, if it gives one.</summary>
     public string? Code { get; init; }

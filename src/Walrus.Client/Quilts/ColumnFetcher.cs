@@ -38,9 +38,11 @@ internal sealed class ColumnFetcher(
             ParallelOptions requests = new() { MaxDegreeOfParallelism = options.GatheringRequests, CancellationToken = cancellationToken };
             IEnumerable<SliverIndex> columns = Enumerable.Range(first.Value, count).Select(static column => new SliverIndex(column));
             ConcurrentQueue<SliverIndex> missing = [];
-            await Parallel.ForEachAsync(fetcher.Group(columns, Axis.Secondary), requests, (group, stop) => FetchAsync(batch, first, group, missing, stop)).ConfigureAwait(false);
+            await Parallel.ForEachAsync(fetcher.Group(columns, Axis.Secondary), requests, (group, stop) =>
+                FetchAsync(batch, first, group, missing, stop)).ConfigureAwait(false);
             if (!missing.IsEmpty)
-                await Parallel.ForEachAsync(missing, requests, (column, stop) => RecoverAsync(batch, first, column, stop)).ConfigureAwait(false);
+                await Parallel.ForEachAsync(
+                    missing, requests, (column, stop) => RecoverAsync(batch, first, column, stop)).ConfigureAwait(false);
             return batch;
         }
         catch
@@ -51,7 +53,8 @@ internal sealed class ColumnFetcher(
     }
 
     private async ValueTask FetchAsync(
-        ColumnBatch batch, SliverIndex first, SliverIndex[] group, ConcurrentQueue<SliverIndex> missing, CancellationToken cancellationToken)
+        ColumnBatch batch, SliverIndex first, SliverIndex[] group,
+        ConcurrentQueue<SliverIndex> missing, CancellationToken cancellationToken)
     {
         using CancellationTokenSource late = new(fetcher.SlowAfter(group[0], Axis.Secondary), time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
@@ -74,6 +77,7 @@ internal sealed class ColumnFetcher(
     {
         ObjectId holder = committee.HolderOf(metadata.Parameters.PairOf(column, Axis.Secondary), metadata.BlobId).NodeId;
         LostSliver lost = new(metadata, Axis.Secondary, column, []);
-        batch.Put(column.Value - first.Value, await recoverer.RecoverAsync(lost, committee, holder, cancellationToken).ConfigureAwait(false));
+        batch.Put(
+            column.Value - first.Value, await recoverer.RecoverAsync(lost, committee, holder, cancellationToken).ConfigureAwait(false));
     }
 }

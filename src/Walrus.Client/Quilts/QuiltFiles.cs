@@ -38,10 +38,12 @@ public sealed class QuiltFiles(
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
-    public async Task<QuiltPatch?> FindAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, string identifier, CancellationToken cancellation)
+    public async Task<QuiltPatch?> FindAsync(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, string identifier, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(metadata);
-        QuiltIndex index = _indexes.Find(metadata.BlobId) ?? (await ReadIndexAsync(metadata, committee, cancellation).ConfigureAwait(false)).Index;
+        QuiltIndex index = _indexes.Find(metadata.BlobId)
+            ?? (await ReadIndexAsync(metadata, committee, cancellation).ConfigureAwait(false)).Index;
         return index.Find(identifier);
     }
 
@@ -49,7 +51,8 @@ public sealed class QuiltFiles(
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
-    public async Task<QuiltListing> ReadIndexAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, CancellationToken cancellation)
+    public async Task<QuiltListing> ReadIndexAsync(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, CancellationToken cancellation)
     {
         QuiltReader reader = new(metadata);
         ColumnFetcher fetcher = FetcherFor(metadata, committee);
@@ -69,7 +72,8 @@ public sealed class QuiltFiles(
     /// <exception cref="InvalidQuiltException">There is no file in these columns.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
-    public Task<QuiltFileRead> OpenAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
+    public Task<QuiltFileRead> OpenAsync(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
         OpenAsync(metadata, committee, columns, isPart: false, skipsRoots: false, cancellation);
 
     /// <summary>
@@ -79,7 +83,8 @@ public sealed class QuiltFiles(
     /// <exception cref="InvalidQuiltException">There is no file in these columns.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>
-    public Task<QuiltFileRead> OpenPartAsync(VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
+    public Task<QuiltFileRead> OpenPartAsync(
+        VerifiedBlobMetadata metadata, CommitteeSnapshot committee, QuiltColumns columns, CancellationToken cancellation) =>
         OpenAsync(metadata, committee, columns, isPart: true, skipsRoots: false, cancellation);
 
     /// <summary>With <paramref name="skipsRoots"/>, the file's length and bytes may be wrong: the caller must authenticate them.</summary>

@@ -13,7 +13,10 @@ public static class QuiltJson
     {
         ArgumentNullException.ThrowIfNull(json);
         ArgumentNullException.ThrowIfNull(index);
-        ApiJson.Write(json, index.Patches.Select(file => new QuiltPatchBody(file.Identifier, file.IdIn(quilt).ToString(), new(file.Tags.Entries))).ToArray());
+        ApiJson.Write(
+            json,
+            index.Patches.Select(file => new QuiltPatchBody(file.Identifier, file.IdIn(quilt).ToString(), new(file.Tags.Entries)))
+                .ToArray());
     }
 
     /// <summary>Writes the field <c>storedQuiltBlobs</c>: where each stored file lies.</summary>

@@ -144,7 +144,8 @@ public sealed class BlobRead : IAsyncDisposable
     }
 
     /// <summary>Writes a short sliver together with the following ones that have arrived: a write costs more than their copy.</summary>
-    private async Task WriteJoinedAsync(Stream destination, ReadOnlyMemory<byte> first, SliverWindow window, CancellationToken cancellationToken)
+    private async Task WriteJoinedAsync(
+        Stream destination, ReadOnlyMemory<byte> first, SliverWindow window, CancellationToken cancellationToken)
     {
         using PooledBytes joined = PooledBytes.Rent(JoinedBytes);
         first.CopyTo(joined.Memory);
@@ -155,7 +156,8 @@ public sealed class BlobRead : IAsyncDisposable
             next.Sliver.Data.CopyTo(joined.Memory[length..]);
         }
 
-        await WriteAsync(destination, joined.Memory[..(int)Math.Min(length, Range.End - _position)], cancellationToken).ConfigureAwait(false);
+        await WriteAsync(
+            destination, joined.Memory[..(int)Math.Min(length, Range.End - _position)], cancellationToken).ConfigureAwait(false);
     }
 
     private async Task WriteAsync(Stream destination, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)

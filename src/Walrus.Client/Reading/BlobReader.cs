@@ -97,7 +97,9 @@ public sealed class BlobReader
         ArgumentNullException.ThrowIfNull(metadata);
         ArgumentNullException.ThrowIfNull(committee);
         if (metadata.Parameters.Shards != committee.Parameters.Shards)
-            throw new ArgumentException($"The blob is encoded for {metadata.Parameters.Shards} shards, the committee has {committee.Parameters.Shards}.", nameof(metadata));
+            throw new ArgumentException(
+                $"The blob is encoded for {metadata.Parameters.Shards} shards, the committee has {committee.Parameters.Shards}.",
+                nameof(metadata));
         ByteRange wanted = range ?? new ByteRange(0, metadata.UnencodedLength);
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Offset, nameof(range));
         ArgumentOutOfRangeException.ThrowIfNegative(wanted.Length, nameof(range));

@@ -24,7 +24,8 @@ internal sealed class Gathering<T>(int needed, int parallel, TimeSpan slowAfter,
     public Func<CancellationToken, IEnumerable<Task<T>>> StartFirst { get; init; } = static _ => [];
 
     /// <summary>The answers, or null when the candidates do not suffice.</summary>
-    public async Task<IReadOnlyList<T>?> RunAsync(IEnumerable<Func<CancellationToken, Task<T>>> candidates, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<T>?> RunAsync(
+        IEnumerable<Func<CancellationToken, Task<T>>> candidates, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using IEnumerator<Func<CancellationToken, Task<T>>> waiting = candidates.GetEnumerator();

@@ -56,7 +56,8 @@ internal sealed class KnownSlivers(long capacity = 16 << 20)
             return [];
         int rowBytes = metadata.SliverLength(Axis.Primary);
         long rows = (metadata.UnencodedLength + rowBytes - 1) / rowBytes;
-        return _digests.Find(metadata.BlobId) ?? _digests.GetOrAdd(metadata.BlobId, new Bytes32[rows], BytesPerBlob + rows * Bytes32.Length);
+        return _digests.Find(metadata.BlobId)
+            ?? _digests.GetOrAdd(metadata.BlobId, new Bytes32[rows], BytesPerBlob + rows * Bytes32.Length);
     }
 
     private static void Set(Bytes32[] digests, int row, ReadOnlySpan<byte> data)

@@ -15,9 +15,11 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
     /// <exception cref="BlobUnavailableException">No node gave metadata that verify.</exception>
     public async Task<VerifiedBlobMetadata> ReadAsync(BlobId blob, CommitteeSnapshot committee, CancellationToken cancellationToken)
     {
-        Gathering<VerifiedBlobMetadata> gathering = new(needed: 1, parallel: 1, reputation.SlowAfter(bytes: 0), time, discard: static _ => { });
+        Gathering<VerifiedBlobMetadata> gathering =
+            new(needed: 1, parallel: 1, reputation.SlowAfter(bytes: 0), time, discard: static _ => { });
         IEnumerable<Func<CancellationToken, Task<VerifiedBlobMetadata>>> candidates = InOrder(blob, committee)
-            .Select(node => (Func<CancellationToken, Task<VerifiedBlobMetadata>>)(token => ReadAsync(blob, node, committee.Parameters, token)));
+            .Select(
+                node => (Func<CancellationToken, Task<VerifiedBlobMetadata>>)(token => ReadAsync(blob, node, committee.Parameters, token)));
         IReadOnlyList<VerifiedBlobMetadata>? answers = await gathering.RunAsync(candidates, cancellationToken).ConfigureAwait(false);
         return answers?[0] ?? throw new BlobUnavailableException(blob, "no node gave its metadata", gathering.Failures);
     }

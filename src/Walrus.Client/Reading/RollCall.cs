@@ -25,7 +25,8 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
         int needed = metadata.Parameters.PrimarySymbols, weight = 0;
         while (weight < needed)
         {
-            while ((late.IsCompleted || weight + asked.Sum(static call => call.Weight) < needed) && others.TryDequeue(out CommitteeMember? member))
+            while ((late.IsCompleted || weight + asked.Sum(static call => call.Weight) < needed)
+                && others.TryDequeue(out CommitteeMember? member))
                 asked.Add(new Call(WeighAsync(member, metadata, failures, stop.Token), member.Weight));
             if (asked.Count == 0)
                 break;
@@ -56,7 +57,8 @@ internal sealed class RollCall(StorageNodeClients clients, NodeReputation reputa
 
     /// <summary>The node's shards when it answers, else none.</summary>
     private async Task<int> WeighAsync(
-        CommitteeMember member, VerifiedBlobMetadata metadata, ConcurrentQueue<StorageNodeException> failures, CancellationToken cancellationToken)
+        CommitteeMember member, VerifiedBlobMetadata metadata, ConcurrentQueue<StorageNodeException> failures,
+        CancellationToken cancellationToken)
     {
         try
         {

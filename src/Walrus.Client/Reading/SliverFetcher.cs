@@ -25,7 +25,8 @@ internal sealed class FetchedSliver(IDisposable buffer, Sliver sliver) : IDispos
 
 /// <summary>Gets slivers of one blob from the nodes that hold them, and verifies them.</summary>
 internal sealed class SliverFetcher(
-    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients, BoundedWork work, NodeReputation reputation, KnownSlivers? known = null)
+    VerifiedBlobMetadata metadata, CommitteeSnapshot committee, StorageNodeClients clients,
+    BoundedWork work, NodeReputation reputation, KnownSlivers? known = null)
 {
     // A node that was slow a moment ago gets this part of the usual timeout.
     private const int SuspectTimeoutDivisor = 8;
@@ -94,7 +95,8 @@ internal sealed class SliverFetcher(
 
     /// <summary>The sliver, from the node that holds its shard, or the one to fall back on while shards are on the move.</summary>
     /// <exception cref="StorageNodeException">The node failed, or its sliver does not verify.</exception>
-    public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) => FetchAsync(index, axis, bundle: null, 0, cancellationToken);
+    public Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, CancellationToken cancellationToken) =>
+        FetchAsync(index, axis, bundle: null, 0, cancellationToken);
 
     private CommitteeMember HolderOf(SliverIndex index, Axis axis) => committee.HolderOf(Parameters.PairOf(index, axis), Blob);
 
@@ -105,7 +107,8 @@ internal sealed class SliverFetcher(
 
     private int EntryLength(Axis axis) => SliverBundle.TagLength + Sliver.BcsLength(metadata.SliverLength(axis));
 
-    private async Task<FetchedSliver> FetchAsync(SliverIndex index, Axis axis, Task<FetchedSliver?[]>? bundle, int position, CancellationToken cancellationToken)
+    private async Task<FetchedSliver> FetchAsync(
+        SliverIndex index, Axis axis, Task<FetchedSliver?[]>? bundle, int position, CancellationToken cancellationToken)
     {
         SliverPairIndex pair = Parameters.PairOf(index, axis);
         CommitteeMember holder = committee.HolderOf(pair, Blob);
@@ -174,7 +177,8 @@ internal sealed class SliverFetcher(
     /// <summary>
     /// The slivers of a group; null for those that the node left out, and for all if it sends no bundles. A wrong one fails them all.
     /// </summary>
-    private async Task<FetchedSliver?[]> FetchBundleAsync(CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
+    private async Task<FetchedSliver?[]> FetchBundleAsync(
+        CommitteeMember node, SliverIndex[] group, Axis axis, CancellationToken cancellationToken)
     {
         FetchedSliver?[] fetched = new FetchedSliver?[group.Length];
         SliverIndex blamed = group[0];

@@ -107,7 +107,8 @@ internal sealed class SliverWindow : IAsyncDisposable
         if (count == 0 || count < Math.Min(remaining, Math.Min(_width / 2, _fetcher.SliversPerRequest(Axis.Primary))))
             return;
         Fetch? held = count == remaining ? _held : null;
-        foreach (Fetch fetch in Start(Enumerable.Range(_next, held is null ? count : count - 1).Select(static index => new SliverIndex(index))))
+        foreach (Fetch fetch in Start(
+            Enumerable.Range(_next, held is null ? count : count - 1).Select(static index => new SliverIndex(index))))
             _ahead.Enqueue(fetch);
         if (held is not null)
             _ahead.Enqueue(held);
@@ -117,7 +118,8 @@ internal sealed class SliverWindow : IAsyncDisposable
     private Fetch[] Start(IEnumerable<SliverIndex> indices) =>
     [
         .. _fetcher.Group(indices, Axis.Primary)
-            .SelectMany(group => group.Zip(_fetcher.FetchGroup(group, Axis.Primary, _stop.Token), static (index, sliver) => new Fetch(index, sliver)))
+            .SelectMany(group =>
+                group.Zip(_fetcher.FetchGroup(group, Axis.Primary, _stop.Token), static (index, sliver) => new Fetch(index, sliver)))
             .OrderBy(static fetch => fetch.Index.Value),
     ];
 

@@ -29,11 +29,15 @@ public sealed class RecoveryTally
     {
         ArgumentNullException.ThrowIfNull(meters);
         Meter meter = meters.Create(WalrusTelemetry.Name);
-        _readCounter = meter.CreateCounter<long>("walrus.recovery.read", "By", "Bytes of answers with symbols that were read from other nodes.");
+        _readCounter =
+            meter.CreateCounter<long>("walrus.recovery.read", "By", "Bytes of answers with symbols that were read from other nodes.");
         _sliverCounter = meter.CreateCounter<long>("walrus.recovery.slivers", "By", "Bytes of slivers that were recovered from symbols.");
-        _theoryCounter = meter.CreateCounter<long>("walrus.recovery.theory", "By", "Bytes of the symbols and proofs that these slivers take.");
-        _transferReadCounter = meter.CreateCounter<long>("walrus.transfer.read", "By", "Bytes of slivers of moving shards that were read from their previous owners.");
-        _transferSliverCounter = meter.CreateCounter<long>("walrus.transfer.slivers", "By", "Bytes of slivers of moving shards that verified and were kept.");
+        _theoryCounter =
+            meter.CreateCounter<long>("walrus.recovery.theory", "By", "Bytes of the symbols and proofs that these slivers take.");
+        _transferReadCounter = meter.CreateCounter<long>(
+            "walrus.transfer.read", "By", "Bytes of slivers of moving shards that were read from their previous owners.");
+        _transferSliverCounter =
+            meter.CreateCounter<long>("walrus.transfer.slivers", "By", "Bytes of slivers of moving shards that verified and were kept.");
     }
 
     /// <summary>Bytes of answers with symbols, useful or not.</summary>

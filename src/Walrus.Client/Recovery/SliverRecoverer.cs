@@ -52,10 +52,12 @@ public sealed class SliverRecoverer
         ArgumentNullException.ThrowIfNull(lost);
         ArgumentNullException.ThrowIfNull(committee);
         SymbolFetcher fetcher = new(lost, _clients, _work, _reputation, Tally);
-        SymbolGathering gathering = new(lost, fetcher, lost.Sources(committee, self, _reputation.IsSuspect), _reputation.SlowAfter(bytes: 0), _time);
+        SymbolGathering gathering =
+            new(lost, fetcher, lost.Sources(committee, self, _reputation.IsSuspect), _reputation.SlowAfter(bytes: 0), _time);
         IReadOnlyCollection<GeneralRecoverySymbol> symbols = await gathering.RunAsync(cancellation).ConfigureAwait(false)
             ?? throw new BlobUnavailableException(
-                lost.Metadata.BlobId, $"{gathering.Count} of {lost.Needed} symbols of {lost.Axis} sliver {lost.Index} can be had", gathering.Failures);
+                lost.Metadata.BlobId, $"{gathering.Count} of {lost.Needed} symbols of {lost.Axis} sliver {lost.Index} can be had",
+                gathering.Failures);
         Sliver sliver = await _work.RunAsync(() => Decode(lost, symbols), cancellation).ConfigureAwait(false);
         Tally.Recovered(lost.Metadata, lost.Axis);
         return sliver;

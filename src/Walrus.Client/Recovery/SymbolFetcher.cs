@@ -13,11 +13,13 @@ namespace Walrus.Client.Recovery;
 /// <summary>
 /// Gets symbols of one lost sliver from single nodes; none leaves here unverified, and wrong ones are blamed on their node.
 /// </summary>
-internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients, BoundedWork work, NodeReputation reputation, RecoveryTally tally)
+internal sealed class SymbolFetcher(
+    LostSliver lost, StorageNodeClients clients, BoundedWork work, NodeReputation reputation, RecoveryTally tally)
 {
     /// <summary>The symbols that the node has of those asked for, by their source.</summary>
     /// <exception cref="StorageNodeException">The node failed, has none, or gave something wrong.</exception>
-    public async Task<IReadOnlyList<GeneralRecoverySymbol>> FetchAsync(CommitteeMember node, IReadOnlyList<SliverIndex> sources, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<GeneralRecoverySymbol>> FetchAsync(
+        CommitteeMember node, IReadOnlyList<SliverIndex> sources, CancellationToken cancellationToken)
     {
         int bytes = (int)Math.Min(int.MaxValue, sources.Count * RecoveryCost.OfSymbol(lost.Metadata));
         using NodeReputation.Watch watch = reputation.Begin(node, bytes);
@@ -28,7 +30,8 @@ internal sealed class SymbolFetcher(LostSliver lost, StorageNodeClients clients,
             using PooledBytes body = await clients.For(node)
                 .GetRecoverySymbolsAsync(lost.Metadata.BlobId, filter, lost.Metadata.SymbolSize, cancellationToken).ConfigureAwait(false);
             tally.Read(body.Memory.Length);
-            GeneralRecoverySymbol[] symbols = await work.RunAsync(() => Verify(node, sources, body.Memory.Span), cancellationToken).ConfigureAwait(false);
+            GeneralRecoverySymbol[] symbols =
+                await work.RunAsync(() => Verify(node, sources, body.Memory.Span), cancellationToken).ConfigureAwait(false);
             watch.Succeeded();
             return symbols;
         }

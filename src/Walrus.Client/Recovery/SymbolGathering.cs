@@ -9,12 +9,14 @@ namespace Walrus.Client.Recovery;
 /// Collects exactly as many symbols of a sliver as it takes, each node asked once for all that it is to give. Other nodes stand in
 /// for what a node fails to give, and for nodes that are slow as well.
 /// </summary>
-internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IEnumerable<SymbolSource> sources, TimeSpan slowAfter, TimeProvider time)
+internal sealed class SymbolGathering(
+    LostSliver lost, SymbolFetcher fetcher, IEnumerable<SymbolSource> sources, TimeSpan slowAfter, TimeProvider time)
 {
     // Keeps the request line far below what servers take.
     private const int SymbolsPerRequest = 256;
 
-    private readonly Dictionary<SliverIndex, GeneralRecoverySymbol> _held = lost.Own.Take(lost.Needed).ToDictionary(static symbol => symbol.SourceIndex);
+    private readonly Dictionary<SliverIndex, GeneralRecoverySymbol> _held =
+        lost.Own.Take(lost.Needed).ToDictionary(static symbol => symbol.SourceIndex);
     private readonly LinkedList<SymbolSource> _waiting = new(sources);
     private readonly List<Request> _running = [];
 
@@ -48,7 +50,8 @@ internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IE
         Task first;
         try
         {
-            first = await Task.WhenAny(_running.Select(static request => request.Answer)).WaitAsync(slowAfter, time, cancellationToken).ConfigureAwait(false);
+            first = await Task.WhenAny(_running.Select(static request => request.Answer))
+                .WaitAsync(slowAfter, time, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -93,7 +96,8 @@ internal sealed class SymbolGathering(LostSliver lost, SymbolFetcher fetcher, IE
     /// <summary>Asks for what is neither here nor under way at nodes that are not slow.</summary>
     private void Ask(CancellationToken cancellationToken)
     {
-        HashSet<SliverIndex> expected = [.. _held.Keys, .. _running.Where(static request => !request.IsSlow).SelectMany(static request => request.Sources)];
+        HashSet<SliverIndex> expected =
+            [.. _held.Keys, .. _running.Where(static request => !request.IsSlow).SelectMany(static request => request.Sources)];
         List<SymbolSource> next = [];
         for (LinkedListNode<SymbolSource>? node = _waiting.First; node is not null && expected.Count < lost.Needed;)
         {

@@ -9,7 +9,8 @@ using Walrus.Client.Http;
 namespace Walrus.Client.S3;
 
 /// <summary>A call of <see cref="S3Client"/> failed. The message is for the user.</summary>
-internal sealed class S3ClientException(string? code, string sentence, Exception? cause = null) : Exception(code is null ? sentence : $"{code}: {sentence}", cause)
+internal sealed class S3ClientException(string? code, string sentence, Exception? cause = null)
+    : Exception(code is null ? sentence : $"{code}: {sentence}", cause)
 {
     /// <summary>S3's error code; null if no S3 server answered.</summary>
     public string? Code { get; } = code;
@@ -54,19 +55,25 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     private string Origin => $"{endpoint.Scheme}://{endpoint.Authority}";
 
     public async Task<S3StatusBody> GetStatusAsync(CancellationToken cancellationToken) => ReadJson(
-        await SendAsync(HttpMethod.Get, "/_walrus/status", [], cancellationToken), S3Json.Default.S3StatusBody, static status => status is { Key: not null, Buckets: not null });
+        await SendAsync(HttpMethod.Get, "/_walrus/status", [], cancellationToken), S3Json.Default.S3StatusBody,
+        static status => status is { Key: not null, Buckets: not null });
 
     public async Task<S3KeyBody[]> ListKeysAsync(CancellationToken cancellationToken) => ReadJson(
-        await SendAsync(HttpMethod.Get, "/_walrus/keys", [], cancellationToken), S3Json.Default.S3KeyBodyArray, static keys => keys is [{ IsRoot: true }, ..]);
+        await SendAsync(HttpMethod.Get, "/_walrus/keys", [], cancellationToken),
+        S3Json.Default.S3KeyBodyArray, static keys => keys is [{ IsRoot: true }, ..]);
 
-    public async Task<S3KeyBody> CreateKeyAsync(string? user, string? bucket, bool readOnly, CancellationToken cancellationToken) => ReadJson(
-        await SendAsync(HttpMethod.Post, "/_walrus/keys", [("user", user), ("bucket", bucket), ("read-only", readOnly ? "true" : null)], cancellationToken),
-        S3Json.Default.S3KeyBody, static key => key.SecretKey is not null);
+    public async Task<S3KeyBody> CreateKeyAsync(string? user, string? bucket, bool readOnly, CancellationToken cancellationToken) =>
+        ReadJson(
+            await SendAsync(
+                HttpMethod.Post, "/_walrus/keys",
+                [("user", user), ("bucket", bucket), ("read-only", readOnly ? "true" : null)], cancellationToken),
+            S3Json.Default.S3KeyBody, static key => key.SecretKey is not null);
 
     public async Task DeleteKeyAsync(string id, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Delete, $"/_walrus/keys/{RequireKeyId(id)}", [], cancellationToken));
 
-    public Task<S3SnapshotBody> TakeSnapshotAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/snapshot", cancellationToken);
+    public Task<S3SnapshotBody> TakeSnapshotAsync(CancellationToken cancellationToken) =>
+        RunLongAsync("/_walrus/snapshot", cancellationToken);
 
     public Task<S3SnapshotBody> RestoreAsync(CancellationToken cancellationToken) => RunLongAsync("/_walrus/restore", cancellationToken);
 
@@ -131,7 +138,8 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 
     public async Task CreateBucketAsync(string bucket, bool isPublic, CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Put, PathOf(bucket), headers: new() { ["x-amz-acl"] = isPublic ? "public-read" : "private" });
+        using HttpRequestMessage request =
+            _signer.CreateRequest(HttpMethod.Put, PathOf(bucket), headers: new() { ["x-amz-acl"] = isPublic ? "public-read" : "private" });
         RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
     }
 
@@ -190,25 +198,29 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     }
 
     /// <summary>Names travel URL-encoded, because XML cannot carry every character of a key.</summary>
-    public async Task<S3FolderPage> ListFolderAsync(string bucket, string prefix, string? token, int count, CancellationToken cancellationToken)
+    public async Task<S3FolderPage> ListFolderAsync(
+        string bucket, string prefix, string? token, int count, CancellationToken cancellationToken)
     {
         (string, string?)[] query =
         [
             ("list-type", "2"), ("encoding-type", "url"), ("delimiter", "/"), ("prefix", prefix), ("continuation-token", token),
             ("max-keys", count.ToString(CultureInfo.InvariantCulture)),
         ];
-        XElement page = ReadXml(await SendAsync(HttpMethod.Get, PathOf(bucket), query, cancellationToken), "ListBucketResult") ?? throw Foreign("not a listing");
+        XElement page = ReadXml(await SendAsync(HttpMethod.Get, PathOf(bucket), query, cancellationToken), "ListBucketResult")
+            ?? throw Foreign("not a listing");
         return new S3FolderPage(
             [.. page.Elements(Xml + "CommonPrefixes").Select(folder => Uri.UnescapeDataString(Field(folder, "Prefix").Value))],
             [.. page.Elements(Xml + "Contents").Select(item => new S3ListedObject(
-                Uri.UnescapeDataString(Field(item, "Key").Value), (ulong)Field(item, "Size"), (DateTimeOffset)Field(item, "LastModified")))],
+                Uri.UnescapeDataString(Field(item, "Key").Value), (ulong)Field(item, "Size"),
+                (DateTimeOffset)Field(item, "LastModified")))],
             page.Element(Xml + "NextContinuationToken")?.Value);
 
         XElement Field(XElement parent, string name) => parent.Element(Xml + name) ?? throw Foreign($"a listing without {name}");
     }
 
     /// <summary>A link to an object, for browsers that reach S3 at <paramref name="origin"/>.</summary>
-    public string Presign(Uri origin, HttpMethod method, string bucket, string key, TimeSpan lifetime, Dictionary<string, string>? query = null)
+    public string Presign(
+        Uri origin, HttpMethod method, string bucket, string key, TimeSpan lifetime, Dictionary<string, string>? query = null)
     {
         string link = new S3Signer(origin, accessKey, secretKey, time).Presign(method, PathOf(bucket, key), lifetime, query).OriginalString;
         if (!key.Split('/').Any(static segment => segment is "." or ".."))
@@ -222,16 +234,19 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     /// <summary>
     /// The server has the full rules. This check keeps a name such as <c>photos/a</c> from addressing, and overwriting, an object.
     /// </summary>
-    private static string PathOf(string bucket) => bucket.Length >= 3 && bucket.All(static letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '-')
-        ? $"/{bucket}"
-        : throw new S3ClientException("InvalidBucketName", $"'{bucket}' is not a bucket name: use 3 to 63 lower-case letters, digits, dots and hyphens.");
+    private static string PathOf(string bucket) =>
+        bucket.Length >= 3 && bucket.All(static letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '-')
+            ? $"/{bucket}"
+            : throw new S3ClientException(
+                "InvalidBucketName", $"'{bucket}' is not a bucket name: use 3 to 63 lower-case letters, digits, dots and hyphens.");
 
     private static string PathOf(string bucket, string key) =>
         key.Length > 0 ? $"{PathOf(bucket)}/{key}" : throw new S3ClientException("InvalidArgument", "An object needs a name.");
 
-    private static string RequireKeyId(string id) => id.Length > 0 && id.All(static letter => letter is > ' ' and <= '~' and not ('/' or ','))
-        ? id
-        : throw new S3ClientException("InvalidArgument", "An access key is one word of ASCII characters, without slashes or commas.");
+    private static string RequireKeyId(string id) =>
+        id.Length > 0 && id.All(static letter => letter is > ' ' and <= '~' and not ('/' or ','))
+            ? id
+            : throw new S3ClientException("InvalidArgument", "An access key is one word of ASCII characters, without slashes or commas.");
 
     private async Task<S3SnapshotBody> RunLongAsync(string path, CancellationToken cancellationToken) => ReadJson(
         await PostLongAsync(path, body: null, cancellationToken), S3Json.Default.S3SnapshotBody,
@@ -253,10 +268,12 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return await SendAsync(request, Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
-    private async Task<byte[]> SendAsync(HttpMethod method, string path, (string Name, string? Value)[] query, CancellationToken cancellationToken)
+    private async Task<byte[]> SendAsync(
+        HttpMethod method, string path, (string Name, string? Value)[] query, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = _signer.CreateRequest(
-            method, path, query.Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Name, static pair => pair.Value!));
+            method, path,
+            query.Where(static pair => pair.Value is not null).ToDictionary(static pair => pair.Name, static pair => pair.Value!));
         return await SendAsync(request, RequestTimeout, cancellationToken);
     }
 
@@ -341,5 +358,6 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
 internal static class S3KeyText
 {
     /// <summary>The rights of a key, in a few words.</summary>
-    public static string Rights(this S3KeyBody key) => key.IsRoot ? "root" : $"{(key.ReadOnly ? "reads" : "reads and writes")} {key.Bucket ?? "its user's buckets"}";
+    public static string Rights(this S3KeyBody key) =>
+        key.IsRoot ? "root" : $"{(key.ReadOnly ? "reads" : "reads and writes")} {key.Bucket ?? "its user's buckets"}";
 }

@@ -13,13 +13,15 @@ internal static class S3Extensions
 }
 
 /// <summary>An access key. Only the answer that creates it has the secret. <c>Bucket</c> limits it to one of its user's buckets.</summary>
-internal sealed record S3KeyBody(string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created);
+internal sealed record S3KeyBody(
+    string AccessKey, string? SecretKey, string User, string? Bucket, bool ReadOnly, bool IsRoot, DateTimeOffset? Created);
 
 /// <summary>
 /// The answer of <c>GET /_walrus/status</c>. Amounts are FROST; <c>EpochsCovered</c> is null while nothing costs anything.
 /// </summary>
 internal sealed record S3StatusBody(
-    S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered, DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets);
+    S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered,
+    DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets);
 
 /// <summary>A bucket, with its blobs and the small files that wait for a quilt. Only one with a quota has <c>UsedBytes</c>.</summary>
 internal sealed record S3BucketBody(
@@ -83,7 +85,8 @@ internal sealed record S3FindingBody(
 /// <summary>One line of <c>GET /_walrus/verify</c>: the number of keys that it covers, and those among them that are in trouble.</summary>
 internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(S3KeyBody[]))]
 [JsonSerializable(typeof(S3StatusBody))]
 [JsonSerializable(typeof(S3SizeBody))]

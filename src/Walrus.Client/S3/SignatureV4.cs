@@ -44,17 +44,20 @@ internal sealed class SignatureV4
 
     /// <summary>Signs a request. Path and query are decoded; the headers have lower-case names and are sorted.</summary>
     public string SignRequest(
-        string method, string path, IEnumerable<KeyValuePair<string, string>> query, IReadOnlyCollection<KeyValuePair<string, string>> headers, string payload)
+        string method, string path, IEnumerable<KeyValuePair<string, string>> query,
+        IReadOnlyCollection<KeyValuePair<string, string>> headers, string payload)
     {
         string values = string.Concat(headers.Select(
             static header => $"{header.Key}:{string.Join(' ', header.Value.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))}\n"));
         string names = string.Join(';', headers.Select(static header => header.Key));
-        return Sign(Algorithm, Hash(Encoding.UTF8.GetBytes($"{method}\n{EncodePath(path)}\n{EncodeQuery(query)}\n{values}\n{names}\n{payload}")));
+        return Sign(
+            Algorithm, Hash(Encoding.UTF8.GetBytes($"{method}\n{EncodePath(path)}\n{EncodeQuery(query)}\n{values}\n{names}\n{payload}")));
     }
 
     public string SignChunk(string previous, string chunkHash) => Sign($"{Algorithm}-PAYLOAD", $"{previous}\n{Hash([])}\n{chunkHash}");
 
-    public string SignTrailer(string previous, string trailer) => Sign($"{Algorithm}-TRAILER", $"{previous}\n{Hash(Encoding.UTF8.GetBytes(trailer))}");
+    public string SignTrailer(string previous, string trailer) =>
+        Sign($"{Algorithm}-TRAILER", $"{previous}\n{Hash(Encoding.UTF8.GetBytes(trailer))}");
 
     /// <summary>Signs the policy of a POST form, as it is sent: in base64.</summary>
     public string SignPolicy(string policy) => Convert.ToHexStringLower(Hmac(_key, policy));
@@ -74,7 +77,8 @@ internal sealed class S3Signer(Uri endpoint, string accessKey, string secretKey,
         : endpoint.Authority;
 
     public HttpRequestMessage CreateRequest(
-        HttpMethod method, string path, Dictionary<string, string>? query = null, Dictionary<string, string>? headers = null, byte[]? body = null)
+        HttpMethod method, string path, Dictionary<string, string>? query = null,
+        Dictionary<string, string>? headers = null, byte[]? body = null)
     {
         SignatureV4 signer = new(secretKey, time.GetUtcNow());
         SortedDictionary<string, string> signed = new(StringComparer.Ordinal)
@@ -86,7 +90,8 @@ internal sealed class S3Signer(Uri endpoint, string accessKey, string secretKey,
         foreach ((string name, string value) in headers ?? [])
             signed[name.ToLowerInvariant()] = value;
 
-        HttpRequestMessage request = new(method, CreateUrl(path, query ?? [])) { Content = body is null ? null : new ByteArrayContent(body) };
+        HttpRequestMessage request =
+            new(method, CreateUrl(path, query ?? [])) { Content = body is null ? null : new ByteArrayContent(body) };
         foreach ((string name, string value) in signed)
         {
             if (!request.Headers.TryAddWithoutValidation(name, value))
@@ -95,7 +100,9 @@ internal sealed class S3Signer(Uri endpoint, string accessKey, string secretKey,
 
         string signature = signer.SignRequest(method.Method, path, query ?? [], signed, signed["x-amz-content-sha256"]);
         request.Headers.TryAddWithoutValidation(
-            "Authorization", $"{SignatureV4.Algorithm} Credential={accessKey}/{signer.Scope}, SignedHeaders={string.Join(';', signed.Keys)}, Signature={signature}");
+            "Authorization",
+            $"{SignatureV4.Algorithm} Credential={accessKey}/{signer.Scope}, "
+                + $"SignedHeaders={string.Join(';', signed.Keys)}, Signature={signature}");
         return request;
     }
 

@@ -15,8 +15,11 @@ public static class BlobStatusJson
         {
             BlobStatus.Nonexistent => BlobStatusBody.Nonexistent,
             BlobStatus.Permanent blob => new BlobStatusBody(
-                Permanent: new(blob.EndEpoch.Value, blob.IsCertified, ToBody(blob.StatusEvent), ToBody(blob.DeletableCounts), blob.InitialCertifiedEpoch?.Value)),
-            BlobStatus.Deletable blob => new BlobStatusBody(Deletable: new(blob.InitialCertifiedEpoch?.Value, ToBody(blob.DeletableCounts))),
+                Permanent: new(
+                    blob.EndEpoch.Value, blob.IsCertified, ToBody(blob.StatusEvent),
+                    ToBody(blob.DeletableCounts), blob.InitialCertifiedEpoch?.Value)),
+            BlobStatus.Deletable blob =>
+                new BlobStatusBody(Deletable: new(blob.InitialCertifiedEpoch?.Value, ToBody(blob.DeletableCounts))),
             BlobStatus.Invalid blob => new BlobStatusBody(Invalid: new(ToBody(blob.Event))),
             _ => throw new ArgumentOutOfRangeException(nameof(status), status, "A status of no known kind."),
         });
@@ -24,10 +27,13 @@ public static class BlobStatusJson
 
     /// <summary>Reads the value alone.</summary>
     /// <exception cref="FormatException">It is none of the four kinds, or a field is missing or wrong.</exception>
-    public static BlobStatus Read(JsonElement json) => (json.ValueKind == JsonValueKind.Object ? ApiJson.Read<BlobStatusBody>(json) : null) switch
+    public static BlobStatus Read(JsonElement json) => (json.ValueKind == JsonValueKind.Object
+        ? ApiJson.Read<BlobStatusBody>(json)
+        : null) switch
     {
         { Permanent: { } blob } => new BlobStatus.Permanent(
-            new Epoch(blob.EndEpoch), blob.IsCertified, From(blob.StatusEvent), From(blob.DeletableCounts), From(blob.InitialCertifiedEpoch)),
+            new Epoch(blob.EndEpoch), blob.IsCertified, From(blob.StatusEvent),
+            From(blob.DeletableCounts), From(blob.InitialCertifiedEpoch)),
         { Deletable: { } blob } => new BlobStatus.Deletable(From(blob.InitialCertifiedEpoch), From(blob.DeletableCounts)),
         { Invalid: { } blob } => new BlobStatus.Invalid(From(blob.Event)),
         _ when json.ValueKind == JsonValueKind.String && json.ValueEquals(BlobStatusBody.Nonexistent) => new BlobStatus.Nonexistent(),

@@ -20,7 +20,8 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
         int answered = 0;
         using var rest = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task<(int Weight, BlobStatus? Status)>[] questions = [.. committee.Select(member => AskAsync(member, blob, rest.Token))];
-        await foreach (Task<(int Weight, BlobStatus? Status)> question in Task.WhenEach(questions).WithCancellation(cancellation).ConfigureAwait(false))
+        await foreach (Task<(int Weight, BlobStatus? Status)> question in Task.WhenEach(questions)
+            .WithCancellation(cancellation).ConfigureAwait(false))
         {
             (int weight, BlobStatus? status) = await question.ConfigureAwait(false);
             if (status is null)
@@ -39,7 +40,8 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
     }
 
     private BlobStatus? Winner(Dictionary<BlobStatus, int> votes) =>
-        votes.Where(vote => vote.Value > parameters.MaxFaulty).OrderByDescending(static vote => vote.Value).Select(static vote => vote.Key).FirstOrDefault();
+        votes.Where(vote => vote.Value > parameters.MaxFaulty).OrderByDescending(static vote => vote.Value)
+            .Select(static vote => vote.Key).FirstOrDefault();
 
     private async Task<(int Weight, BlobStatus? Status)> AskAsync(LedgerMember member, BlobId blob, CancellationToken cancellationToken)
     {
@@ -49,7 +51,8 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
             return (member.Shards.Length, await node.GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false));
         }
         // A question that is no longer needed may end as a broken connection, too.
-        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException || (ConnectionFailure.IsBroken(failed) && cancellationToken.IsCancellationRequested))
+        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException
+            || (ConnectionFailure.IsBroken(failed) && cancellationToken.IsCancellationRequested))
         {
             return (member.Shards.Length, null);
         }

@@ -16,7 +16,8 @@ internal static class BoundedBody
     /// The same for a caller without a deadline: <see cref="HttpClient.Timeout"/> ends with the headers of a streamed answer.
     /// </summary>
     /// <exception cref="IOException">The body ends early, or no byte of it arrives for <paramref name="maxSilence"/>.</exception>
-    public static async Task<PooledBytes?> ReadAsync(HttpContent content, int limit, TimeSpan maxSilence, CancellationToken cancellationToken)
+    public static async Task<PooledBytes?> ReadAsync(
+        HttpContent content, int limit, TimeSpan maxSilence, CancellationToken cancellationToken)
     {
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         silence.CancelAfter(maxSilence);
@@ -51,7 +52,8 @@ internal static class BoundedBody
         }
     }
 
-    private static async Task<PooledBytes?> ReadAsync(Stream stream, int capacity, int limit, Action? arrived, CancellationToken cancellationToken)
+    private static async Task<PooledBytes?> ReadAsync(
+        Stream stream, int capacity, int limit, Action? arrived, CancellationToken cancellationToken)
     {
         // One byte more than expected: the end of the stream shows without growing the buffer.
         PooledBytes buffer = PooledBytes.Rent(capacity + 1);

@@ -24,13 +24,15 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     /// <summary>Stores a bundle, given in pieces; false when the node lacks the route.</summary>
     public Task<bool> TryPutAsync(BlobId blob, ReadOnlyMemory<byte>[] body, CancellationToken cancellationToken) => TryAsync(
         () => channel.SendAsync(
-            HttpMethod.Put, PathOf(blob), new UploadContent(body), options.TransferTimeout, static (_, _) => Task.FromResult(true), cancellationToken),
+            HttpMethod.Put, PathOf(blob), new UploadContent(body), options.TransferTimeout,
+            static (_, _) => Task.FromResult(true), cancellationToken),
         hasBody: true);
 
     /// <summary>
     /// Stores a bundle that completes the node's share, and returns its unchecked confirmation; null when the node lacks the route.
     /// </summary>
-    public Task<SignedMessage?> TryPutAndConfirmAsync(BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)
+    public Task<SignedMessage?> TryPutAndConfirmAsync(
+        BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)
     {
         string path = $"{PathOf(blob)}?confirm={persistence.DeletableObject?.ToString() ?? "permanent"}";
         return TryAsync(
@@ -47,9 +49,12 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     /// <summary>
     /// A bundle of at most <paramref name="limit"/> bytes with those of the slivers that the node holds; null when it lacks the route.
     /// </summary>
-    public Task<PooledBytes?> TryGetAsync(BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, int limit, CancellationToken cancellationToken) => TryAsync(
-        () => channel.GetBytesAsync($"{PathOf(blob)}?type={axis.WireName()}&pairs={string.Join(',', pairs)}", limit, options.TransferTimeout, cancellationToken),
-        hasBody: false);
+    public Task<PooledBytes?> TryGetAsync(
+        BlobId blob, Axis axis, IEnumerable<SliverPairIndex> pairs, int limit, CancellationToken cancellationToken) => TryAsync(
+            () => channel.GetBytesAsync(
+                $"{PathOf(blob)}?type={axis.WireName()}&pairs={string.Join(',', pairs)}",
+                limit, options.TransferTimeout, cancellationToken),
+            hasBody: false);
 
     private static string PathOf(BlobId blob) => $"v1/blobs/{blob}/slivers/bundle";
 

@@ -13,13 +13,19 @@ namespace Walrus.Client.StorageNodes;
 internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 {
     public Task<PooledBytes> GetBytesAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadBytesAsync(RequireOk(response), limit, token), cancellationToken);
+        SendAsync(
+            HttpMethod.Get, path, content: null, timeout,
+            (response, token) => ReadBytesAsync(RequireOk(response), limit, token), cancellationToken);
 
     public Task<T> GetJsonAsync<T>(string path, TimeSpan timeout, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, path, content: null, timeout, (response, token) => ReadJsonAsync(response, read, token), cancellationToken);
+        SendAsync(
+            HttpMethod.Get, path, content: null, timeout, (response, token) => ReadJsonAsync(response, read, token), cancellationToken);
 
-    public Task<StoreOutcome> PutBytesAsync(string path, ReadOnlyMemory<byte> body, TimeSpan timeout, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Put, path, new UploadContent(body), timeout, (response, _) => Task.FromResult(OutcomeOf(response)), cancellationToken);
+    public Task<StoreOutcome> PutBytesAsync(
+        string path, ReadOnlyMemory<byte> body, TimeSpan timeout, CancellationToken cancellationToken) =>
+        SendAsync(
+            HttpMethod.Put, path, new UploadContent(body), timeout,
+            (response, _) => Task.FromResult(OutcomeOf(response)), cancellationToken);
 
     private StoreOutcome OutcomeOf(HttpResponseMessage response) => response.StatusCode switch
     {
@@ -49,7 +55,9 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         }
         catch (Exception e) when (TransportFailure.Of(e, cancellationToken, deadline.Token) is { } kind)
         {
-            string message = kind == UnreachableKind.TimedOut ? $"{method} {path} was not answered within {timeout.TotalSeconds:0.###} s." : e.Message;
+            string message = kind == UnreachableKind.TimedOut
+                ? $"{method} {path} was not answered within {timeout.TotalSeconds:0.###} s."
+                : e.Message;
             throw new NodeUnreachableException(url, kind, message, e);
         }
         finally
@@ -72,7 +80,8 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
         int status = (int)response.StatusCode;
         if (status < 400)
             return new InvalidNodeAnswerException(url, $"HTTP {status} is not an answer of this API.");
-        using PooledBytes? body = await BoundedBody.ReadAsync(response.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
+        using PooledBytes? body =
+            await BoundedBody.ReadAsync(response.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false);
         ErrorEnvelope? envelope = null;
         if (body is not null)
             ErrorEnvelope.TryParse(body.Memory, status, out envelope);
@@ -130,7 +139,8 @@ internal static class TransportFailure
 
     private static UnreachableKind OfRequest(HttpRequestException exception) => exception.HttpRequestError switch
     {
-        HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError => UnreachableKind.Refused,
+        HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError =>
+            UnreachableKind.Refused,
         _ => UnreachableKind.Broken,
     };
 }

@@ -20,7 +20,9 @@ public static class NodeHealthJson
             new UptimeBody((ulong)seconds, (uint)(ticks * TimeSpan.NanosecondsPerTick)),
             health.Epoch.Value, health.PublicKey.ToArray(), health.NodeStatus, health.EventProgress,
             new ShardSummaryBody(shards.Owned, new(shards.Unknown, shards.Ready, shards.InTransfer, shards.InRecovery), shards.ReadOnly),
-            health.ShardDetail is { } detail ? new ShardDetailBody([.. detail.Owned.Select(ToBody)], [.. detail.Other.Select(ToBody)]) : null,
+            health.ShardDetail is { } detail
+                ? new ShardDetailBody([.. detail.Owned.Select(ToBody)], [.. detail.Other.Select(ToBody)])
+                : null,
             health.LatestCheckpointSequenceNumber));
     }
 
@@ -35,7 +37,9 @@ public static class NodeHealthJson
         return new NodeHealth(
             TimeSpan.FromTicks(seconds * TimeSpan.TicksPerSecond + health.Uptime.Nanos / TimeSpan.NanosecondsPerTick),
             new Epoch(health.Epoch), health.PublicKey, health.NodeStatus, health.EventProgress,
-            new ShardStatusSummary(Count(owned), Count(status.Unknown), Count(status.Ready), Count(status.InTransfer), Count(status.InRecovery), Count(readOnly)),
+            new ShardStatusSummary(
+                Count(owned), Count(status.Unknown), Count(status.Ready), Count(status.InTransfer),
+                Count(status.InRecovery), Count(readOnly)),
             health.ShardDetail is { } detail ? new ShardStatusDetail([.. detail.Owned.Select(From)], [.. detail.Other.Select(From)]) : null,
             health.LatestCheckpointSequenceNumber);
     }

@@ -69,13 +69,15 @@ public sealed class StorageNodeClient
     /// <summary>A sliver of a blob of unknown size: BCS of SliverData, not verified.</summary>
     /// <exception cref="StorageNodeRefusedException">SliverNotFound, ForbiddenBlob, IndexOutOfRange, ShardNotAssigned.</exception>
     public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation) =>
-        _channel.GetBytesAsync(SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters), _options.TransferTimeout, cancellation);
+        _channel.GetBytesAsync(
+            SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters), _options.TransferTimeout, cancellation);
 
     /// <summary>A sliver of a blob of <paramref name="blobSize"/> unencoded bytes: BCS of SliverData, not verified.</summary>
     /// <exception cref="StorageNodeRefusedException">SliverNotFound, ForbiddenBlob, IndexOutOfRange, ShardNotAssigned.</exception>
     public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, long blobSize, CancellationToken cancellation) =>
         _channel.GetBytesAsync(
-            SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters, axis, blobSize), _options.TransferTimeout, cancellation);
+            SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters, axis, blobSize),
+            _options.TransferTimeout, cancellation);
 
     /// <summary>Stores a sliver: BCS of SliverData. The memory is free again when the task has completed.</summary>
     /// <exception cref="StorageNodeRefusedException">NotRegistered, MetadataNotFound, InvalidSliver, ShardNotAssigned, ….</exception>
@@ -111,7 +113,9 @@ public sealed class StorageNodeClient
     /// <summary>The node's signature under the block at a height of the ledger, which it executed; not checked here.</summary>
     /// <exception cref="StorageNodeRefusedException">Unavailable: the node has not come so far.</exception>
     public Task<SignedMessage> GetCheckpointSignatureAsync(ulong height, CancellationToken cancellation) =>
-        _channel.GetJsonAsync(string.Create(CultureInfo.InvariantCulture, $"v1/checkpoints/{height}/signature"), _options.RequestTimeout, ReadConfirmation, cancellation);
+        _channel.GetJsonAsync(
+            string.Create(CultureInfo.InvariantCulture, $"v1/checkpoints/{height}/signature"),
+            _options.RequestTimeout, ReadConfirmation, cancellation);
 
     internal static SignedMessage ReadConfirmation(JsonElement data) =>
         SignedMessage.FromJson(data.Member("signed"));
@@ -124,11 +128,13 @@ public sealed class StorageNodeClient
     /// <param name="detailed">Whether to list its shards one by one.</param>
     /// <param name="cancellation">Cancels the call.</param>
     public Task<NodeHealth> GetHealthAsync(bool detailed, CancellationToken cancellation) =>
-        _channel.GetJsonAsync(detailed ? "v1/health?detailed=true" : "v1/health", _options.RequestTimeout, NodeHealthJson.Read, cancellation);
+        _channel.GetJsonAsync(
+            detailed ? "v1/health?detailed=true" : "v1/health", _options.RequestTimeout, NodeHealthJson.Read, cancellation);
 
     /// <summary>The time on the node's machine, to the second; null if the node does not tell.</summary>
     public Task<DateTimeOffset?> GetTimeAsync(CancellationToken cancellation) => _channel.SendAsync(
-        HttpMethod.Get, "v1/health", content: null, _options.RequestTimeout, static (response, _) => Task.FromResult(response.Headers.Date), cancellation);
+        HttpMethod.Get, "v1/health", content: null, _options.RequestTimeout,
+        static (response, _) => Task.FromResult(response.Headers.Date), cancellation);
 
     /// <summary>Recovery symbols with their proofs: BCS vector of GeneralRecoverySymbol, not verified.</summary>
     /// <param name="blob">The blob.</param>
@@ -162,7 +168,8 @@ public sealed class StorageNodeClient
         ArgumentNullException.ThrowIfNull(targets);
         string query = string.Concat(targets.Select(static target => $"targetSlivers={target}&"));
         int limit = StorageNodeLimits.SymbolsBody(targets.Count * _parameters.Shards, symbolSize);
-        return _channel.GetBytesAsync($"v1/blobs/{blob}/decodingSymbols?{query}targetType={axis.WireName()}", limit, _options.RequestTimeout, cancellation);
+        return _channel.GetBytesAsync(
+            $"v1/blobs/{blob}/decodingSymbols?{query}targetType={axis.WireName()}", limit, _options.RequestTimeout, cancellation);
     }
 
     /// <summary>Shows the node a proof that the blob is inconsistent. Its signed word on that is not checked here.</summary>
@@ -235,8 +242,12 @@ public sealed class StorageNodeClient
     public async Task<ShardAnswers> GetChallengeAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
     {
         int length = _parameters.Shards * Bytes32.Length;
-        using PooledBytes answers = await GetExactlyAsync($"v1/challenges/{epoch}/answers/{shard}", length, cancellation).ConfigureAwait(false);
-        return new ShardAnswers(shard, [.. Enumerable.Range(0, _parameters.Shards).Select(i => new Bytes32(answers.Memory.Span.Slice(i * Bytes32.Length, Bytes32.Length)))]);
+        using PooledBytes answers =
+            await GetExactlyAsync($"v1/challenges/{epoch}/answers/{shard}", length, cancellation).ConfigureAwait(false);
+        return new ShardAnswers(
+            shard,
+            [.. Enumerable.Range(0, _parameters.Shards)
+                .Select(i => new Bytes32(answers.Memory.Span.Slice(i * Bytes32.Length, Bytes32.Length)))]);
     }
 
     /// <summary>The values that the answer of one shard of the node with another was computed from; not verified.</summary>
@@ -247,9 +258,11 @@ public sealed class StorageNodeClient
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not
     /// answer.</exception>
-    public async Task<byte[]> GetChallengeValuesAsync(Epoch epoch, ShardIndex shard, ShardIndex other, int length, CancellationToken cancellation)
+    public async Task<byte[]> GetChallengeValuesAsync(
+        Epoch epoch, ShardIndex shard, ShardIndex other, int length, CancellationToken cancellation)
     {
-        using PooledBytes values = await GetExactlyAsync($"v1/challenges/{epoch}/answers/{shard}/{other}", length, cancellation).ConfigureAwait(false);
+        using PooledBytes values =
+            await GetExactlyAsync($"v1/challenges/{epoch}/answers/{shard}/{other}", length, cancellation).ConfigureAwait(false);
         return values.Memory.ToArray();
     }
 

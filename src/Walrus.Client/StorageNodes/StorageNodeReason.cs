@@ -153,5 +153,6 @@ public static class StorageNodeReasons
     public static ErrorStatus UsualStatus(this StorageNodeReason reason) => Rows[reason].Status;
 
     /// <summary>The reason of a name in JSON; <see cref="StorageNodeReason.Other"/> for names not known.</summary>
-    public static StorageNodeReason Parse(string? name) => name is not null && ByName.TryGetValue(name, out var reason) ? reason : StorageNodeReason.Other;
+    public static StorageNodeReason Parse(string? name) =>
+        name is not null && ByName.TryGetValue(name, out var reason) ? reason : StorageNodeReason.Other;
 }

@@ -24,8 +24,10 @@ internal static class BlobRequest
         BlobContent? content = request.Content as BlobContent;
         try
         {
-            using HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
-            using PooledBytes body = await BoundedBody.ReadAsync(answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false)
+            using HttpResponseMessage answer =
+                await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+            using PooledBytes body = await BoundedBody.ReadAsync(
+                answer.Content, StorageNodeLimits.OtherBody, cancellationToken).ConfigureAwait(false)
                 ?? throw new StoreRefusedException(answer.StatusCode, null, null, "The gateway's answer is too long.");
             return read(answer, body.Memory);
         }
@@ -47,7 +49,8 @@ internal static class BlobRequest
         if (ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope))
             return new StoreRefusedException(code, envelope.Reason, envelope.Status, envelope.Message);
         string text = Encoding.UTF8.GetString(body.Span).Trim();
-        return new StoreRefusedException(code, null, null, text.Length > 0 ? text : string.Create(CultureInfo.InvariantCulture, $"The gateway answered {(int)code}."));
+        return new StoreRefusedException(
+            code, null, null, text.Length > 0 ? text : string.Create(CultureInfo.InvariantCulture, $"The gateway answered {(int)code}."));
     }
 }
 

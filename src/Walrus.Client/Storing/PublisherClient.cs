@@ -34,7 +34,8 @@ public sealed class PublisherClient(HttpClient http)
     /// <exception cref="StoreInterruptedException">The connection broke on the way: the blob may be stored or not.</exception>
     /// <exception cref="GatewayUnreachableException">The gateway cannot be reached. Nothing was stored.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
-    public async Task<StoreReceipt> StoreAsync(IBlobSource blob, StoreOrder order, IProgress<long>? progress = null, CancellationToken cancellation = default)
+    public async Task<StoreReceipt> StoreAsync(
+        IBlobSource blob, StoreOrder order, IProgress<long>? progress = null, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(blob);
         ArgumentNullException.ThrowIfNull(order);
@@ -144,9 +145,11 @@ public sealed class PublisherClient(HttpClient http)
     /// <exception cref="StoreRefusedException">The answer is an error, which may come with status 200.</exception>
     private static StoreReceipt ToReceipt(HttpStatusCode code, JsonElement json) => ApiJson.Read<BlobStoreResultBody>(json) switch
     {
-        { NewlyCreated: { BlobObject: var blob } created } => new(blob.BlobId, blob.Id, created.SharedBlobObject, new Epoch(blob.Storage.EndEpoch), created.Cost, json),
+        { NewlyCreated: { BlobObject: var blob } created } =>
+            new(blob.BlobId, blob.Id, created.SharedBlobObject, new Epoch(blob.Storage.EndEpoch), created.Cost, json),
         { AlreadyCertified: { } existing } => new(existing.BlobId, null, null, new Epoch(existing.EndEpoch), 0, json),
-        { MarkedInvalid: { } invalid } => throw new StoreRefusedException(code, "BLOB_INVALID", null, $"The network knows blob {invalid.BlobId} to be encoded wrongly."),
+        { MarkedInvalid: { } invalid } =>
+            throw new StoreRefusedException(code, "BLOB_INVALID", null, $"The network knows blob {invalid.BlobId} to be encoded wrongly."),
         _ => throw new StoreRefusedException(code, null, null, json.Member("error").Text("errorMsg")),
     };
 

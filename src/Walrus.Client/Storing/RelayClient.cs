@@ -21,9 +21,12 @@ public sealed class RelayClient(HttpClient http)
     {
         try
         {
-            using HttpResponseMessage answer = await http.GetAsync(new Uri("/v1/tip-config", UriKind.Relative), cancellation).ConfigureAwait(false);
+            using HttpResponseMessage answer =
+                await http.GetAsync(new Uri("/v1/tip-config", UriKind.Relative), cancellation).ConfigureAwait(false);
             byte[] body = await answer.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false);
-            return answer.IsSuccessStatusCode ? Read(answer.StatusCode, body, static json => json.ValueKind == JsonValueKind.String) : throw BlobRequest.Refusal(answer.StatusCode, body);
+            return answer.IsSuccessStatusCode
+                ? Read(answer.StatusCode, body, static json => json.ValueKind == JsonValueKind.String)
+                : throw BlobRequest.Refusal(answer.StatusCode, body);
         }
         catch (Exception unreachable) when (ConnectionFailure.IsBrokenOrTimedOut(unreachable, cancellation))
         {
@@ -41,10 +44,12 @@ public sealed class RelayClient(HttpClient http)
     /// <exception cref="StoreInterruptedException">The connection broke on the way.</exception>
     /// <exception cref="GatewayUnreachableException">The relay cannot be reached.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
-    public async Task<ConfirmationCertificate> UploadAsync(IBlobSource blob, BlobId id, ObjectId? deletable, IProgress<long>? progress = null, CancellationToken cancellation = default)
+    public async Task<ConfirmationCertificate> UploadAsync(
+        IBlobSource blob, BlobId id, ObjectId? deletable, IProgress<long>? progress = null, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(blob);
-        Uri path = new($"/v1/blob-upload-relay?blob_id={id}{(deletable is { } item ? $"&deletable_blob_object={item}" : "")}", UriKind.Relative);
+        Uri path =
+            new($"/v1/blob-upload-relay?blob_id={id}{(deletable is { } item ? $"&deletable_blob_object={item}" : "")}", UriKind.Relative);
         using HttpRequestMessage request =
             new(HttpMethod.Post, path) { Content = new BlobContent(blob, progress), Headers = { ExpectContinue = true } };
         return await BlobRequest.SendAsync(http, request, ReadAnswer, cancellation).ConfigureAwait(false);

@@ -38,7 +38,8 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
         ArgumentNullException.ThrowIfNull(source);
         ArgumentNullException.ThrowIfNull(receiver);
         SyncShardRequest request = new(slice.Shard, slice.Axis, slice.From, (ulong)slice.Count, epoch);
-        SignedMessage signed = await work.RunAsync(() => SignedMessage.Sign(receiver.Key, epoch, request), cancellation).ConfigureAwait(false);
+        SignedMessage signed =
+            await work.RunAsync(() => SignedMessage.Sign(receiver.Key, epoch, request), cancellation).ConfigureAwait(false);
         BlobId? last = null;
         try
         {
@@ -55,7 +56,9 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
                     }
                 },
                 cancellation).ConfigureAwait(false);
-            return taken <= slice.Count ? last : throw new InvalidNodeAnswerException(source.Url, $"{taken} slivers are more than the {slice.Count} asked for.");
+            return taken <= slice.Count
+                ? last
+                : throw new InvalidNodeAnswerException(source.Url, $"{taken} slivers are more than the {slice.Count} asked for.");
         }
         catch (InvalidNodeAnswerException wrong)
         {
@@ -69,10 +72,12 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
         if (sliver.Axis != slice.Axis)
             throw new InvalidNodeAnswerException(source.Url, $"A {sliver.Axis} sliver of shard {slice.Shard} was not asked for.");
         if (last is { } before ? sliver.Blob <= before : sliver.Blob < slice.From)
-            throw new InvalidNodeAnswerException(source.Url, $"Blob {sliver.Blob} is out of order among the slivers of shard {slice.Shard}.");
+            throw new InvalidNodeAnswerException(
+                source.Url, $"Blob {sliver.Blob} is out of order among the slivers of shard {slice.Shard}.");
     }
 
-    private async Task TakeAsync(CommitteeMember source, ShardSlice slice, SyncedSliver sliver, IShardReceiver receiver, CancellationToken cancellationToken)
+    private async Task TakeAsync(
+        CommitteeMember source, ShardSlice slice, SyncedSliver sliver, IShardReceiver receiver, CancellationToken cancellationToken)
     {
         // What is not certified any more in this node's sight may have been when the other one looked.
         if (await receiver.FindMetadataAsync(sliver.Blob, cancellationToken).ConfigureAwait(false) is not { } metadata)

@@ -22,6 +22,7 @@ public static class WalrusTelemetry
     public static Histogram<double> CreateDuration(this IMeterFactory meters, string name, string description)
     {
         ArgumentNullException.ThrowIfNull(meters);
-        return meters.Create(Name).CreateHistogram(name, "s", description, tags: null, new InstrumentAdvice<double> { HistogramBucketBoundaries = Seconds });
+        return meters.Create(Name)
+            .CreateHistogram(name, "s", description, tags: null, new InstrumentAdvice<double> { HistogramBucketBoundaries = Seconds });
     }
 }

@@ -29,7 +29,8 @@ namespace Walrus.Client.Writing;
 /// again.</param>
 /// <param name="meters">Makes the meter for the time that a quorum takes; null to measure nothing.</param>
 public sealed class BlobUploader(
-    StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time, BlobUploaderOptions? options = null, IAggregateVerifier? verifier = null,
+    StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time,
+    BlobUploaderOptions? options = null, IAggregateVerifier? verifier = null,
     IMeterFactory? meters = null)
 {
     private const int RememberedBlobs = 1024;
@@ -37,7 +38,8 @@ public sealed class BlobUploader(
     private readonly LruCache<BlobId, ConfirmationCertificate> _certified = new(RememberedBlobs);
     private readonly BlobUploaderOptions _options = options ?? new BlobUploaderOptions();
     private readonly BackgroundUploads _background = new(memory.TotalBytes / 4);
-    private readonly Histogram<double>? _quorumTime = meters?.CreateDuration("walrus.quorum.duration", "Time from the start of an upload until a quorum has confirmed the blob.");
+    private readonly Histogram<double>? _quorumTime =
+        meters?.CreateDuration("walrus.quorum.duration", "Time from the start of an upload until a quorum has confirmed the blob.");
     private int _encodings;
 
     /// <summary>Longest time from the start until a quorum has confirmed.</summary>
@@ -92,7 +94,8 @@ public sealed class BlobUploader(
     /// <summary>As the other overload, for a blob whose metadata alone is known, within the <see cref="Deadline"/>.</summary>
     /// <exception cref="InsufficientConfirmationsException">A quorum became impossible, or did not confirm in time.</exception>
     public async Task<UploadResult> UploadAsync(
-        VerifiedBlobMetadata metadata, IBlobSource source, CommitteeSnapshot committee, BlobPersistence persistence, CancellationToken cancellation)
+        VerifiedBlobMetadata metadata, IBlobSource source, CommitteeSnapshot committee,
+        BlobPersistence persistence, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(metadata);
         using PreparedBlob blob = new(metadata, source);
@@ -118,7 +121,9 @@ public sealed class BlobUploader(
         ArgumentNullException.ThrowIfNull(committee);
         VerifiedBlobMetadata metadata = blob.Metadata;
         if (metadata.Parameters.Shards != committee.Parameters.Shards)
-            throw new ArgumentException($"The blob is encoded for {metadata.Parameters.Shards} shards, the committee has {committee.Parameters.Shards}.", nameof(blob));
+            throw new ArgumentException(
+                $"The blob is encoded for {metadata.Parameters.Shards} shards, the committee has {committee.Parameters.Shards}.",
+                nameof(blob));
         cancellation.ThrowIfCancellationRequested();
         using CancellationTokenSource deadline = new(limit < TimeSpan.Zero ? TimeSpan.Zero : limit, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
@@ -127,7 +132,8 @@ public sealed class BlobUploader(
         UploadQuorum quorum = new(committee, metadata.BlobId, persistence, _options, verifier, time);
         // The nodes probably still hold a blob that was uploaded lately, so they are asked before slivers are sent.
         SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
-        RunningUpload upload = new(job, quorum, atOnce, token => new SharedEncoding(job, blob, memory, _background, work, committee.Members.Length, token));
+        RunningUpload upload =
+            new(job, quorum, atOnce, token => new SharedEncoding(job, blob, memory, _background, work, committee.Members.Length, token));
         bool isInBackground = false;
         try
         {
@@ -171,11 +177,14 @@ public sealed class BlobUploader(
     }
 
     /// <summary>Room for all slivers of a blob; null if they are too many to keep.</summary>
-    private async ValueTask<SliverBatch?> TryMakeRoomAsync(RedStuffParameters parameters, long blobSize, CancellationToken cancellationToken)
+    private async ValueTask<SliverBatch?> TryMakeRoomAsync(
+        RedStuffParameters parameters, long blobSize, CancellationToken cancellationToken)
     {
         long bytes = SliverBatch.BytesPerPair(parameters, blobSize) * parameters.Shards;
-        return bytes <= _options.OnePassBytes && await memory.TryTakeAsync(bytes, _options.MemoryWait, cancellationToken).ConfigureAwait(false) is { } lease
-            ? new SliverBatch(parameters, blobSize, [.. Enumerable.Range(0, parameters.Shards).Select(static pair => new SliverPairIndex(pair))], lease)
+        return bytes <= _options.OnePassBytes
+            && await memory.TryTakeAsync(bytes, _options.MemoryWait, cancellationToken).ConfigureAwait(false) is { } lease
+            ? new SliverBatch(
+                parameters, blobSize, [.. Enumerable.Range(0, parameters.Shards).Select(static pair => new SliverPairIndex(pair))], lease)
             : null;
     }
 
@@ -265,7 +274,9 @@ internal sealed class RunningUpload : IAsyncDisposable
         try
         {
             // A retry goes step by step: that shows early that the node is back, and sends only what it lacks.
-            SignedMessage? confirmation = isFirst && _atOnce is not null ? await node.TrySendAtOnceAsync(_atOnce, stop).ConfigureAwait(false) : null;
+            SignedMessage? confirmation = isFirst && _atOnce is not null
+                ? await node.TrySendAtOnceAsync(_atOnce, stop).ConfigureAwait(false)
+                : null;
             _quorum.Confirm(member, confirmation ?? await SendInStepsAsync(member, node, stop).ConfigureAwait(false));
             return true;
         }

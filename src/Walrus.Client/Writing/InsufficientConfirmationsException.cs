@@ -31,6 +31,7 @@ public sealed class InsufficientConfirmationsException : Exception
         IEnumerable<string> missing = nodes
             .Where(node => node.State != NodeUploadState.Confirmed)
             .Select(node => $"{node.Member.Name} ({node.Failure?.Message ?? "not finished"})");
-        return $"Nodes with {WeightOf(nodes)} of {shards} shards confirmed blob {blob}, which is not a quorum. Missing: {string.Join("; ", missing)}.";
+        return $"Nodes with {WeightOf(nodes)} of {shards} shards confirmed blob {blob}, which is not a quorum. "
+            + $"Missing: {string.Join("; ", missing)}.";
     }
 }

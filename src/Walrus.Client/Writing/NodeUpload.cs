@@ -49,13 +49,16 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
         return await OnceRegisteredAsync(SendAsync, cancellationToken).ConfigureAwait(false);
 
         async Task<SignedMessage?> SendAsync(CancellationToken token) =>
-            await client.Bundles.TryPutAndConfirmAsync(Blob, body, job.Persistence, token).ConfigureAwait(false) is { } signed ? RequireEpoch(signed) : null;
+            await client.Bundles.TryPutAndConfirmAsync(Blob, body, job.Persistence, token).ConfigureAwait(false) is { } signed
+                ? RequireEpoch(signed)
+                : null;
     }
 
     /// <summary>Sends the metadata and finds out which slivers the node lacks. Returns its confirmation if it lacks none.</summary>
     public async Task<SignedMessage?> PrepareAsync(CancellationToken cancellationToken)
     {
-        StoreOutcome outcome = await OnceRegisteredAsync(token => client.PutMetadataAsync(Blob, job.MetadataBody, token), cancellationToken).ConfigureAwait(false);
+        StoreOutcome outcome = await OnceRegisteredAsync(
+            token => client.PutMetadataAsync(Blob, job.MetadataBody, token), cancellationToken).ConfigureAwait(false);
         _lacking = _share;
         // New metadata mean that there can be no slivers yet.
         if (outcome != StoreOutcome.AlreadyStored)
@@ -75,12 +78,14 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     public async Task SendAsync(SliverBatch batch, CancellationToken cancellationToken)
     {
         List<SliverSlot> singles = [];
-        await ForEachAsync(Bundles(batch), Math.Min(job.Options.TransfersPerNode, MaxConcurrentBundles), SendBundleAsync, cancellationToken).ConfigureAwait(false);
+        await ForEachAsync(Bundles(batch), Math.Min(job.Options.TransfersPerNode, MaxConcurrentBundles), SendBundleAsync, cancellationToken)
+            .ConfigureAwait(false);
         await ForEachAsync(singles, job.Options.TransfersPerNode, SendSliverAsync, cancellationToken).ConfigureAwait(false);
 
         async Task SendBundleAsync(List<SliverSlot> bundle, CancellationToken stop)
         {
-            if (bundle.Count > 1 && await TransferAsync(token => client.Bundles.TryPutAsync(Blob, batch.Entries(bundle), token), stop).ConfigureAwait(false))
+            if (bundle.Count > 1
+                && await TransferAsync(token => client.Bundles.TryPutAsync(Blob, batch.Entries(bundle), token), stop).ConfigureAwait(false))
                 return;
             lock (singles)
                 singles.AddRange(bundle);
@@ -93,7 +98,8 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     /// <summary>Asks for the confirmation.</summary>
     /// <exception cref="NodeInOtherEpochException">It is of another epoch; a node that is behind was given time.</exception>
     public Task<SignedMessage> ConfirmAsync(CancellationToken cancellationToken) => RetryAsync(
-        async token => RequireEpoch(await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false)),
+        async token => RequireEpoch(
+            await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false)),
         cancellationToken);
 
     /// <summary>Null if the node fails or hangs. The request over HTTP then names the cause.</summary>
@@ -121,11 +127,13 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     private async Task<SliverSlot[]> FindLackingAsync(CancellationToken cancellationToken)
     {
         StoredStatus[] statuses = new StoredStatus[_share.Length];
-        await ForEachAsync(Enumerable.Range(0, _share.Length), job.Options.TransfersPerNode, AskAsync, cancellationToken).ConfigureAwait(false);
+        await ForEachAsync(
+            Enumerable.Range(0, _share.Length), job.Options.TransfersPerNode, AskAsync, cancellationToken).ConfigureAwait(false);
         return [.. _share.Where((_, i) => statuses[i] != StoredStatus.Stored)];
 
         async Task AskAsync(int i, CancellationToken stop) =>
-            statuses[i] = await RetryAsync(token => client.GetSliverStatusAsync(Blob, _share[i].Pair, _share[i].Axis, token), stop).ConfigureAwait(false);
+            statuses[i] = await RetryAsync(
+                token => client.GetSliverStatusAsync(Blob, _share[i].Pair, _share[i].Axis, token), stop).ConfigureAwait(false);
     }
 
     /// <summary>The lacking slivers of a batch, a request's worth at a time. One that exceeds a bundle stays alone.</summary>
@@ -135,7 +143,8 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
         long bytes = 0;
         foreach (SliverSlot slot in _lacking.Where(slot => batch.Contains(slot.Pair)))
         {
-            if (bundles.Count == 0 || bytes + batch.EntryLength(slot) > BundleBytes || (bytes >= ContiguousBytes && !batch.AreAdjacent(bundles[^1][^1], slot)))
+            if (bundles.Count == 0 || bytes + batch.EntryLength(slot) > BundleBytes
+                || (bytes >= ContiguousBytes && !batch.AreAdjacent(bundles[^1][^1], slot)))
             {
                 bundles.Add([]);
                 bytes = 0;
@@ -149,9 +158,11 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     }
 
     // The first failure stops the rest: a node is served as a whole or not at all.
-    private static Task ForEachAsync<T>(IEnumerable<T> items, int concurrency, Func<T, CancellationToken, Task> act, CancellationToken cancellationToken) =>
+    private static Task ForEachAsync<T>(
+        IEnumerable<T> items, int concurrency, Func<T, CancellationToken, Task> act, CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(
-            items, new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = cancellationToken }, (item, token) => new ValueTask(act(item, token)));
+            items, new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = cancellationToken },
+            (item, token) => new ValueTask(act(item, token)));
 
     private async Task<T> TransferAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
@@ -177,7 +188,8 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             {
                 return await RetryAsync(request, cancellationToken).ConfigureAwait(false);
             }
-            catch (StorageNodeException e) when (UploadFailure.IsUnregistered(e) && job.Time.GetElapsedTime(start) < job.Options.RegistrationWait)
+            catch (StorageNodeException e)
+                when (UploadFailure.IsUnregistered(e) && job.Time.GetElapsedTime(start) < job.Options.RegistrationWait)
             {
                 await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
             }

@@ -13,7 +13,8 @@ namespace Walrus.Client.Writing;
 /// an encoding of their own. Slivers that the blob came with serve every node at once.
 /// </summary>
 internal sealed class SharedEncoding(
-    UploadJob job, PreparedBlob blob, MemoryBudget memory, BackgroundUploads background, BoundedWork work, int nodes, CancellationToken stop)
+    UploadJob job, PreparedBlob blob, MemoryBudget memory, BackgroundUploads background,
+    BoundedWork work, int nodes, CancellationToken stop)
     : IAsyncDisposable
 {
     private readonly Lock _gate = new();
@@ -130,7 +131,8 @@ internal sealed class SharedEncoding(
             // In order, because the first pairs need only the rows of the blob extended, the others only its columns. It also gives every
             // node its share of each batch.
             (SliverConsumer Consumer, SliverPairIndex Pair)[] wanted =
-                [.. consumers.SelectMany(static consumer => consumer.Pairs, static (consumer, pair) => (consumer, pair)).OrderBy(static entry => entry.pair.Value)];
+                [.. consumers.SelectMany(static consumer => consumer.Pairs, static (consumer, pair) => (consumer, pair))
+                    .OrderBy(static entry => entry.pair.Value)];
 
             // Batches of equal size reuse one block of memory.
             int batches = (wanted.Length - 1) / pairsPerBatch + 1;
@@ -164,7 +166,8 @@ internal sealed class SharedEncoding(
     {
         long start = job.Time.GetTimestamp();
         int awaited = consumers.Length - consumers.Length / 3;
-        await foreach (Task _ in Task.WhenEach(consumers.Select(static consumer => consumer.Finished)).WithCancellation(stop).ConfigureAwait(false))
+        await foreach (Task _ in Task.WhenEach(consumers.Select(static consumer => consumer.Finished))
+            .WithCancellation(stop).ConfigureAwait(false))
         {
             if (--awaited == 0)
                 break;
@@ -188,7 +191,8 @@ internal sealed class SharedEncoding(
         try
         {
             EncodingOptions options = new() { MaxDegreeOfParallelism = work.Slots, CancellationToken = stop };
-            await work.RunAsync(() => new BlobEncoder(Parameters).EncodeSlivers(blob.Source, pairs, batch, options), stop).ConfigureAwait(false);
+            await work.RunAsync(
+                () => new BlobEncoder(Parameters).EncodeSlivers(blob.Source, pairs, batch, options), stop).ConfigureAwait(false);
             return batch;
         }
         catch

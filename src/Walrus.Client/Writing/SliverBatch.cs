@@ -46,13 +46,15 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
         {
             _positions[pair.Value] = position++;
             foreach (Axis axis in (ReadOnlySpan<Axis>)[Axis.Primary, Axis.Secondary])
-                FrameOf(axis).Write(_memory.Span(OffsetOf(pair, axis), FrameOf(axis).Length), axis, symbolSize, parameters.SliverOf(pair, axis));
+                FrameOf(axis)
+                    .Write(_memory.Span(OffsetOf(pair, axis), FrameOf(axis).Length), axis, symbolSize, parameters.SliverOf(pair, axis));
         }
     }
 
     /// <summary>Bytes that the two slivers of a pair take in memory.</summary>
     public static long BytesPerPair(RedStuffParameters parameters, long blobSize) =>
-        (long)new Frame(parameters.SliverLength(Axis.Primary, blobSize)).Length + new Frame(parameters.SliverLength(Axis.Secondary, blobSize)).Length;
+        (long)new Frame(parameters.SliverLength(Axis.Primary, blobSize)).Length
+        + new Frame(parameters.SliverLength(Axis.Secondary, blobSize)).Length;
 
     /// <summary>Bytes of all slivers.</summary>
     public long Bytes => _lease.Bytes;
@@ -64,13 +66,15 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     public bool Contains(SliverPairIndex pair) => _positions[pair.Value] != Absent;
 
     /// <summary>BCS of a sliver, once it has been encoded.</summary>
-    public ReadOnlyMemory<byte> Body(SliverSlot slot) => _memory.Slice(OffsetOf(slot.Pair, slot.Axis), EntryLength(slot))[SliverBundle.TagLength..];
+    public ReadOnlyMemory<byte> Body(SliverSlot slot) =>
+        _memory.Slice(OffsetOf(slot.Pair, slot.Axis), EntryLength(slot))[SliverBundle.TagLength..];
 
     /// <summary>Bytes that a sliver takes in a bundle.</summary>
     public int EntryLength(SliverSlot slot) => FrameOf(slot.Axis).Length;
 
     /// <summary>Whether one sliver lies directly behind another.</summary>
-    public bool AreAdjacent(SliverSlot first, SliverSlot second) => OffsetOf(first.Pair, first.Axis) + EntryLength(first) == OffsetOf(second.Pair, second.Axis);
+    public bool AreAdjacent(SliverSlot first, SliverSlot second) =>
+        OffsetOf(first.Pair, first.Axis) + EntryLength(first) == OffsetOf(second.Pair, second.Axis);
 
     /// <summary>Slivers as the body of a bundle, in as few pieces as possible.</summary>
     public ReadOnlyMemory<byte>[] Entries(IReadOnlyList<SliverSlot> slots)

@@ -6,7 +6,8 @@ namespace Walrus.Client.Writing;
 /// <summary>One node's place in a common encoding: takes the batches that have pairs for it, until it leaves.</summary>
 internal sealed class SliverConsumer(IReadOnlyCollection<SliverPairIndex> pairs)
 {
-    private readonly Channel<SliverBatch> _batches = Channel.CreateUnbounded<SliverBatch>(new UnboundedChannelOptions { SingleReader = true });
+    private readonly Channel<SliverBatch> _batches =
+        Channel.CreateUnbounded<SliverBatch>(new UnboundedChannelOptions { SingleReader = true });
 
     private TaskCompletionSource _finished = Completed();
 
@@ -18,7 +19,8 @@ internal sealed class SliverConsumer(IReadOnlyCollection<SliverPairIndex> pairs)
     public Task Finished => _finished.Task;
 
     /// <summary>The batches; the receiver disposes each.</summary>
-    public IAsyncEnumerable<SliverBatch> ReadAllAsync(CancellationToken cancellationToken) => _batches.Reader.ReadAllAsync(cancellationToken);
+    public IAsyncEnumerable<SliverBatch> ReadAllAsync(CancellationToken cancellationToken) =>
+        _batches.Reader.ReadAllAsync(cancellationToken);
 
     /// <summary>Hands over a reference, if the batch is of use.</summary>
     public void Offer(SliverBatch batch)

@@ -26,7 +26,8 @@ internal static class UploadFailure
         StorageNodeRefusedException { IsUnwritable: true } => false,
         // A node that has not come to this epoch yet does not know which shards it has in it.
         StorageNodeRefusedException refused => refused.IsTransient || refused.Reason
-            is StorageNodeReason.NotRegistered or StorageNodeReason.MetadataNotFound or StorageNodeReason.MissingSlivers or StorageNodeReason.ShardNotAssigned,
+            is StorageNodeReason.NotRegistered or StorageNodeReason.MetadataNotFound
+                or StorageNodeReason.MissingSlivers or StorageNodeReason.ShardNotAssigned,
         _ => false,
     };
 }

@@ -33,7 +33,8 @@ internal sealed class UploadQuorum : IDisposable
         TimeProvider time)
     {
         _options = options;
-        _recovery = time.CreateTimer(static quorum => ((UploadQuorum)quorum!).GiveUp(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _recovery =
+            time.CreateTimer(static quorum => ((UploadQuorum)quorum!).GiveUp(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _committee = committee;
         _blob = blob;
         _aggregator = new ConfirmationAggregator(
@@ -58,7 +59,9 @@ internal sealed class UploadQuorum : IDisposable
             if (!_certified.Task.IsCompleted && _aggregator.TryCertify() is { } certificate)
                 Decide(() => _certified.TrySetResult(certificate));
             foreach (ushort rejected in _aggregator.Rejected)
-                _entries[rejected] = new Entry(NodeUploadState.Failed, new InvalidMessageException("The confirmation's signature is wrong."), MayRecover: false, Failures: 1);
+                _entries[rejected] = new Entry(
+                    NodeUploadState.Failed, new InvalidMessageException("The confirmation's signature is wrong."),
+                    MayRecover: false, Failures: 1);
             Review();
         }
     }
@@ -94,7 +97,8 @@ internal sealed class UploadQuorum : IDisposable
     public ImmutableArray<NodeUploadResult> Results()
     {
         lock (_gate)
-            return [.. _committee.Members.Select((member, i) => new NodeUploadResult(member, _entries[i].State ?? NodeUploadState.Unfinished, _entries[i].Failure))];
+            return [.. _committee.Members.Select(
+                (member, i) => new NodeUploadResult(member, _entries[i].State ?? NodeUploadState.Unfinished, _entries[i].Failure))];
     }
 
     private void Review()
@@ -123,7 +127,8 @@ internal sealed class UploadQuorum : IDisposable
         lock (_gate)
         {
             if (_outOfReach && !_certified.Task.IsCompleted)
-                Decide(() => _certified.TrySetException(new InsufficientConfirmationsException(_blob, _committee.Parameters.Shards, Results())));
+                Decide(() =>
+                    _certified.TrySetException(new InsufficientConfirmationsException(_blob, _committee.Parameters.Shards, Results())));
         }
     }
 

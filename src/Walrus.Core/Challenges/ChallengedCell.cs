@@ -14,7 +14,8 @@ public readonly record struct ChallengedCell(ChallengedBlob Blob, ShardIndex Row
 {
     /// <summary>The cell in the matrix of the blob.</summary>
     public SymbolId SymbolIn(RedStuffParameters parameters) => new(
-        parameters.SliverOf(parameters.PairOf(Row, Blob.Id), Axis.Primary), parameters.SliverOf(parameters.PairOf(Column, Blob.Id), Axis.Secondary));
+        parameters.SliverOf(parameters.PairOf(Row, Blob.Id), Axis.Primary),
+        parameters.SliverOf(parameters.PairOf(Column, Blob.Id), Axis.Secondary));
 
     /// <summary>The axis on which the sliver of <paramref name="shard"/> crosses here.</summary>
     public Axis AxisOf(ShardIndex shard) => shard == Row ? Axis.Primary : Axis.Secondary;

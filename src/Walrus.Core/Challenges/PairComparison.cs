@@ -48,7 +48,8 @@ public sealed class PairComparison(ChallengeQuestion question, ShardIndex own, S
     /// <param name="theirValues">What the other shard says its answer was computed from; null if it says nothing.</param>
     /// <param name="findProof">What it shows for a cell; null if it shows nothing.</param>
     public PairVerdict Judge(
-        Bytes32 ownAnswer, Bytes32 theirAnswer, Func<ReadOnlyMemory<byte>> ownValues, ReadOnlyMemory<byte>? theirValues, Func<ChallengedCell, CellProof?> findProof)
+        Bytes32 ownAnswer, Bytes32 theirAnswer, Func<ReadOnlyMemory<byte>> ownValues,
+        ReadOnlyMemory<byte>? theirValues, Func<ChallengedCell, CellProof?> findProof)
     {
         if (ownAnswer == theirAnswer)
             return PairVerdict.Agreement;
@@ -57,7 +58,8 @@ public sealed class PairComparison(ChallengeQuestion question, ShardIndex own, S
         IReadOnlyList<ChallengedCell> differences = FindDifferences(ownValues(), values);
         if (differences.Count == 0)
             return PairVerdict.Agreement;
-        return differences.All(cell => findProof(cell) is { } proof && cell.IsProven(other, cell.In(values.Span), proof.Symbol, proof.Metadata))
+        return differences.All(
+            cell => findProof(cell) is { } proof && cell.IsProven(other, cell.In(values.Span), proof.Symbol, proof.Metadata))
             ? PairVerdict.OwnSliverWrong
             : PairVerdict.Dispute;
     }

@@ -31,7 +31,8 @@ public sealed unsafe class ShardAnswering : IDisposable
         _columns = new ChallengeBlockBatch(question.Parameters, Axis.Secondary, shard);
         _messages = new PairMessages(shards, Math.Max(AnswerFormat.HeaderLength, ChallengeBlockBatch.MaxValuesLength));
         for (int other = 0; other < shards; other++)
-            AnswerFormat.WriteHeader(question.Seed, shard, new ShardIndex(other), new Span<byte>(_messages.EndOf(other), AnswerFormat.HeaderLength));
+            AnswerFormat.WriteHeader(
+                question.Seed, shard, new ShardIndex(other), new Span<byte>(_messages.EndOf(other), AnswerFormat.HeaderLength));
         _messages.Append(AnswerFormat.HeaderLength);
     }
 
@@ -59,7 +60,8 @@ public sealed unsafe class ShardAnswering : IDisposable
     public ShardAnswers Finish()
     {
         if (_added < _question.Blobs.Length)
-            throw new InvalidOperationException($"{_question.Blobs.Length - _added} of {_question.Blobs.Length} challenged blobs have not been added.");
+            throw new InvalidOperationException(
+                $"{_question.Blobs.Length - _added} of {_question.Blobs.Length} challenged blobs have not been added.");
         if (_rows.Length > 0)
             Extend();
         return new ShardAnswers(_shard, [.. _messages.Finish()]);

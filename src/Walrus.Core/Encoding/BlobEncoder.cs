@@ -49,14 +49,18 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
         options ??= EncodingOptions.Default;
         BlobMatrix matrix = new(parameters, source);
         SliverOutput output = SliverOutput.Of(matrix, pairs, sink);
-        Run(matrix, Slab.Of(matrix, MaxParity), new RowPass(matrix, parity: null, output), new ColumnPass(matrix, parity: null, hashes: null, output), options);
+        Run(
+            matrix, Slab.Of(matrix, MaxParity), new RowPass(matrix, parity: null, output),
+            new ColumnPass(matrix, parity: null, hashes: null, output), options);
     }
 
     private VerifiedBlobMetadata EncodeAndHash(BlobMatrix matrix, SliverOutput output, EncodingOptions options)
     {
         Slab[] slabs = Slab.Of(matrix, MaxParity);
         // A sink in memory keeps the parity columns itself.
-        using ParityColumns? parity = ColumnPass.CanReadSlivers(matrix, output) ? null : new(matrix.Rows, parameters.MaxFaulty, slabs[0].Size);
+        using ParityColumns? parity = ColumnPass.CanReadSlivers(matrix, output)
+            ? null
+            : new(matrix.Rows, parameters.MaxFaulty, slabs[0].Size);
         using ColumnHashes hashes = new(parameters, slabs.Length);
         Run(matrix, slabs, new RowPass(matrix, parity, output), new ColumnPass(matrix, parity, hashes, output), options);
         return VerifiedBlobMetadata.FromEncoding(hashes.ToMetadata(matrix.Length, options), parameters);

@@ -49,10 +49,12 @@ internal sealed class ColumnPass
 
     public void Run(Slab slab, EncodingOptions options, ProgressMeter? progress) =>
         ParallelWork.Run(
-            Units, options, () => new ColumnWorker(new ExpandedRows(_matrix, _parity, slab), _hashes, _output, _packing, slab, _columns), progress);
+            Units, options,
+            () => new ColumnWorker(new ExpandedRows(_matrix, _parity, slab), _hashes, _output, _packing, slab, _columns), progress);
 
     private static LinePacking PackingOf(BlobMatrix matrix, int columns) =>
-        WithWholeBlocks(new LinePacking(matrix.SymbolSize, Math.Max(Math.Min(columns, Math.Max(MinRunColumns, columns / MinUnits)), RowForest.BlockColumns)));
+        WithWholeBlocks(new LinePacking(
+            matrix.SymbolSize, Math.Max(Math.Min(columns, Math.Max(MinRunColumns, columns / MinUnits)), RowForest.BlockColumns)));
 
     // Either several whole blocks of the row trees make a run, or several runs of about the same size make a block.
     private static LinePacking WithWholeBlocks(LinePacking packing)

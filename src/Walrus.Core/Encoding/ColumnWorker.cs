@@ -38,7 +38,9 @@ internal sealed unsafe class ColumnWorker : IUnitWorker, IDisposable
         _unitColumns = UnitColumns(packing);
         if (hashes is not null)
             _leaves = new LineLeaves(shape, packing, _unitColumns);
-        _onlyWanted = hashes is null ? [.. Enumerable.Range(0, shape.Symbols).Select(row => row >= shape.Sources && output.Wants(Axis.Primary, row))] : [];
+        _onlyWanted = hashes is null
+            ? [.. Enumerable.Range(0, shape.Symbols).Select(row => row >= shape.Sources && output.Wants(Axis.Primary, row))]
+            : [];
         _isAnyWanted = output.EndOfWanted(Axis.Primary, shape.Sources) > shape.Sources;
         // Hashes take all columns: where no parity columns were kept, they lie in the slivers.
         _readsSlivers = hashes is not null && !rows.HasParity;

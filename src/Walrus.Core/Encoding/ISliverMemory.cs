@@ -11,5 +11,6 @@ public interface ISliverMemory : ISliverSink
     Span<byte> Data(SliverPairIndex pair, Axis axis);
 
     /// <inheritdoc/>
-    void ISliverSink.Write(SliverPairIndex pair, Axis axis, int offset, ReadOnlySpan<byte> bytes) => bytes.CopyTo(Data(pair, axis)[offset..]);
+    void ISliverSink.Write(SliverPairIndex pair, Axis axis, int offset, ReadOnlySpan<byte> bytes) =>
+        bytes.CopyTo(Data(pair, axis)[offset..]);
 }

@@ -104,11 +104,13 @@ internal sealed unsafe class RowWorker : IUnitWorker, IDisposable
         if (count > 1)
         {
             for (int i = 0; i < count; i++)
-                new ReadOnlySpan<byte>(symbols + i * rowStride, _slab.Size).CopyTo(new Span<byte>(_piece + (nint)i * _slab.Size, _slab.Size));
+                new ReadOnlySpan<byte>(symbols + i * rowStride, _slab.Size)
+                    .CopyTo(new Span<byte>(_piece + (nint)i * _slab.Size, _slab.Size));
             symbols = _piece;
         }
 
-        _output.Write(Axis.Secondary, column, first * _matrix.SymbolSize + _slab.Offset, new ReadOnlySpan<byte>(symbols, count * _slab.Size));
+        _output.Write(
+            Axis.Secondary, column, first * _matrix.SymbolSize + _slab.Offset, new ReadOnlySpan<byte>(symbols, count * _slab.Size));
     }
 
     private void WriteParities(int first, int count)

@@ -48,7 +48,8 @@ internal sealed unsafe class ErasurePattern
         foreach (int index in MissingSources)
         {
             int block = shape.Position(index) / BlockSize;
-            _placeOfMissing[index] = shape.Position(index) + (Array.FindIndex(Missing, missing => missing.Number == block) - block) * BlockSize;
+            _placeOfMissing[index] =
+                shape.Position(index) + (Array.FindIndex(Missing, missing => missing.Number == block) - block) * BlockSize;
         }
     }
 

@@ -40,7 +40,8 @@ internal sealed unsafe class SymbolExpander : IDisposable
             end = first + wanted.Slice(Shape.Sources + first, end - first).LastIndexOf(true) + 1;
         if (first < end)
             Unpack(_encoder.Produce(chunk, end), first, end, size, lines, wanted);
-        return new SymbolSegment(Shape.Sources + first, end - first, new Span<byte>(_symbols.Address, (end - first) * _stride), _stride, size);
+        return new SymbolSegment(
+            Shape.Sources + first, end - first, new Span<byte>(_symbols.Address, (end - first) * _stride), _stride, size);
     }
 
     /// <inheritdoc/>

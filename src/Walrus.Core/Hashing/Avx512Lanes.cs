@@ -48,7 +48,8 @@ internal readonly unsafe struct Avx512Lanes : ILanes<Vector512<ulong>>
     public static Vector512<ulong> Rotate63(Vector512<ulong> x) => Avx512F.RotateRight(x, 63);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector512<ulong> Gather(byte* first, nint stride) => Vector512.Create(Avx2Lanes.Gather(first, stride), Avx2Lanes.Gather(first + 4 * stride, stride));
+    public static Vector512<ulong> Gather(byte* first, nint stride) =>
+        Vector512.Create(Avx2Lanes.Gather(first, stride), Avx2Lanes.Gather(first + 4 * stride, stride));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Load(byte** lanes, nint offset, Vector512<ulong>* words)

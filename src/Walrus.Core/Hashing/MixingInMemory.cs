@@ -47,12 +47,14 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
     /// word before it.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static void Mix(TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, in MixedWords words, bool areZero = false)
+    public static void Mix(
+        TWord* v, int first, ref TWord b1, ref TWord b2, int shift, TWord* message, in MixedWords words, bool areZero = false)
     {
         // Places are spelled out, because the compiler would spend an instruction on each reference.
         int second = (first + 1) % 4;
         TWord x1 = Sum(v[first], message, words.X1, b1, areZero), x2 = Sum(v[second], message, words.X2, b2, areZero);
-        TWord y1 = TLanes.Rotate32(TLanes.Xor(x1, v[12 + (first + 3 * shift) % 4])), y2 = TLanes.Rotate32(TLanes.Xor(x2, v[12 + (second + 3 * shift) % 4]));
+        TWord y1 = TLanes.Rotate32(TLanes.Xor(x1, v[12 + (first + 3 * shift) % 4])),
+            y2 = TLanes.Rotate32(TLanes.Xor(x2, v[12 + (second + 3 * shift) % 4]));
         TWord z1 = TLanes.Add(y1, v[8 + (first + 2 * shift) % 4]), z2 = TLanes.Add(y2, v[8 + (second + 2 * shift) % 4]);
         b1 = TLanes.Rotate24(TLanes.Xor(b1, z1));
         b2 = TLanes.Rotate24(TLanes.Xor(b2, z2));

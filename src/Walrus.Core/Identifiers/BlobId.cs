@@ -55,7 +55,8 @@ public readonly record struct BlobId(Bytes32 Bytes) : IComparable<BlobId>, IBcs<
     public static bool TryParseLedgerNumber(string text, out BlobId id)
     {
         id = default;
-        if (text.Length > MaxLedgerDigits || !BigInteger.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out BigInteger number))
+        if (text.Length > MaxLedgerDigits
+            || !BigInteger.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out BigInteger number))
             return false;
         Span<byte> bytes = stackalloc byte[Bytes32.Length];
         if (!number.TryWriteBytes(bytes, out _, isUnsigned: true, isBigEndian: false))

@@ -113,14 +113,16 @@ public static unsafe class MerkleHasher
         for (int tree = 0; tree < trees && along > 0; tree++)
         {
             byte* pairs = (byte*)(children + tree * stride);
-            LaneHasher.For(along).HashInner(pairs, 2 * DigestSize, pairs + DigestSize, 2 * DigestSize, along, (byte*)(parents + tree * parentStride));
+            LaneHasher.For(along)
+                .HashInner(pairs, 2 * DigestSize, pairs + DigestSize, 2 * DigestSize, along, (byte*)(parents + tree * parentStride));
         }
 
         Bytes32 empty = default;
         for (int left = 2 * along, step = stride * DigestSize; left < nodes; left += 2)
         {
             bool isOdd = left + 1 == nodes;
-            LaneHasher.For(trees).HashInner((byte*)(children + left), step, (byte*)(isOdd ? &empty : children + left + 1), isOdd ? 0 : step, trees, (byte*)across);
+            LaneHasher.For(trees).HashInner(
+                (byte*)(children + left), step, (byte*)(isOdd ? &empty : children + left + 1), isOdd ? 0 : step, trees, (byte*)across);
             for (int tree = 0; tree < trees; tree++)
                 parents[tree * parentStride + left / 2] = across[tree];
         }

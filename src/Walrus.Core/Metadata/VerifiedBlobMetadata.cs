@@ -66,7 +66,8 @@ public sealed class VerifiedBlobMetadata
         if (metadata.Pairs.Length != parameters.Shards)
         {
             throw new InvalidMetadataException(
-                MetadataFault.WrongPairCount, $"The metadata has {metadata.Pairs.Length} sliver pairs; the network has {parameters.Shards} shards.");
+                MetadataFault.WrongPairCount,
+                $"The metadata has {metadata.Pairs.Length} sliver pairs; the network has {parameters.Shards} shards.");
         }
 
         if (metadata.UnencodedLength > (ulong)parameters.MaxBlobSize)

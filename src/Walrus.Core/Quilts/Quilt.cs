@@ -42,7 +42,8 @@ public sealed class Quilt : IBlobSource
         ColumnStream[] patches = [.. sorted.Select(input => new ColumnStream(QuiltPatchFormat.Prefix(input), input.Contents))];
         // Ends take the same room wherever they are.
         int indexSize = QuiltIndexFormat.ToBytes([.. sorted.Select(input => new QuiltPatch(input.Identifier, input.Tags, default))]).Length;
-        QuiltGeometry geometry = new(parameters, QuiltPacking.SymbolSize(parameters, indexSize, [.. patches.Select(patch => patch.Length)]));
+        QuiltGeometry geometry =
+            new(parameters, QuiltPacking.SymbolSize(parameters, indexSize, [.. patches.Select(patch => patch.Length)]));
         QuiltIndex index = Place(geometry, indexSize, sorted, patches);
         ColumnStream indexStream = new(QuiltIndexFormat.ToBytes(index.Patches), contents: null);
         ColumnReader columns = new(

@@ -60,7 +60,8 @@ internal static class QuiltIndexFormat
         {
             (int end, string identifier, QuiltTags tags) = entries[i];
             if (end <= start || end > geometry.Columns)
-                throw new InvalidQuiltException($"Patch {i} of the quilt cannot end at column {end}: it starts at {start}, and there are {geometry.Columns}.");
+                throw new InvalidQuiltException(
+                    $"Patch {i} of the quilt cannot end at column {end}: it starts at {start}, and there are {geometry.Columns}.");
             patches[i] = new QuiltPatch(identifier, tags, new QuiltColumns(new SliverIndex(start), new SliverIndex(end)));
             start = end;
         }

@@ -16,7 +16,8 @@ internal static class QuiltPacking
         if (patchSizes.Count >= parameters.SecondarySymbols)
         {
             throw new QuiltRefusedException(
-                QuiltRefusal.TooManyPatches, $"A quilt of {parameters.Shards} shards holds at most {parameters.SecondarySymbols - 1} patches, not {patchSizes.Count}.");
+                QuiltRefusal.TooManyPatches,
+                $"A quilt of {parameters.Shards} shards holds at most {parameters.SecondarySymbols - 1} patches, not {patchSizes.Count}.");
         }
 
         int least = Math.Max(Ceiling(indexSize, QuiltGeometry.MaxIndexColumns * rows), Ceiling(QuiltIndexFormat.PrefixSize, rows));

@@ -25,7 +25,8 @@ internal static class QuiltPatchFormat
         byte[] prefix = writer.ToArray();
         long length = prefix.Length - HeaderSize + input.Contents.Length;
         if (length > uint.MaxValue)
-            throw new QuiltRefusedException(QuiltRefusal.PatchTooLarge, $"The patch '{input.Identifier}' takes {length} bytes, more than {uint.MaxValue}.");
+            throw new QuiltRefusedException(
+                QuiltRefusal.PatchTooLarge, $"The patch '{input.Identifier}' takes {length} bytes, more than {uint.MaxValue}.");
         prefix[0] = Version1;
         BinaryPrimitives.WriteUInt32LittleEndian(prefix.AsSpan(1), (uint)length);
         prefix[HeaderSize - 1] = input.Tags.Count > 0 ? HasTags : (byte)0;
@@ -76,7 +77,8 @@ internal static class QuiltPatchFormat
         {
             if (position + sizeof(ushort) > beginning.Length)
                 return false;
-            position += sizeof(ushort) + BinaryPrimitives.ReadUInt16LittleEndian(Slice(beginning, position, sizeof(ushort), beginning.Length));
+            position +=
+                sizeof(ushort) + BinaryPrimitives.ReadUInt16LittleEndian(Slice(beginning, position, sizeof(ushort), beginning.Length));
         }
 
         return position <= beginning.Length;

@@ -21,7 +21,8 @@ public sealed class QuiltReader
         _quilt = metadata.BlobId;
         _geometry = new QuiltGeometry(metadata.Parameters, metadata.SymbolSize);
         if (metadata.UnencodedLength != _geometry.Length)
-            throw new InvalidQuiltException($"Blob {_quilt} is not a quilt: it has {metadata.UnencodedLength} bytes, which do not fill its columns.");
+            throw new InvalidQuiltException(
+                $"Blob {_quilt} is not a quilt: it has {metadata.UnencodedLength} bytes, which do not fill its columns.");
     }
 
     /// <summary>How many columns the index takes, beginning with the first, which says so.</summary>
@@ -87,7 +88,8 @@ public sealed class QuiltReader
     /// <param name="columns">Where the patch lies.</param>
     /// <param name="slivers">Secondary slivers from its first on, in order.</param>
     /// <exception cref="ArgumentException">These are other slivers.</exception>
-    public bool HasHead(QuiltColumns columns, IReadOnlyList<Sliver> slivers) => QuiltPatchFormat.HasHead(Join(slivers, columns.Start.Value));
+    public bool HasHead(QuiltColumns columns, IReadOnlyList<Sliver> slivers) =>
+        QuiltPatchFormat.HasHead(Join(slivers, columns.Start.Value));
 
     /// <summary>Requires that a patch can lie in these columns, before anything is fetched.</summary>
     /// <exception cref="InvalidQuiltException">None can.</exception>
@@ -124,7 +126,8 @@ public sealed class QuiltReader
     private void RequireColumn(Sliver sliver, int column)
     {
         if (sliver.Axis != Axis.Secondary || sliver.Index.Value != column || sliver.Data.Length != _geometry.ColumnSize)
-            throw new ArgumentException($"Secondary sliver {column} is expected, not {sliver.Axis} sliver {sliver.Index} of {sliver.Data.Length} bytes.");
+            throw new ArgumentException(
+                $"Secondary sliver {column} is expected, not {sliver.Axis} sliver {sliver.Index} of {sliver.Data.Length} bytes.");
     }
 }
 

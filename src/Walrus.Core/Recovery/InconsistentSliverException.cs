@@ -7,7 +7,8 @@ public sealed class InconsistentSliverException : ProtocolException
 {
     /// <summary>With the proof.</summary>
     public InconsistentSliverException(InconsistencyProof proof)
-        : base($"The blob is inconsistent: {proof.Axis} sliver {proof.Target} decodes to other data than its metadata says.") => Proof = proof;
+        : base(
+            $"The blob is inconsistent: {proof.Axis} sliver {proof.Target} decodes to other data than its metadata says.") => Proof = proof;
 
     /// <summary>The proof, which can be verified with the metadata alone.</summary>
     public InconsistencyProof Proof { get; }

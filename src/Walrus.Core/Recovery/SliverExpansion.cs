@@ -25,7 +25,9 @@ public sealed class SliverExpansion
             || sliver.Data.Length != (long)sliver.SymbolSize * parameters.SymbolsPerSliver(sliver.Axis))
         {
             throw new ArgumentException(
-                $"{sliver.Data.Length} bytes in symbols of {sliver.SymbolSize} are not a {sliver.Axis} sliver {sliver.Index} of {parameters.Shards}.", nameof(sliver));
+                $"{sliver.Data.Length} bytes in symbols of {sliver.SymbolSize} are not a "
+                    + $"{sliver.Axis} sliver {sliver.Index} of {parameters.Shards}.",
+                nameof(sliver));
         }
 
         _sliver = sliver;

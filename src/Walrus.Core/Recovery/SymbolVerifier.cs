@@ -43,7 +43,8 @@ public static class SymbolVerifier
 public sealed class InvalidSymbolException : ProtocolException
 {
     /// <summary>With the symbol and the reason.</summary>
-    public InvalidSymbolException(SymbolFault fault, SymbolId symbol) : base($"Symbol {symbol} is invalid: {Explain(fault)}.") => Fault = fault;
+    public InvalidSymbolException(SymbolFault fault, SymbolId symbol)
+        : base($"Symbol {symbol} is invalid: {Explain(fault)}.") => Fault = fault;
 
     /// <summary>The reason.</summary>
     public SymbolFault Fault { get; }

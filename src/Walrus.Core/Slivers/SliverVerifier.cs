@@ -54,7 +54,8 @@ public static class SliverVerifier
             checks.Add((i, distinct.Count - 1));
         }
 
-        Bytes32[] roots = SliverRoots.Compute(metadata.Parameters, axis, metadata.SymbolSize, distinct.Count, new SliverLines([.. distinct]), options);
+        Bytes32[] roots =
+            SliverRoots.Compute(metadata.Parameters, axis, metadata.SymbolSize, distinct.Count, new SliverLines([.. distinct]), options);
         foreach ((int sliver, int root) in checks)
         {
             if (roots[root] != metadata.RootOf(slivers[sliver].Index, axis))

@@ -69,12 +69,15 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
         if (transcript.NetworkId != machine.Network.Bytes
             || (chain != machine.Genesis.ChallengeChainEnd && chain != machine.ChallengeChainEnd))
             return "The transcript belongs to another network.";
-        Committee? committee = new[] { machine.CurrentCommittee, machine.PreviousCommittee }.FirstOrDefault(known => known?.Epoch.Value == transcript.Epoch);
-        return committee is null || (transcript.Committee.Length == committee.Members.Count && committee.Members.All(member => IsNamed(transcript, member)))
+        Committee? committee =
+            new[] { machine.CurrentCommittee, machine.PreviousCommittee }.FirstOrDefault(known => known?.Epoch.Value == transcript.Epoch);
+        return committee is null
+            || (transcript.Committee.Length == committee.Members.Count && committee.Members.All(member => IsNamed(transcript, member)))
             ? null
             : $"The transcript does not match the committee of epoch {transcript.Epoch}.";
     }
 
     private static bool IsNamed(ChallengeTranscript transcript, CommitteeMember member) => transcript.Committee.Any(named =>
-        named.Node == member.Node && named.PublicKey.Span.SequenceEqual(member.Key.Bytes.Span) && named.Shards.Order().SequenceEqual(member.Shards.Order()));
+        named.Node == member.Node && named.PublicKey.Span.SequenceEqual(member.Key.Bytes.Span)
+        && named.Shards.Order().SequenceEqual(member.Shards.Order()));
 }

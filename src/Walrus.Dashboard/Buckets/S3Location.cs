@@ -30,7 +30,9 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
 
     /// <summary>The address for a browser that reached the dashboard at <paramref name="dashboard"/>.</summary>
     public Uri? ForBrowser(string dashboard) => PublicUrl
-        ?? (Endpoint is { } local && Uri.TryCreate(dashboard, UriKind.Absolute, out Uri? page) ? new UriBuilder(local) { Host = page.Host }.Uri : null);
+        ?? (Endpoint is { } local && Uri.TryCreate(dashboard, UriKind.Absolute, out Uri? page)
+            ? new UriBuilder(local) { Host = page.Host }.Uri
+            : null);
 
     /// <summary>The same for a content security policy. A page that loads while S3 starts cannot know its port yet.</summary>
     public string? PolicySource(string dashboard) => ForBrowser(dashboard)?.GetLeftPart(UriPartial.Authority)

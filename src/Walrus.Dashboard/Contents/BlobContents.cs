@@ -98,7 +98,9 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
         try
         {
             Sliver first = quilt.ReadColumn(bytes, new SliverIndex(0));
-            return quilt.ReadIndex([first, .. Enumerable.Range(1, quilt.CountIndexColumns(first) - 1).Select(column => quilt.ReadColumn(bytes, new SliverIndex(column)))]);
+            return quilt.ReadIndex([first,
+                .. Enumerable.Range(1, quilt.CountIndexColumns(first) - 1)
+                    .Select(column => quilt.ReadColumn(bytes, new SliverIndex(column)))]);
         }
         catch (InvalidQuiltException)
         {
@@ -108,7 +110,8 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
     }
 
     private static bool IsRefusal(Exception failure) =>
-        failure is UnreadableException or BlobUnavailableException or InconsistentBlobException or ReadsPausedException or MemoryBudgetException;
+        failure is UnreadableException or BlobUnavailableException or InconsistentBlobException
+            or ReadsPausedException or MemoryBudgetException;
 
     private sealed class UnreadableException(string message) : Exception(message);
 }

@@ -30,7 +30,8 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
         BlobPersistence? persistence = replica.Read(machine => machine.FindBlob(blob) is { } info ? PersistenceOf(info) : null);
         CommitteeSnapshot committee = committees.For(blob);
         return [.. await Task.WhenAll(committee.Members.Select(async member => new NodeSlivers(
-            member.NodeId, member.Name, [.. member.Shards.Select(static shard => (int)shard.Value)], await AskAsync(committee, member, blob, persistence, cancellation))))];
+            member.NodeId, member.Name, [.. member.Shards.Select(static shard => (int)shard.Value)],
+            await AskAsync(committee, member, blob, persistence, cancellation))))];
     }
 
     /// <summary>Waits until it is worth while to ask again: what is complete stays so until <paramref name="changed"/> completes.</summary>
@@ -41,7 +42,9 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
     public async Task PauseAsync(IEnumerable<NodeSlivers> known, bool isArriving, Task changed, CancellationToken cancellation)
     {
         bool isRepaired = known.All(static node => node.Present is not { } present || present.Length == node.Shards.Length);
-        Task again = isRepaired && !isArriving ? changed : Task.WhenAny(changed, Task.Delay(isArriving ? Soon : Later, clock.Underlying, cancellation));
+        Task again = isRepaired && !isArriving
+            ? changed
+            : Task.WhenAny(changed, Task.Delay(isArriving ? Soon : Later, clock.Underlying, cancellation));
         await again.WaitAsync(cancellation);
     }
 
@@ -65,7 +68,8 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
         }
     }
 
-    private static async Task<bool> ConfirmsAsync(StorageNodeClient client, BlobId blob, BlobPersistence persistence, CancellationToken cancellationToken)
+    private static async Task<bool> ConfirmsAsync(
+        StorageNodeClient client, BlobId blob, BlobPersistence persistence, CancellationToken cancellationToken)
     {
         try
         {

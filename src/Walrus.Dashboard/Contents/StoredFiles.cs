@@ -46,7 +46,8 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         for (int searched = 0; found.Count < count && searched < MaxSearched;)
         {
             int size = text.Length == 0 ? count : ChunkSize;
-            (CertifiedBlob Entry, BlobView Blob)[] chunk = replica.Read(machine => machine.NewestBlobs(before, size).Select(entry => (entry, BlobView.Find(machine, entry.BlobId)!)).ToArray());
+            (CertifiedBlob Entry, BlobView Blob)[] chunk = replica.Read(
+                machine => machine.NewestBlobs(before, size).Select(entry => (entry, BlobView.Find(machine, entry.BlobId)!)).ToArray());
             foreach ((CertifiedBlob entry, BlobView blob) in chunk)
             {
                 ImmutableArray<string> files = blob.Label.Type == FileLabel.Quilt ? await FindFilesAsync(blob.Id, cancellation) : [];
@@ -79,10 +80,12 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         try
         {
             CommitteeSnapshot committee = committees.For(quilt);
-            QuiltListing listing = await quilts.ReadIndexAsync(await reader.ReadMetadataAsync(quilt, committee, cancellationToken), committee, cancellationToken);
+            QuiltListing listing = await quilts.ReadIndexAsync(
+                await reader.ReadMetadataAsync(quilt, committee, cancellationToken), committee, cancellationToken);
             return _files[quilt] = [.. listing.Index.Patches.Select(static patch => patch.Identifier)];
         }
-        catch (Exception refusal) when (refusal is BlobUnavailableException or InconsistentBlobException or InvalidQuiltException or MemoryBudgetException)
+        catch (Exception refusal)
+            when (refusal is BlobUnavailableException or InconsistentBlobException or InvalidQuiltException or MemoryBudgetException)
         {
             // The blob is listed without them; nodes that are away may be back the next time.
             return [];

@@ -31,7 +31,8 @@ public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
     public Task<string?> AdvanceEpochAsync(CancellationToken cancellation) => TryAsync(() => clock.AdvanceEpochsAsync(1, cancellation));
 
     /// <summary>Moves the clock by a while.</summary>
-    public Task<string?> AdvanceAsync(TimeSpan span, CancellationToken cancellation) => TryAsync(() => clock.AdvanceAsync(span, cancellation));
+    public Task<string?> AdvanceAsync(TimeSpan span, CancellationToken cancellation) =>
+        TryAsync(() => clock.AdvanceAsync(span, cancellation));
 
     private static async Task<string?> TryAsync(Func<Task> control)
     {

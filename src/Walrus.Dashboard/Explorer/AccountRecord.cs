@@ -11,7 +11,8 @@ namespace Walrus.Dashboard.Explorer;
 /// <param name="Transactions">How many transactions it has sent.</param>
 /// <param name="Objects">A page of its objects, by id.</param>
 /// <param name="After">Where the next page begins; null when this is the last.</param>
-public sealed record AccountRecord(Address Address, ulong Balance, ulong Transactions, ImmutableArray<LedgerObject> Objects, ObjectId? After)
+public sealed record AccountRecord(
+    Address Address, ulong Balance, ulong Transactions, ImmutableArray<LedgerObject> Objects, ObjectId? After)
 {
     /// <summary>Looks an account up; null when nothing was ever sent to it. Called under the replica's lock.</summary>
     /// <param name="machine">The ledger.</param>
@@ -23,7 +24,9 @@ public sealed record AccountRecord(Address Address, ulong Balance, ulong Transac
         ArgumentNullException.ThrowIfNull(machine);
         if (machine.FindAccount(address) is not { } account)
             return null;
-        LedgerObject[] objects = [.. machine.OwnedObjects(address, after).Take(count + 1).Select(machine.FindObject).OfType<LedgerObject>()];
-        return new AccountRecord(address, account.Balance, account.Nonce, [.. objects.Take(count)], objects.Length > count ? objects[count - 1].Id : null);
+        LedgerObject[] objects =
+            [.. machine.OwnedObjects(address, after).Take(count + 1).Select(machine.FindObject).OfType<LedgerObject>()];
+        return new AccountRecord(
+            address, account.Balance, account.Nonce, [.. objects.Take(count)], objects.Length > count ? objects[count - 1].Id : null);
     }
 }

@@ -20,7 +20,9 @@ public sealed record BlobCertificate(TransactionRecord Transaction, Epoch Epoch,
                 continue;
             ProtocolMessage message = ProtocolMessage.Parse(certificate.Message.Span);
             if (message.Body is StorageConfirmation confirmation && confirmation.BlobId == blob)
-                return new BlobCertificate(transaction, message.Epoch, SignerBitmap.ToSigners(certificate.SignersBitmap.Span, 8 * certificate.SignersBitmap.Length).Length);
+                return new BlobCertificate(
+                    transaction, message.Epoch,
+                    SignerBitmap.ToSigners(certificate.SignersBitmap.Span, 8 * certificate.SignersBitmap.Length).Length);
         }
 
         return null;

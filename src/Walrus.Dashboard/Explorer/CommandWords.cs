@@ -11,15 +11,17 @@ public static class CommandWords
     public static Phrase Describe(Command command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return OfStorage(command) ?? OfBlob(command) ?? OfPool(command) ?? OfStake(command) ?? OfNode(command) ?? OfEpoch(command) ?? OfGovernance(command)
-            ?? OfPayment(command) ?? $"{Names.Spaced(command.GetType().Name)}";
+        return OfStorage(command) ?? OfBlob(command) ?? OfPool(command) ?? OfStake(command)
+            ?? OfNode(command) ?? OfEpoch(command) ?? OfGovernance(command)
+                ?? OfPayment(command) ?? $"{Names.Spaced(command.GetType().Name)}";
     }
 
     /// <summary>A transaction in one line: its sender, its main command, and the number of others.</summary>
     internal static Phrase Summarize(Transaction transaction, Command? main = null)
     {
         // Buying storage is the first step of a store, but not its point.
-        main ??= transaction.Commands.FirstOrDefault(static command => command is RegisterBlob or RegisterPooledBlob) ?? transaction.Commands[0];
+        main ??= transaction.Commands.FirstOrDefault(static command => command is RegisterBlob or RegisterPooledBlob)
+            ?? transaction.Commands[0];
         string others = transaction.Commands.Length > 1 ? $" (+{Words.Count(transaction.Commands.Length - 1, "command")})" : "";
         return $"{transaction.Sender} {Describe(main)}{others}";
     }

@@ -11,8 +11,9 @@ public static class EventWords
     public static Phrase Describe(EventBody body)
     {
         ArgumentNullException.ThrowIfNull(body);
-        return OfBlob(body) ?? OfStorage(body) ?? OfPool(body) ?? OfStake(body) ?? OfNode(body) ?? OfEpoch(body) ?? OfChallenge(body) ?? OfGovernance(body)
-            ?? OfPayment(body) ?? $"{Names.Spaced(body.GetType().Name)}";
+        return OfBlob(body) ?? OfStorage(body) ?? OfPool(body) ?? OfStake(body) ?? OfNode(body)
+            ?? OfEpoch(body) ?? OfChallenge(body) ?? OfGovernance(body)
+                ?? OfPayment(body) ?? $"{Names.Spaced(body.GetType().Name)}";
     }
 
     private static Phrase? OfBlob(EventBody body) => body switch

@@ -36,15 +36,20 @@ public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, Led
     {
         if (await archive.FindAsync(height, cancellation) is not { } block)
             return null;
-        TransactionEffects?[] effects = replica.Read(machine => block.Transactions.Select(signed => machine.FindEffects(signed.Digest)).ToArray());
+        TransactionEffects?[] effects =
+            replica.Read(machine => block.Transactions.Select(signed => machine.FindEffects(signed.Digest)).ToArray());
         // The genesis has events without transactions.
-        IReadOnlyList<LedgerEvent>? events = height == 0 || effects.Contains(null) ? await history.OfBlockAsync(height, cancellation) : null;
+        IReadOnlyList<LedgerEvent>? events = height == 0 || effects.Contains(null)
+            ? await history.OfBlockAsync(height, cancellation)
+            : null;
         TransactionRecord[] transactions =
         [
             .. block.Transactions.Select((signed, index) => new TransactionRecord(
-                signed, block.Header, effects[index], effects[index]?.Events ?? (IReadOnlyList<LedgerEvent>?)events?.Where(item => item.TransactionIndex == index).ToArray())),
+                signed, block.Header, effects[index],
+                effects[index]?.Events ?? (IReadOnlyList<LedgerEvent>?)events?.Where(item => item.TransactionIndex == index).ToArray())),
         ];
-        return new BlockRecord(block.Header, transactions, events?.Where(static item => item.TransactionIndex == LedgerEvent.NoTransaction).ToArray() ?? []);
+        return new BlockRecord(
+            block.Header, transactions, events?.Where(static item => item.TransactionIndex == LedgerEvent.NoTransaction).ToArray() ?? []);
     }
 
     /// <summary>A transaction; null when it is not in this block, or without a block when it has expired.</summary>

@@ -9,7 +9,8 @@ namespace Walrus.Dashboard.Explorer;
 /// <param name="Header">The block that holds it.</param>
 /// <param name="Effects">What it did; null once it has expired.</param>
 /// <param name="Events">What it emitted; null when this process has no events as old.</param>
-public sealed record TransactionRecord(SignedTransaction Signed, BlockHeader Header, TransactionEffects? Effects, IReadOnlyList<LedgerEvent>? Events)
+public sealed record TransactionRecord(
+    SignedTransaction Signed, BlockHeader Header, TransactionEffects? Effects, IReadOnlyList<LedgerEvent>? Events)
 {
     /// <summary>Whether it took effect; null once the ledger has forgotten. A failed transaction has no events.</summary>
     public bool? HasTakenEffect => Effects?.Status.IsOk ?? (Events is { Count: > 0 } ? true : null);

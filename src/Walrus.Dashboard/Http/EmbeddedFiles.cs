@@ -26,17 +26,18 @@ public static class EmbeddedFiles
     public static string UrlOf(string name) => $"{Folder}/{Files[name].Hash}/{name}";
 
     internal static void MapEmbeddedFiles(this IEndpointRouteBuilder routes) =>
-        routes.MapMethods($"/{Folder}/{{hash}}/{{name}}", [HttpMethods.Get, HttpMethods.Head], static (string hash, string name, HttpContext http) =>
-        {
-            if (!Files.TryGetValue(name, out EmbeddedFile? file) || file.Hash != hash)
-                return Results.NotFound();
-            http.Response.Headers.CacheControl = "public, max-age=31536000, immutable";
-            http.Response.Headers.Vary = HeaderNames.AcceptEncoding;
-            if (!http.Request.Headers.AcceptEncoding.ToString().Contains("br", StringComparison.Ordinal))
-                return Results.Bytes(file.Content, file.ContentType);
-            http.Response.Headers.ContentEncoding = "br";
-            return Results.Bytes(file.Packed, file.ContentType);
-        }).AllowAnonymous();
+        routes.MapMethods(
+            $"/{Folder}/{{hash}}/{{name}}", [HttpMethods.Get, HttpMethods.Head], static (string hash, string name, HttpContext http) =>
+            {
+                if (!Files.TryGetValue(name, out EmbeddedFile? file) || file.Hash != hash)
+                    return Results.NotFound();
+                http.Response.Headers.CacheControl = "public, max-age=31536000, immutable";
+                http.Response.Headers.Vary = HeaderNames.AcceptEncoding;
+                if (!http.Request.Headers.AcceptEncoding.ToString().Contains("br", StringComparison.Ordinal))
+                    return Results.Bytes(file.Content, file.ContentType);
+                http.Response.Headers.ContentEncoding = "br";
+                return Results.Bytes(file.Packed, file.ContentType);
+            }).AllowAnonymous();
 
     private sealed class EmbeddedFile
     {

@@ -18,6 +18,7 @@ internal static class Squares
     {
         int side = Size - 2 * inset;
         return string.Concat(shards.Select(shard => string.Create(
-            CultureInfo.InvariantCulture, $"M{shard % columns * Step + 1 + inset} {shard / columns * Step + 1 + inset}h{side}v{side}h-{side}z")));
+            CultureInfo.InvariantCulture,
+            $"M{shard % columns * Step + 1 + inset} {shard / columns * Step + 1 + inset}h{side}v{side}h-{side}z")));
     }
 }

@@ -15,7 +15,8 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Registered">First epoch of the oldest object that is left.</param>
 /// <param name="Certified">Since when the network holds it without a gap; null while it is not certified.</param>
 /// <param name="Ends">First epoch without it; null when it is gone.</param>
-public sealed record BlobView(BlobId Id, Level Level, string State, ulong? Size, ulong? Encoded, uint? Registered, uint? Certified, uint? Ends)
+public sealed record BlobView(
+    BlobId Id, Level Level, string State, ulong? Size, ulong? Encoded, uint? Registered, uint? Certified, uint? Ends)
 {
     /// <summary>The original file, as the blob's attributes describe it.</summary>
     public FileLabel Label { get; init; } = new(Name: null, Type: null);

@@ -13,7 +13,8 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Disputes">Who disputes whom.</param>
 /// <param name="TranscriptAt">From when on there is a transcript; null when that time is not known, or past.</param>
 public sealed record ChallengeView(
-    uint Epoch, Level Level, string Sentence, ImmutableArray<RoundView> Rounds, ImmutableArray<NodeProof> Nodes, DisputeMatrix Disputes, DateTimeOffset? TranscriptAt)
+    uint Epoch, Level Level, string Sentence, ImmutableArray<RoundView> Rounds,
+    ImmutableArray<NodeProof> Nodes, DisputeMatrix Disputes, DateTimeOffset? TranscriptAt)
 {
     /// <summary>Whether its epoch has ended.</summary>
     public bool IsPast { get; private init; }
@@ -41,7 +42,11 @@ public sealed record ChallengeView(
         (Level level, string sentence) = story.Settled is { } settled
             ? Judge(settled.Applied, nodes)
             : isNow ? Describe(moment, story, rounds) : (Level.Unknown, "The epoch ended without a result.");
-        return new ChallengeView(epoch, level, sentence, rounds, nodes, DisputeMatrix.Of(ledger, story), isNow ? TimeOfTranscript(moment) : null) { IsPast = !isNow };
+        return new ChallengeView(
+            epoch, level, sentence, rounds, nodes, DisputeMatrix.Of(ledger, story), isNow ? TimeOfTranscript(moment) : null)
+        {
+            IsPast = !isNow,
+        };
     }
 
     private static int MembersOf(NetworkMoment moment, ChallengeStory story) =>
@@ -52,7 +57,11 @@ public sealed record ChallengeView(
     {
         RoundView[] all = [.. Enumerable.Range(0, schedule.Rounds).Select(number => RoundView.Of(moment, schedule, story, number))];
         bool isNeeded = moment.Ledger.Eligible > 0 && moment.Ledger.Challenge.Answered.Count < moment.Ledger.Current.Members.Count;
-        return [.. all.Where(static round => round.WasHeld || round.IsRunning), .. all.Where(round => isNeeded && round.Pause > moment.Now).Take(1)];
+        return
+        [
+            .. all.Where(static round => round.WasHeld || round.IsRunning),
+            .. all.Where(round => isNeeded && round.Pause > moment.Now).Take(1),
+        ];
     }
 
     private static DateTimeOffset? TimeOfTranscript(NetworkMoment moment) =>
@@ -62,7 +71,9 @@ public sealed record ChallengeView(
     {
         int shards = nodes.Sum(static node => node.Shards), proven = nodes.Sum(static node => node.Proven);
         if (!applied)
-            return (Level.Alarm, $"Only {proven} of {shards} shards were proven. That points to an outage rather than cheating, so no node was penalized.");
+            return (
+                Level.Alarm,
+                $"Only {proven} of {shards} shards were proven. That points to an outage rather than cheating, so no node was penalized.");
         return proven == shards
             ? (Level.Good, $"All {nodes.Length} nodes passed.")
             : (Level.Warning, $"{proven} of {shards} shards were proven. The others earned nothing.");

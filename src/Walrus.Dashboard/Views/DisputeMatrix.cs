@@ -10,7 +10,8 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Against">Whose answers, by name.</param>
 /// <param name="Shards">How many shards of the second are disputed by the first.</param>
 public sealed record DisputeMatrix(
-    ImmutableArray<(ObjectId Node, string Name)> By, ImmutableArray<(ObjectId Node, string Name)> Against, ImmutableDictionary<(ObjectId By, ObjectId Against), int> Shards)
+    ImmutableArray<(ObjectId Node, string Name)> By, ImmutableArray<(ObjectId Node, string Name)> Against,
+    ImmutableDictionary<(ObjectId By, ObjectId Against), int> Shards)
 {
     internal static DisputeMatrix Of(LedgerFacts ledger, ChallengeStory story)
     {
@@ -25,7 +26,9 @@ public sealed record DisputeMatrix(
             .SelectMany(dispute => dispute.Shards.Where(holders.ContainsKey).Select(shard => (dispute.Node, holders[shard])))
             .GroupBy(static pair => pair)
             .ToImmutableDictionary(static group => group.Key, static group => group.Count());
-        return new DisputeMatrix(Names(ledger, shards.Keys.Select(static pair => pair.By)), Names(ledger, shards.Keys.Select(static pair => pair.Against)), shards);
+        return new DisputeMatrix(
+            Names(ledger, shards.Keys.Select(static pair => pair.By)),
+            Names(ledger, shards.Keys.Select(static pair => pair.Against)), shards);
     }
 
     private static ImmutableArray<(ObjectId Node, string Name)> Names(LedgerFacts ledger, IEnumerable<ObjectId> nodes) =>

@@ -18,5 +18,6 @@ public sealed class EpochCalendar(NetworkMoment moment)
     public DateTimeOffset? BeginOf(uint epoch) => epoch > Now ? End + (epoch - Now - 1) * Length : moment.History.Find(epoch - 1)?.Ended;
 
     /// <summary>Epochs that a file is kept for by default, this one included: seven days, or as long as the network allows.</summary>
-    public uint UsualEpochs => (uint)Math.Clamp(1 + Math.Ceiling((moment.Now + UsualLife - End) / Length), 1, moment.Ledger.Genesis.MaxEpochsAhead);
+    public uint UsualEpochs =>
+        (uint)Math.Clamp(1 + Math.Ceiling((moment.Now + UsualLife - End) / Length), 1, moment.Ledger.Genesis.MaxEpochsAhead);
 }

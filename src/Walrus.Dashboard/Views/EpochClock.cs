@@ -39,7 +39,8 @@ public sealed record EpochStage(StageKind Kind, string Title, string Meaning, do
 /// <param name="Left">Time until then.</param>
 /// <param name="Next">What comes next, in order.</param>
 public sealed record EpochClock(
-    uint Epoch, string Title, string Meaning, ImmutableArray<EpochStage> Stages, double Fraction, DateTimeOffset? Ends, TimeSpan? Left, ImmutableArray<Coming> Next)
+    uint Epoch, string Title, string Meaning, ImmutableArray<EpochStage> Stages, double Fraction,
+    DateTimeOffset? Ends, TimeSpan? Left, ImmutableArray<Coming> Next)
 {
     private const double Half = 0.5;
 
@@ -108,13 +109,15 @@ public sealed record EpochClock(
         if (ledger.Schedule is { } schedule)
         {
             stages.Add(Make(StageKind.Challenge, "Storage challenge", ChallengeMeaning(schedule), At(schedule.PauseMs(0))));
-            stages.Add(Make(StageKind.Closing, "Closing", "Challenges are over. Rewards are paid when the epoch ends.", At(schedule.EndMs)));
+            stages.Add(
+                Make(StageKind.Closing, "Closing", "Challenges are over. Rewards are paid when the epoch ends.", At(schedule.EndMs)));
         }
 
         return [.. stages.Select((stage, i) => stage with { To = i + 1 < stages.Count ? stages[i + 1].From : 1 })];
 
         double At(ulong milliseconds) => (Words.At(milliseconds) - start) / (end - start);
-        EpochStage Make(StageKind kind, string title, string meaning, double from) => new(kind, title, meaning, from, 1, start + from * (end - start));
+        EpochStage Make(StageKind kind, string title, string meaning, double from) =>
+            new(kind, title, meaning, from, 1, start + from * (end - start));
     }
 
     private static string ChallengeMeaning(ChallengeSchedule schedule) =>

@@ -16,7 +16,8 @@ public sealed record FileLabel(string? Name, string? Type)
     {
         BlobAttributes[] all = [.. attributes.OfType<BlobAttributes>()];
         return new FileLabel(
-            Find("content-disposition") is { } text && ContentDispositionHeaderValue.TryParse(text, out ContentDispositionHeaderValue? header)
+            Find("content-disposition") is { } text
+            && ContentDispositionHeaderValue.TryParse(text, out ContentDispositionHeaderValue? header)
                 ? header.FileNameStar ?? header.FileName?.Trim('"')
                 : Find("filename") ?? Find("name"),
             Find("_walrusBlobType") == Quilt ? Quilt : Find("content-type"));

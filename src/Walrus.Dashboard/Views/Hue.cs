@@ -10,5 +10,6 @@ public static class Hue
 
     /// <summary>Colour number <paramref name="index"/>, clear on light and dark.</summary>
     public static string Of(int index) => string.Create(
-        CultureInfo.InvariantCulture, $"oklch({(index % 3) switch { 0 => 0.62, 1 => 0.7, _ => 0.55 }} 0.12 {(First + index * GoldenAngle) % 360:0})");
+        CultureInfo.InvariantCulture,
+        $"oklch({(index % 3) switch { 0 => 0.62, 1 => 0.7, _ => 0.55 }} 0.12 {(First + index * GoldenAngle) % 360:0})");
 }

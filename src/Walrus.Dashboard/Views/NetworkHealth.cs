@@ -32,7 +32,8 @@ public enum Level
 /// <param name="ToRead">How many must answer so that every blob can be read.</param>
 /// <param name="ToWrite">How many must answer so that blobs can be stored.</param>
 /// <param name="Nodes">Members of the committee.</param>
-public sealed record NetworkHealth(Level Level, string Headline, string Sentence, int Shards, int Answering, int ToRead, int ToWrite, int Nodes)
+public sealed record NetworkHealth(
+    Level Level, string Headline, string Sentence, int Shards, int Answering, int ToRead, int ToWrite, int Nodes)
 {
     /// <summary>Whether every blob can be read.</summary>
     public bool ReadsAreSafe => Answering >= ToRead;

@@ -13,7 +13,8 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Refuted">Shards whose answers others refuted.</param>
 /// <param name="Silent">Shards that did not answer for.</param>
 /// <param name="Lost">FROST that it lost; null until the epoch has ended.</param>
-public sealed record NodeProof(ObjectId Node, string Name, int? Round, int Proven, ImmutableArray<int> Refuted, ImmutableArray<int> Silent, ulong? Lost)
+public sealed record NodeProof(
+    ObjectId Node, string Name, int? Round, int Proven, ImmutableArray<int> Refuted, ImmutableArray<int> Silent, ulong? Lost)
 {
     /// <summary>All its shards.</summary>
     public int Shards => Proven + Refuted.Length + Silent.Length;

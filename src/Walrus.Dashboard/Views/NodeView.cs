@@ -116,7 +116,9 @@ public sealed record NodeView
         foreach (NodeReward reward in epoch.Rewards.Rewards)
         {
             if (reward.Node == node)
-                return new NodeRecord(epoch.Number, reward.Amount, epoch.Challenge?.Members.FirstOrDefault(member => member.Node == node), epoch.Challenge?.Applied ?? false);
+                return new NodeRecord(
+                    epoch.Number, reward.Amount, epoch.Challenge?.Members.FirstOrDefault(member => member.Node == node),
+                    epoch.Challenge?.Applied ?? false);
         }
 
         return null;

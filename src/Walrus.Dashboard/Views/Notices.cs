@@ -28,7 +28,8 @@ public static class Notices
         [
             .. OfNetwork(moment)
                 .Concat(OfConsensus(moment))
-                .Concat(moment.Ledger.Current.Members.OrderBy(member => moment.Ledger.NameOf(member.Node), NaturalOrder.Comparer).SelectMany(member => OfMember(moment, member)))
+                .Concat(moment.Ledger.Current.Members.OrderBy(member => moment.Ledger.NameOf(member.Node), NaturalOrder.Comparer)
+                    .SelectMany(member => OfMember(moment, member)))
                 .OrderByDescending(static notice => notice.Level),
         ];
     }

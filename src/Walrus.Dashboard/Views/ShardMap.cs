@@ -24,7 +24,8 @@ public sealed record ShardHolder(
 /// <param name="Arrived">Those of them that their new holders have.</param>
 /// <param name="Leaving">Shards that change hands with the next epoch.</param>
 /// <param name="IsNextChosen">Whether the next committee is chosen for good.</param>
-public sealed record ShardMap(int Shards, ImmutableArray<ShardHolder> Holders, int Moved, int Arrived, ImmutableArray<int> Leaving, bool IsNextChosen)
+public sealed record ShardMap(
+    int Shards, ImmutableArray<ShardHolder> Holders, int Moved, int Arrived, ImmutableArray<int> Leaving, bool IsNextChosen)
 {
     /// <summary>Time until the rest arrives at the pace so far; null when that cannot be said.</summary>
     public TimeSpan? Left { get; init; }
@@ -37,14 +38,19 @@ public sealed record ShardMap(int Shards, ImmutableArray<ShardHolder> Holders, i
         ObjectId[] before = Owners(ledger.Previous, ledger.Genesis.Shards);
         ImmutableArray<ShardHolder> holders =
         [
-            .. ledger.Current.Members.Select(member => Describe(moment, member, before)).OrderBy(static holder => holder.Name, NaturalOrder.Comparer),
+            .. ledger.Current.Members.Select(member => Describe(moment, member, before))
+                .OrderBy(static holder => holder.Name, NaturalOrder.Comparer),
             .. (ledger.Next?.Except(ledger.Current) ?? []).Select(node => new ShardHolder(
-                node, ledger.NameOf(node), ledger.Nodes[node].Stake, [], [], ledger.Next!.Find(node)!.Weight, moment.SignOf(node)?.Answers)),
+                node, ledger.NameOf(node), ledger.Nodes[node].Stake, [], [],
+                ledger.Next!.Find(node)!.Weight, moment.SignOf(node)?.Answers)),
         ];
         int moved = ledger.Previous is null ? 0 : CountMoves(ledger.Previous, ledger.Current);
         ImmutableArray<int> leaving = ledger.Next is null ? [] : Moves(ledger.Current, ledger.Next);
         int arrived = moved - holders.Sum(static holder => holder.Arriving.Length);
-        return new ShardMap(ledger.Genesis.Shards, holders, moved, arrived, leaving, ledger.IsNextChosen) { Left = Estimate(moment, moved, arrived) };
+        return new ShardMap(ledger.Genesis.Shards, holders, moved, arrived, leaving, ledger.IsNextChosen)
+        {
+            Left = Estimate(moment, moved, arrived),
+        };
     }
 
     /// <summary>Shards begin to move when the epoch before has ended.</summary>
@@ -80,7 +86,8 @@ public sealed record ShardMap(int Shards, ImmutableArray<ShardHolder> Holders, i
     {
         LedgerFacts ledger = moment.Ledger;
         bool hasAttested = ledger.Nodes[member.Node].Node.LastSyncDone >= ledger.Status.Epoch;
-        HashSet<int> ready = [.. (moment.SignOf(member.Node)?.Report?.Shards ?? []).Where(static shard => shard.Status == ShardStatus.Ready).Select(static shard => (int)shard.Shard.Value)];
+        HashSet<int> ready = [.. (moment.SignOf(member.Node)?.Report?.Shards ?? [])
+            .Where(static shard => shard.Status == ShardStatus.Ready).Select(static shard => (int)shard.Shard.Value)];
         ImmutableArray<int> shards = [.. member.Shards.Select(static shard => (int)shard.Value).Order()];
         ImmutableArray<int> arriving = ledger.Previous is null || hasAttested
             ? []

@@ -19,7 +19,8 @@ public sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong Ear
     {
         ArgumentNullException.ThrowIfNull(machine);
         StakeForecast forecast = machine.ForecastStake(node, amount);
-        uint since = Math.Max(machine.FindPool(node)!.ActivationEpoch.Value, machine.Epoch.Value > MaxEpochs ? machine.Epoch.Value - MaxEpochs : 1);
+        uint since =
+            Math.Max(machine.FindPool(node)!.ActivationEpoch.Value, machine.Epoch.Value > MaxEpochs ? machine.Epoch.Value - MaxEpochs : 1);
         uint epochs = machine.Epoch.Value > since ? machine.Epoch.Value - since : 0;
         return new StakeOutlook(forecast, epochs, machine.StakingRewards(node, amount, new Epoch(since), machine.Epoch));
     }

@@ -99,9 +99,11 @@ public static class Words
     public static string BasisPoints(int points) => $"{(points / 100.0).ToString("0.##", CultureInfo.InvariantCulture)}%";
 
     /// <summary>Milliseconds since 1970 as an instant.</summary>
-    public static DateTimeOffset At(ulong milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(milliseconds, (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
+    public static DateTimeOffset At(ulong milliseconds) =>
+        DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(milliseconds, (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
-    private static string Units(int large, string unit, int small, string smallUnit) => small == 0 ? $"{large} {unit}" : $"{large} {unit} {small} {smallUnit}";
+    private static string Units(int large, string unit, int small, string smallUnit) =>
+        small == 0 ? $"{large} {unit}" : $"{large} {unit} {small} {smallUnit}";
 
     // Three figures tell enough.
     private static string Short(double value) => value switch

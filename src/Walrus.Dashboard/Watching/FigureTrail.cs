@@ -59,7 +59,8 @@ public sealed record FigureTrail(bool IsWhole, ImmutableDictionary<(LedgerFigure
         ReadPriceUpdated => [(LedgerFigure.ReadPrice, default)],
         SubsidyPoolFunded or SubsidyRatesSet => [(LedgerFigure.Subsidies, default)],
         SubsidiesProcessed => [(LedgerFigure.Subsidies, default), (LedgerFigure.Sales, default)],
-        EpochRewardsPaid paid => [(LedgerFigure.Burned, default), (LedgerFigure.Sales, default), .. paid.Rewards.Select(static reward => (LedgerFigure.Pool, reward.Node))],
+        EpochRewardsPaid paid => [(LedgerFigure.Burned, default), (LedgerFigure.Sales, default),
+            .. paid.Rewards.Select(static reward => (LedgerFigure.Pool, reward.Node))],
         ReadsPaid paid => paid.Nodes.Select(static reward => (LedgerFigure.Pool, reward.Node)),
         _ => ChangedForOne(body) is { } one ? [one] : [],
     };

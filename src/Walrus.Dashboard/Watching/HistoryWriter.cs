@@ -11,7 +11,8 @@ internal sealed class HistoryWriter
 
     private readonly List<PastEpoch> _epochs = [];
     private readonly List<ChallengeStory> _challenges = [];
-    private readonly ImmutableDictionary<(LedgerFigure, ObjectId), ulong>.Builder _changes = ImmutableDictionary.CreateBuilder<(LedgerFigure, ObjectId), ulong>();
+    private readonly ImmutableDictionary<(LedgerFigure, ObjectId), ulong>.Builder _changes =
+        ImmutableDictionary.CreateBuilder<(LedgerFigure, ObjectId), ulong>();
 
     /// <summary>Takes the next event.</summary>
     /// <param name="item">The event.</param>

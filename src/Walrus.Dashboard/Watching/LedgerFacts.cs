@@ -110,7 +110,8 @@ public sealed record LedgerFacts
             IsNextChosen = machine.NextCommittee is not null,
             Nodes = machine.Nodes().ToImmutableSortedDictionary(
                 static node => node.Id, node => new NodeFacts(node, machine.StakeOf(node.Id), machine.FindPool(node.Id)!)),
-            NodeAccounts = machine.Nodes().DistinctBy(static node => node.Account).ToDictionary(static node => node.Account, static node => node.Id),
+            NodeAccounts =
+                machine.Nodes().DistinctBy(static node => node.Account).ToDictionary(static node => node.Account, static node => node.Id),
             Schedule = machine.ChallengeSchedule,
             NoChallenges = machine.ExplainNoChallenges(),
             Challenge = machine.Challenge,

@@ -15,7 +15,8 @@ namespace Walrus.Dashboard.Watching;
 /// most twice a second. Without viewers it does nothing.
 /// </summary>
 public sealed partial class NetworkWatch(
-    LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger, NetworkTrends? trends)
+    LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian,
+    IMeterFactory meters, ILogger<NetworkWatch> logger, NetworkTrends? trends)
     : IAsyncDisposable
 {
     private const string Stale = "The dashboard cannot refresh its data. See the server log.";
@@ -42,7 +43,9 @@ public sealed partial class NetworkWatch(
     private EpochHistory _history = EpochHistory.Empty;
 
     /// <summary>A watch that records no trends.</summary>
-    public NetworkWatch(LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian, IMeterFactory meters, ILogger<NetworkWatch> logger)
+    public NetworkWatch(
+        LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian,
+        IMeterFactory meters, ILogger<NetworkWatch> logger)
         : this(replica, clock, probe, historian, meters, logger, trends: null) { }
 
     /// <summary>The source of <see cref="NetworkMoment.Consensus"/>.</summary>

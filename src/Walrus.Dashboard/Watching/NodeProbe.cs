@@ -19,7 +19,8 @@ public interface INodeProbe
 /// <summary>
 /// Asks the storage nodes of the committee whether they answer, by HTTP as readers do, and those of this cluster how they are.
 /// </summary>
-public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe
+public sealed class NodeProbe(
+    CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(3);
 
@@ -47,7 +48,8 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
         KeyValuePair<ObjectId, NodeSign>[] signs = await Task.WhenAll(committees.Current.Members.Select(async member =>
             KeyValuePair.Create(member.NodeId, await AskAsync(member, either.Token))));
         cancellation.ThrowIfCancellationRequested();
-        _times = signs.Where(static sign => sign.Value.Times is not null).ToImmutableDictionary(static sign => sign.Key, static sign => sign.Value.Times!);
+        _times = signs.Where(static sign => sign.Value.Times is not null)
+            .ToImmutableDictionary(static sign => sign.Key, static sign => sign.Value.Times!);
         return _last = signs.ToImmutableDictionary();
     }
 
@@ -68,7 +70,10 @@ public sealed class NodeProbe(CommitteeDirectory committees, ClusterNodes nodes,
 
         if (_last.GetValueOrDefault(member.NodeId) is { Report.Backlog: 0 } known)
             return known with { Times = times };
-        return (nodes.Hosts(member.Name) ? await AskForReportAsync(member, cancellationToken) : new NodeSign(Answers: true)) with { Times = times };
+        return (nodes.Hosts(member.Name)
+            ? await AskForReportAsync(member, cancellationToken)
+            : new NodeSign(Answers: true)) with
+        { Times = times };
     }
 
     private async Task<NodeSign> AskForReportAsync(CommitteeMember member, CancellationToken cancellationToken)

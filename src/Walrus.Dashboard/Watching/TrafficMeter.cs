@@ -17,10 +17,12 @@ public readonly record struct RequestTotal(long Count, double Seconds)
     public TimeSpan? Average => Count > 0 ? TimeSpan.FromSeconds(Seconds / Count) : null;
 
     /// <summary>Both together.</summary>
-    public static RequestTotal operator +(RequestTotal one, RequestTotal other) => new(one.Count + other.Count, one.Seconds + other.Seconds);
+    public static RequestTotal operator +(RequestTotal one, RequestTotal other) =>
+        new(one.Count + other.Count, one.Seconds + other.Seconds);
 
     /// <summary>The difference from an earlier reading.</summary>
-    public static RequestTotal operator -(RequestTotal one, RequestTotal before) => new(one.Count - before.Count, one.Seconds - before.Seconds);
+    public static RequestTotal operator -(RequestTotal one, RequestTotal before) =>
+        new(one.Count - before.Count, one.Seconds - before.Seconds);
 }
 
 /// <summary>Requests to S3, and the errors of the gateway and S3 together.</summary>

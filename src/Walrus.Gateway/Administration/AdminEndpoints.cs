@@ -16,7 +16,8 @@ namespace Walrus.Gateway.Administration;
 /// <summary>
 /// The admin API, which an operator reaches from any machine with a token: the state of the storage nodes, drain, and scrub.
 /// </summary>
-internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gateway, CommitteeDirectory committees, ClockDriver clock, AdminToken token)
+internal sealed class AdminEndpoints(
+    INodeAdministration nodes, GatewayDrain gateway, CommitteeDirectory committees, ClockDriver clock, AdminToken token)
 {
     private const string Refusal = "NODE_NOT_READY";
 
@@ -39,7 +40,8 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
             if (IsAllowed(http.Request))
                 return handler(http);
             http.Response.Headers.WWWAuthenticate = "Bearer";
-            return http.ErrorAsync(ErrorStatus.Unauthenticated, "ADMIN_TOKEN_REQUIRED", "send the admin token: Authorization: Bearer TOKEN");
+            return http.ErrorAsync(
+                ErrorStatus.Unauthenticated, "ADMIN_TOKEN_REQUIRED", "send the admin token: Authorization: Bearer TOKEN");
         },
         ErrorDomains.Daemon);
 
@@ -60,7 +62,8 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
         {
             await http.ErrorAsync(
                 ErrorStatus.FailedPrecondition, "QUORUM_AT_RISK",
-                $"{away} shards would be out of service, and uploads work with at most {spare}; resume another node first, or add ?force=true");
+                $"{away} shards would be out of service, and uploads work with at most {spare}; "
+                    + "resume another node first, or add ?force=true");
             return;
         }
 
@@ -71,7 +74,8 @@ internal sealed class AdminEndpoints(INodeAdministration nodes, GatewayDrain gat
     {
         RehearsalReport? report = null;
         return NodeControlAnswers.ControlAsync(
-            http, async (index, cancellationToken) => (report = await nodes.RehearseAsync(index, cancellationToken)) is not null, Refusal, _ => http.RecordAsync(ToBody(report!)));
+            http, async (index, cancellationToken) => (report = await nodes.RehearseAsync(index, cancellationToken)) is not null,
+            Refusal, _ => http.RecordAsync(ToBody(report!)));
     }
 
     private static RehearsalBody ToBody(RehearsalReport report) =>

@@ -18,7 +18,8 @@ namespace Walrus.Gateway.Aggregating;
 
 /// <summary>A read checks that the blob is certified, then fetches its metadata, then its slivers.</summary>
 internal sealed class Aggregator(
-    LedgerReplica replica, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts, ReadPause pause, GatewayOptions options, Blocklist? blocked = null)
+    LedgerReplica replica, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts,
+    ReadPause pause, GatewayOptions options, Blocklist? blocked = null)
 {
     public bool SkipsRoots { get; private init; }
 
@@ -47,7 +48,8 @@ internal sealed class Aggregator(
         VerifiedBlobMetadata metadata = await AskAsync(blob, nodes => reader.ReadMetadataAsync(blob, nodes, cancellationToken));
         return options.Reading.MaxBlobSize is { } most && metadata.UnencodedLength > most
             ? throw new RefusalException(
-                ErrorStatus.SizeExceeded, "BLOB_TOO_LARGE", $"the blob has {metadata.UnencodedLength} bytes; this gateway reads blobs of up to {most}")
+                ErrorStatus.SizeExceeded, "BLOB_TOO_LARGE",
+                $"the blob has {metadata.UnencodedLength} bytes; this gateway reads blobs of up to {most}")
             : metadata;
     }
 
@@ -63,7 +65,8 @@ internal sealed class Aggregator(
 
     /// <summary>Starts a read of the blob, or of a part of it.</summary>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
-    public async Task<BlobRead> OpenAsync(VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, CancellationToken cancellationToken)
+    public async Task<BlobRead> OpenAsync(
+        VerifiedBlobMetadata metadata, ByteRange? part, ConsistencyCheck check, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
         return await AskAsync(metadata.BlobId, nodes => reader.OpenAsync(metadata, nodes, part, check, SkipsRoots, cancellationToken));
@@ -90,7 +93,8 @@ internal sealed class Aggregator(
     /// <summary>Starts a read of the file in these columns of a quilt, or of a part of it that is still to be selected.</summary>
     /// <exception cref="InvalidQuiltException">There is none.</exception>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
-    public async Task<QuiltFileRead> OpenFileAsync(VerifiedBlobMetadata metadata, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
+    public async Task<QuiltFileRead> OpenFileAsync(
+        VerifiedBlobMetadata metadata, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
     {
         await pause.WaitAsync(metadata.BlobId, cancellationToken);
         return await AskAsync(metadata.BlobId, nodes => quilts.OpenAsync(metadata, nodes, columns, isPart, SkipsRoots, cancellationToken));
@@ -113,14 +117,17 @@ internal sealed class Aggregator(
     private static bool IsBlocked(BlobUnavailableException refused, CommitteeSnapshot committee)
     {
         HashSet<Uri> blocking = [.. refused.NodesRefusing(StorageNodeReason.ForbiddenBlob)];
-        return ShardWeights.HasOneCorrect(committee.Members.Where(member => blocking.Contains(member.Url)).Sum(static member => member.Weight), committee.Parameters.Shards);
+        return ShardWeights.HasOneCorrect(
+            committee.Members.Where(member => blocking.Contains(member.Url)).Sum(static member => member.Weight),
+            committee.Parameters.Shards);
     }
 
     private bool IsCertified(BlobId blob)
     {
         if (blocked?.Contains(blob) == true)
             throw Refusals.Blocked(blob);
-        return replica.Read(machine => machine.FindBlob(blob) is { Denied: not null } ? throw Refusals.Blocked(blob) : machine.IsCertified(blob));
+        return replica.Read(
+            machine => machine.FindBlob(blob) is { Denied: not null } ? throw Refusals.Blocked(blob) : machine.IsCertified(blob));
     }
 
     private BlobObject? FindObject(ObjectId id) => replica.Read(machine => machine.FindBlobObject(id));

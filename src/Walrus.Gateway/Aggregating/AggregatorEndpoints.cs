@@ -21,7 +21,8 @@ internal static class AggregatorEndpoints
 {
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
 
-    public static void Map(IEndpointRouteBuilder routes, Aggregator aggregator, ReadPayments payments, ReadGuard guard, ReadingOptions options)
+    public static void Map(
+        IEndpointRouteBuilder routes, Aggregator aggregator, ReadPayments payments, ReadGuard guard, ReadingOptions options)
     {
         AttributeHeaders attributes = new(options.AllowedHeaders), tags = new(options.SendsAllQuiltTags ? null : options.AllowedHeaders);
         BlobDelivery delivery = new(aggregator, payments);
@@ -60,7 +61,8 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
     {
         using IDisposable? pass = await _limiter.TryEnterAsync(http.RequestAborted);
         if (pass is null)
-            await http.RefuseAsync(StatusCodes.Status429TooManyRequests, "the aggregator is receiving too many requests; please try again later");
+            await http.RefuseAsync(
+                StatusCodes.Status429TooManyRequests, "the aggregator is receiving too many requests; please try again later");
         else
             await ReadAsync(http, () => read(http, pass));
     });
@@ -89,7 +91,8 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
     private static RefusalException? RefusalFor(Exception failure) => failure switch
     {
         RefusalException refusal => refusal,
-        MemoryBudgetException => new(StatusCodes.Status429TooManyRequests, "the aggregator has no memory left for this read; please try again later"),
+        MemoryBudgetException =>
+            new(StatusCodes.Status429TooManyRequests, "the aggregator has no memory left for this read; please try again later"),
         InconsistentBlobException or InconsistentSliverException => Refusals.BlobNotFound(failure.Message),
         BlobUnavailableException => new(ErrorStatus.Unavailable, "BLOB_UNAVAILABLE", failure.Message),
         InvalidQuiltException => new(ErrorStatus.InvalidArgument, "NOT_A_QUILT", failure.Message),

@@ -26,13 +26,15 @@ internal sealed class BlobEndpoints(Aggregator aggregator, BlobDelivery delivery
     {
         ObjectId id = http.ObjectId("object_id");
         ConsistencyCheck check = ReadCheck(http);
-        BlobObject found = await aggregator.FindObjectAsync(id, http.RequestAborted) ?? throw Refusals.BlobNotFound($"the ledger has no blob object {id}");
+        BlobObject found = await aggregator.FindObjectAsync(id, http.RequestAborted)
+            ?? throw Refusals.BlobNotFound($"the ledger has no blob object {id}");
         await SendAsync(http, found.BlobId, check, found.Attributes?.Pairs ?? [], pass);
     }
 
     private static ConsistencyCheck ReadCheck(HttpContext http) => ConsistencyQuery.Read(new QueryReader(http.Request.Query));
 
-    private async Task SendAsync(HttpContext http, BlobId blob, ConsistencyCheck check, IEnumerable<KeyValuePair<string, string>> attributes, IDisposable pass)
+    private async Task SendAsync(
+        HttpContext http, BlobId blob, ConsistencyCheck check, IEnumerable<KeyValuePair<string, string>> attributes, IDisposable pass)
     {
         string tag = blob.ToString();
         await aggregator.RequireCertifiedAsync(blob, http.RequestAborted);
@@ -72,7 +74,9 @@ internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery deli
         VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, http.RequestAborted);
         ulong size = (ulong)metadata.UnencodedLength;
         if (length == 0 || start > size || length > size - start)
-            throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_BYTE_RANGE", $"{length} bytes from {start} on are not a part of the blob, which has {size}");
+            throw new RefusalException(
+                ErrorStatus.InvalidArgument, "INVALID_BYTE_RANGE",
+                $"{length} bytes from {start} on are not a part of the blob, which has {size}");
         if (await ReadHeaders.TryEndAsync(http, tag, takesRanges: false))
             return;
         await delivery.SendAsync(http, metadata, new ByteRange((long)start, (long)length), ConsistencyCheck.Default, Announce, pass);
@@ -84,7 +88,8 @@ internal sealed class ByteRangeEndpoint(Aggregator aggregator, BlobDelivery deli
         }
     }
 
-    private static ulong Require(QueryReader query, string name) => query.LongNumber(name) ?? throw RefusalException.Malformed($"query parameter '{name}' is missing");
+    private static ulong Require(QueryReader query, string name) =>
+        query.LongNumber(name) ?? throw RefusalException.Malformed($"query parameter '{name}' is missing");
 }
 
 /// <summary><c>GET /v1alpha/blobs/{blob_id}/stream</c>: a blob whose first bytes do not wait for its last (HTTP API 4.7).</summary>

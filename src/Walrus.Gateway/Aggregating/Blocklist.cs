@@ -54,7 +54,9 @@ public sealed partial class Blocklist
     public static FrozenSet<BlobId> Read(string path) => File.ReadLines(path)
         .Select(static (line, index) => (Text: WithoutMarks(line), Number: index + 1))
         .Where(static line => line.Text.Length > 0)
-        .Select(line => BlobId.TryParse(line.Text, out BlobId blob) ? blob : throw new FormatException($"line {line.Number} of {path} is not a blob id: '{line.Text}'"))
+        .Select(line => BlobId.TryParse(line.Text, out BlobId blob)
+            ? blob
+            : throw new FormatException($"line {line.Number} of {path} is not a blob id: '{line.Text}'"))
         .ToFrozenSet();
 
     private static string WithoutMarks(string line)

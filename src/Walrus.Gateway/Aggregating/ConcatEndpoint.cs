@@ -45,7 +45,9 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
         if (!HttpMethods.IsPost(http.Request.Method) && await ReadHeaders.TryEndAsync(http, request.Tag, takesRanges: false))
             return;
         bool isWanted = !HttpMethods.IsHead(http.Request.Method);
-        using PaidRead paid = isWanted ? await payments.AdmitAsync(http.Request, blobs.Sum(static blob => blob.UnencodedLength), http.RequestAborted) : PaidRead.Free;
+        using PaidRead paid = isWanted
+            ? await payments.AdmitAsync(http.Request, blobs.Sum(static blob => blob.UnencodedLength), http.RequestAborted)
+            : PaidRead.Free;
         for (int i = 0; i < (isWanted ? blobs.Count : 1); i++)
         {
             await using BlobRead read = paid.Count(await aggregator.OpenAsync(blobs[i], null, request.Check, http.RequestAborted));
@@ -101,7 +103,9 @@ internal sealed record ConcatRequest(IReadOnlyList<string> Items, ConsistencyChe
     public static ConcatRequest Parse(JsonElement body)
     {
         JsonBody.RequireMembers(body, Ids, ConsistencyQuery.StrictCheck, ConsistencyQuery.SkipCheck);
-        return Of(JsonBody.Texts(body, Ids), ConsistencyQuery.Choose(JsonBody.Flag(body, ConsistencyQuery.StrictCheck), JsonBody.Flag(body, ConsistencyQuery.SkipCheck)));
+        return Of(
+            JsonBody.Texts(body, Ids),
+            ConsistencyQuery.Choose(JsonBody.Flag(body, ConsistencyQuery.StrictCheck), JsonBody.Flag(body, ConsistencyQuery.SkipCheck)));
     }
 
     private static ConcatRequest Of(IEnumerable<string> ids, ConsistencyCheck check)

@@ -16,7 +16,8 @@ internal static class ConsistencyQuery
     /// <exception cref="RefusalException">Both are true.</exception>
     public static ConsistencyCheck Choose(bool strict, bool skip) => (strict, skip) switch
     {
-        (true, true) => throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_CONSISTENCY_CHECK", $"{StrictCheck} and {SkipCheck} exclude each other"),
+        (true, true) => throw new RefusalException(
+            ErrorStatus.InvalidArgument, "INVALID_CONSISTENCY_CHECK", $"{StrictCheck} and {SkipCheck} exclude each other"),
         (true, false) => ConsistencyCheck.Strict,
         (false, true) => ConsistencyCheck.Skip,
         _ => ConsistencyCheck.Default,

@@ -28,7 +28,8 @@ internal sealed class QuiltEndpoints(Aggregator aggregator, ReadPayments payment
     {
         (BlobId id, string identifier) = http.QuiltFile();
         VerifiedBlobMetadata quilt = await aggregator.FindAsync(id, http.RequestAborted);
-        QuiltPatch patch = await aggregator.FindFileAsync(quilt, identifier, http.RequestAborted) ?? throw NoPatch($"the quilt {id} has no file called '{identifier}'");
+        QuiltPatch patch = await aggregator.FindFileAsync(quilt, identifier, http.RequestAborted)
+            ?? throw NoPatch($"the quilt {id} has no file called '{identifier}'");
         await SendAsync(http, quilt, patch.Columns, pass);
     }
 
@@ -81,7 +82,8 @@ internal sealed class QuiltEndpoints(Aggregator aggregator, ReadPayments payment
             await file.CopyToAsync(http.Response.Body, http.RequestAborted);
     }
 
-    private async Task<QuiltFileRead> OpenAsync(VerifiedBlobMetadata quilt, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
+    private async Task<QuiltFileRead> OpenAsync(
+        VerifiedBlobMetadata quilt, QuiltColumns columns, bool isPart, CancellationToken cancellationToken)
     {
         try
         {

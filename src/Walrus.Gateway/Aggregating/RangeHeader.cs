@@ -23,7 +23,8 @@ internal static class RangeHeader
     public static bool TryRead(HttpRequest request, string tag, long size, out ByteRange? part)
     {
         part = null;
-        return request.Headers.Range.Count == 0 || !Preconditions.WantsRange(request, tag) || TryParse(request.Headers.Range.ToString(), size, out part);
+        return request.Headers.Range.Count == 0 || !Preconditions.WantsRange(request, tag)
+            || TryParse(request.Headers.Range.ToString(), size, out part);
     }
 
     /// <summary>As <see cref="TryRead"/>, of the header alone.</summary>
@@ -37,7 +38,8 @@ internal static class RangeHeader
         foreach (string range in header[Unit.Length..].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             string[] ends = range.Split('-');
-            if (ends.Length != 2 || !TryParseEnd(ends[0], out long? first) || !TryParseEnd(ends[1], out long? last) || (first ?? last) is null || last < first)
+            if (ends.Length != 2 || !TryParseEnd(ends[0], out long? first) || !TryParseEnd(ends[1], out long? last)
+                || (first ?? last) is null || last < first)
                 return true;
             long start = first ?? Math.Max(size - last!.Value, 0);
             long end = first is null || last is null || last >= size ? size : last.Value + 1;
@@ -50,7 +52,8 @@ internal static class RangeHeader
     }
 
     /// <summary>Value of <c>Content-Range</c> for a part of a blob of <paramref name="size"/> bytes.</summary>
-    public static string ContentRange(ByteRange range, long size) => string.Create(CultureInfo.InvariantCulture, $"bytes {range.Offset}-{range.End - 1}/{size}");
+    public static string ContentRange(ByteRange range, long size) =>
+        string.Create(CultureInfo.InvariantCulture, $"bytes {range.Offset}-{range.End - 1}/{size}");
 
     /// <summary>Makes an answer one with a part of so many bytes, if there is a part.</summary>
     public static void Announce(HttpResponse answer, ByteRange? part, long size)
@@ -65,7 +68,9 @@ internal static class RangeHeader
     public static Task RefuseAsync(HttpContext http, long size)
     {
         http.Response.Headers.ContentRange = string.Create(CultureInfo.InvariantCulture, $"bytes */{size}");
-        return http.ErrorAsync(ErrorStatus.RangeNotSatisfiable, "INVALID_BYTE_RANGE", $"'{http.Request.Headers.Range}' begins behind the last of {size} bytes");
+        return http.ErrorAsync(
+            ErrorStatus.RangeNotSatisfiable, "INVALID_BYTE_RANGE",
+            $"'{http.Request.Headers.Range}' begins behind the last of {size} bytes");
     }
 
     /// <summary>A number of any length: those that no blob reaches are as good as the largest.</summary>

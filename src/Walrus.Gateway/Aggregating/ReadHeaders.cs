@@ -43,7 +43,8 @@ internal static class ReadHeaders
     }
 
     /// <summary>Sets the headers of an answer with bytes: the request's own wish comes before the attributes.</summary>
-    public static void SetContent(HttpContext http, long? length, AttributeHeaders allowed, IEnumerable<KeyValuePair<string, string>> attributes)
+    public static void SetContent(
+        HttpContext http, long? length, AttributeHeaders allowed, IEnumerable<KeyValuePair<string, string>> attributes)
     {
         IHeaderDictionary headers = http.Response.Headers;
         headers.XContentTypeOptions = "nosniff";
@@ -75,7 +76,8 @@ internal sealed class AttributeHeaders(IEnumerable<string>? allowed)
     // How long an answer is and where it ends is never an attribute's to say, nor who may read it.
     private static readonly FrozenSet<string> Reserved = new[]
     {
-        "connection", "content-length", "content-range", "date", "etag", "keep-alive", "proxy-authenticate", "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
+        "connection", "content-length", "content-range", "date", "etag", "keep-alive", "proxy-authenticate",
+        "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
 
         // With these, one stored page could take over the whole origin, or set cookies for the dashboard's host.
         "service-worker-allowed", "set-cookie",
@@ -88,7 +90,8 @@ internal sealed class AttributeHeaders(IEnumerable<string>? allowed)
     {
         foreach ((string name, string value) in attributes)
         {
-            if (_allowed?.Contains(name) != false && !Reserved.Contains(name) && !headers.ContainsKey(name) && HeaderText.IsName(name) && HeaderText.IsValue(value))
+            if (_allowed?.Contains(name) != false && !Reserved.Contains(name) && !headers.ContainsKey(name)
+                && HeaderText.IsName(name) && HeaderText.IsValue(value))
                 headers[name] = value;
         }
     }

@@ -104,7 +104,8 @@ internal sealed class UsedTokens
             if (_expiries.Count >= MaxTokens)
                 Forget(now);
             if (_expiries.Count >= MaxTokens)
-                throw Refusals.Token("TOO_MANY_TOKENS", "too many tokens were used that have not expired; please try again later", ErrorStatus.Unavailable);
+                throw Refusals.Token(
+                    "TOO_MANY_TOKENS", "too many tokens were used that have not expired; please try again later", ErrorStatus.Unavailable);
             if (!_expiries.TryAdd(id, lastSecond))
                 throw Refusals.Token("TOKEN_ALREADY_USED", "the token was used before", ErrorStatus.ResourceExhausted);
         }

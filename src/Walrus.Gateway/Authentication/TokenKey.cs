@@ -27,14 +27,20 @@ public sealed class TokenKey
         bool isShared = algorithm <= TokenAlgorithm.HS512;
         try
         {
-            byte[] key = isHex || !isShared ? Convert.FromHexString(isHex ? secret[HexPrefix.Length..] : secret) : Encoding.UTF8.GetBytes(secret);
+            byte[] key = isHex || !isShared
+                ? Convert.FromHexString(isHex ? secret[HexPrefix.Length..] : secret)
+                : Encoding.UTF8.GetBytes(secret);
             if (key.Length == 0)
                 throw new FormatException("Any client could sign with an empty key.");
             return new TokenKey(algorithm, isShared ? Shared(HashOf(algorithm), key) : Public(algorithm, key));
         }
         catch (Exception unusable) when (unusable is FormatException or CryptographicException)
         {
-            throw new FormatException(isShared ? "expected text, or 0x and hexadecimal digits" : $"expected the hexadecimal digits of a DER public key for {algorithm}", unusable);
+            throw new FormatException(
+                isShared
+                    ? "expected text, or 0x and hexadecimal digits"
+                    : $"expected the hexadecimal digits of a DER public key for {algorithm}",
+                unusable);
         }
     }
 
@@ -48,7 +54,9 @@ public sealed class TokenKey
     {
         if (algorithm == TokenAlgorithm.EdDSA)
         {
-            PublicKey ed25519 = PublicKey.Import(SignatureAlgorithm.Ed25519, key, key.Length == SignatureAlgorithm.Ed25519.PublicKeySize ? KeyBlobFormat.RawPublicKey : KeyBlobFormat.PkixPublicKey);
+            PublicKey ed25519 = PublicKey.Import(
+                SignatureAlgorithm.Ed25519, key,
+                key.Length == SignatureAlgorithm.Ed25519.PublicKeySize ? KeyBlobFormat.RawPublicKey : KeyBlobFormat.PkixPublicKey);
             return (bytes, signature) => SignatureAlgorithm.Ed25519.Verify(ed25519, bytes, signature);
         }
 
@@ -76,7 +84,9 @@ public sealed class TokenKey
     {
         ECDsa curve = ECDsa.Create();
         curve.ImportSubjectPublicKeyInfo(key, out _);
-        return curve.KeySize == (algorithm == TokenAlgorithm.ES256 ? 256 : 384) ? curve : throw new FormatException("The key is on another curve.");
+        return curve.KeySize == (algorithm == TokenAlgorithm.ES256 ? 256 : 384)
+            ? curve
+            : throw new FormatException("The key is on another curve.");
     }
 
     private static RSA ImportRsa(byte[] key)

@@ -97,7 +97,8 @@ internal sealed record UploadToken
         return value.ValueKind == JsonValueKind.Number && value.TryGetUInt64(out ulong number) ? number : throw Wrong(name);
     }
 
-    private static Address ReadAddress(string text) => Address.TryParse(text, out Address address) ? address : throw Wrong("send_object_to");
+    private static Address ReadAddress(string text) =>
+        Address.TryParse(text, out Address address) ? address : throw Wrong("send_object_to");
 
     private static RefusalException Invalid(string message) => Refusals.Token("INVALID_TOKEN", message);
 

@@ -53,7 +53,8 @@ internal sealed class DevelopmentEndpoints(
 
     private async Task ListAsync(HttpContext http) => await NodeControlAnswers.ListAsync(http, await nodes.ListAsync(http.RequestAborted));
 
-    private static Task SwitchAsync(HttpContext http, Func<int, CancellationToken, Task<bool>> turn) => NodeControlAnswers.ControlAsync(http, turn, "FAULT_NOT_SUPPORTED");
+    private static Task SwitchAsync(HttpContext http, Func<int, CancellationToken, Task<bool>> turn) =>
+        NodeControlAnswers.ControlAsync(http, turn, "FAULT_NOT_SUPPORTED");
 
     private async Task InjectAsync(HttpContext http)
     {
@@ -64,14 +65,17 @@ internal sealed class DevelopmentEndpoints(
 
     private static NodeFault ReadFault(JsonElement body)
     {
-        if (body.ValueKind != JsonValueKind.Object || !body.TryGetProperty("kind", out JsonElement kind) || kind.ValueKind != JsonValueKind.String
+        if (body.ValueKind != JsonValueKind.Object || !body.TryGetProperty("kind", out JsonElement kind)
+            || kind.ValueKind != JsonValueKind.String
             || !NodeFault.TryParseKind(kind.GetString(), out NodeFaultKind known))
             throw RefusalException.Malformed($"'kind' must be one of {string.Join(", ", NodeFault.Names)}");
         double rate = 1;
-        if (body.TryGetProperty("rate", out JsonElement share) && (share.ValueKind != JsonValueKind.Number || !share.TryGetDouble(out rate) || rate is not (>= 0 and <= 1)))
+        if (body.TryGetProperty("rate", out JsonElement share)
+            && (share.ValueKind != JsonValueKind.Number || !share.TryGetDouble(out rate) || rate is not (>= 0 and <= 1)))
             throw RefusalException.Malformed("'rate' must be a number from 0 to 1");
         int seed = 0;
-        if (body.TryGetProperty("seed", out JsonElement number) && (number.ValueKind != JsonValueKind.Number || !number.TryGetInt32(out seed)))
+        if (body.TryGetProperty("seed", out JsonElement number)
+            && (number.ValueKind != JsonValueKind.Number || !number.TryGetInt32(out seed)))
             throw RefusalException.Malformed("'seed' must be a whole number");
         return new NodeFault(known, rate, seed);
     }
@@ -98,7 +102,8 @@ internal sealed class DevelopmentEndpoints(
             throw RefusalException.Malformed("'amount' must be a whole number of FROST above 0");
         try
         {
-            TransactionEffects effects = await submitters.For(faucet).SubmitAsync(new TransactionBuilder().Add(new TransferWal(address, amount)), http.RequestAborted);
+            TransactionEffects effects = await submitters.For(faucet)
+                .SubmitAsync(new TransactionBuilder().Add(new TransferWal(address, amount)), http.RequestAborted);
             await http.RecordAsync(new FaucetBody(effects.Digest.ToString()));
         }
         catch (LedgerRefusedException refused)
@@ -121,7 +126,8 @@ internal sealed class DevelopmentEndpoints(
         return value.ValueKind switch
         {
             JsonValueKind.Number => value.TryGetUInt64(out amount),
-            JsonValueKind.String => ulong.TryParse(value.GetString(), System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out amount),
+            JsonValueKind.String => ulong.TryParse(
+                value.GetString(), System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out amount),
             _ => false,
         } && amount > 0;
     }

@@ -31,7 +31,8 @@ public interface INodeControls
 /// <param name="Shards">Its shards in the current committee.</param>
 /// <param name="Status">Where it stands, in the words of HTTP API 7.7; null while it is stopped.</param>
 /// <param name="Backlog">Certified blobs of which it lacks something; null while it is stopped.</param>
-public sealed record ControlledNode(int Index, string NodeId, string Name, Uri Url, string State, IReadOnlyList<int> Shards, string? Status, int? Backlog)
+public sealed record ControlledNode(
+    int Index, string NodeId, string Name, Uri Url, string State, IReadOnlyList<int> Shards, string? Status, int? Backlog)
 {
     /// <summary>How far it is in reading over what it holds; null while it is stopped.</summary>
     public ScrubState? Scrub { get; init; }

@@ -9,7 +9,8 @@ namespace Walrus.Gateway.Development;
 internal static class NodeControlAnswers
 {
     /// <summary>The nodes as JSON.</summary>
-    public static Task ListAsync(HttpContext http, IReadOnlyList<ControlledNode> nodes) => http.RecordAsync(new NodeListBody([.. nodes.Select(ToBody)]));
+    public static Task ListAsync(HttpContext http, IReadOnlyList<ControlledNode> nodes) =>
+        http.RecordAsync(new NodeListBody([.. nodes.Select(ToBody)]));
 
     /// <summary>Controls the node whose index is in the path.</summary>
     /// <param name="http">The request.</param>
@@ -25,7 +26,8 @@ internal static class NodeControlAnswers
             if (await control(index, http.RequestAborted))
                 await (answer ?? DoneAsync)(http);
             else
-                await http.ErrorAsync(ErrorStatus.NotFound, "NODE_NOT_FOUND", $"there is no node {index} in this network", ErrorDomains.Ledger);
+                await http.ErrorAsync(
+                    ErrorStatus.NotFound, "NODE_NOT_FOUND", $"there is no node {index} in this network", ErrorDomains.Ledger);
         }
         catch (NotSupportedException unfit)
         {

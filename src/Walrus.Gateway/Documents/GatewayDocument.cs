@@ -9,8 +9,10 @@ namespace Walrus.Gateway.Documents;
 /// <summary>The gateway's interfaces. A test holds them against the routes, and all answers against them.</summary>
 public static class GatewayDocument
 {
-    private const string Description = "Publisher, aggregator, upload relay and ledger API of a gateway. Errors carry one JSON envelope; those raised before a handler runs are plain text. "
-        + "Blob ids depend on the network's number of shards (GET /v1/ledger/info); the public networks have 1000. HEAD returns the headers of a read free of charge.";
+    private const string Description = "Publisher, aggregator, upload relay and ledger API of a gateway. "
+        + "Errors carry one JSON envelope; those raised before a handler runs are plain text. "
+        + "Blob ids depend on the network's number of shards (GET /v1/ledger/info); the public networks have 1000. "
+        + "HEAD returns the headers of a read free of charge.";
 
     /// <summary>Describes them.</summary>
     public static ApiDocument Create() => new(
@@ -21,7 +23,9 @@ public static class GatewayDocument
             new ApiSection("publisher", "Storing blobs.", [.. StoringCalls.All, .. ResumingCalls.All, .. RelayCalls.All]),
             new ApiSection("payments", "Paying for reads.", ReadPaymentCalls.All),
             new ApiSection("ledger", "The ledger, from this process's replica.", LedgerCalls.All),
-            new ApiSection("service", "The service itself.", [ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body"), Status, Status.AsHead("The same without a body")]),
+            new ApiSection(
+                "service", "The service itself.",
+                [ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body"), Status, Status.AsHead("The same without a body")]),
         ],
         Schemas());
 
@@ -29,7 +33,8 @@ public static class GatewayDocument
     {
         Type[] bodies =
         [
-            typeof(BlobStoreResultBody), typeof(BlobBody), typeof(StorageResourceBody), typeof(ResourceOperationBody), typeof(QuiltStoreResultBody),
+            typeof(BlobStoreResultBody), typeof(BlobBody), typeof(StorageResourceBody),
+            typeof(ResourceOperationBody), typeof(QuiltStoreResultBody),
             typeof(QuiltPatchBody), typeof(RelayedBlobBody), typeof(ProblemBody), typeof(ReadTermsBody), typeof(LedgerInfoBody),
             typeof(CommitteeBody), typeof(AccountBody), typeof(EventPageBody), typeof(EffectsBody), typeof(BlockBody),
             typeof(CheckpointBody), typeof(HandoverBody), typeof(GenesisBody), typeof(ProofBody), typeof(StorageReservationBody),
@@ -42,5 +47,8 @@ public static class GatewayDocument
         return schemas;
     }
 
-    private static Operation Status { get; } = new("GET", "/status", "getStatus", "Whether the process serves") { Answers = [new Answer(200, "OK", Content.Text)] };
+    private static Operation Status
+    {
+        get;
+    } = new("GET", "/status", "getStatus", "Whether the process serves") { Answers = [new Answer(200, "OK", Content.Text)] };
 }

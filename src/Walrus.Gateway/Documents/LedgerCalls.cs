@@ -7,15 +7,24 @@ namespace Walrus.Gateway.Documents;
 internal static class LedgerCalls
 {
     private static readonly Schema PageSize = new("""{"type":"integer","minimum":1,"maximum":1000,"default":100}""");
-    private static readonly Parameter MinHeight = Parameter.Query("minHeight", "Lowest height the answer may be of; waits for it a few seconds.", Schema.Number);
-    private static readonly AnswerHeader Height = new("X-Walrus-Height", "Height of the ledger that the answer is of.", new("""{"type":"integer"}"""));
+    private static readonly Parameter MinHeight =
+        Parameter.Query("minHeight", "Lowest height the answer may be of; waits for it a few seconds.", Schema.Number);
+    private static readonly AnswerHeader Height =
+        new("X-Walrus-Height", "Height of the ledger that the answer is of.", new("""{"type":"integer"}"""));
     private static readonly Parameter Epoch = Parameter.InPath("epoch", "The epoch.", 5, Schema.Number);
     private static readonly Content[] Transaction =
-        [Content.Json(new Schema("""{"type":"object","required":["transaction"],"properties":{"transaction":{"type":"string","contentEncoding":"base64","description":"BCS."}}}""")), Content.Bytes];
+    [
+        Content.Json(new Schema(
+            """{"type":"object","required":["transaction"],"properties":"""
+            + """{"transaction":{"type":"string","contentEncoding":"base64","description":"BCS."}}}""")),
+        Content.Bytes,
+    ];
 
     public static ImmutableArray<Operation> All { get; } =
     [
-        .. Read("/v1/ledger/info", "getLedgerInfo", "Where the network stands", [], Found("Epoch, prices, capacity, committees, head.", Content.Json("LedgerInfo"))),
+        .. Read(
+            "/v1/ledger/info", "getLedgerInfo", "Where the network stands", [],
+            Found("Epoch, prices, capacity, committees, head.", Content.Json("LedgerInfo"))),
         .. Read("/v1/ledger/nodes", "getNodes", "All registered storage nodes",
             [], Found("The nodes with their stakes, and when a change of stake takes effect.", Content.Json("Staking"))),
         .. Read("/v1/ledger/consensus", "getConsensus", "How ordering by the committee goes",
@@ -23,20 +32,31 @@ internal static class LedgerCalls
         .. Read("/v1/network/status", "getNetworkStatus", "The status of nodes, processes and ledger",
             [], Found("What `walrus status` shows. It takes up to 5 seconds if nodes are silent.", Content.Json("NetworkStatus"))),
         .. Read("/v1/ledger/accounts/{address}", "getAccount", "An account and a page of what it owns",
-            [Parameter.InPath("address", "The account.", Values.Address), Parameter.Query("after", "Object id behind which the page begins."), Parameter.Query("limit", "Objects of a page.", PageSize)],
+            [
+                Parameter.InPath("address", "The account.", Values.Address),
+                Parameter.Query("after", "Object id behind which the page begins."),
+                Parameter.Query("limit", "Objects of a page.", PageSize),
+            ],
             Found("The account.", Content.Json("Account")), Missing("Nothing was ever sent to it.")),
         .. Read("/v1/ledger/objects/{id}", "getObject", "An object",
-            [Parameter.InPath("id", "The object.", Values.ObjectId)], Found("The object with the fields of its type.", Content.Json("LedgerObject")), Missing("There is no such object.")),
+            [Parameter.InPath("id", "The object.", Values.ObjectId)],
+            Found("The object with the fields of its type.", Content.Json("LedgerObject")), Missing("There is no such object.")),
         .. Read("/v1/ledger/checkpoint", "getCheckpoint", "The newest block that the committee signed, of the head if it signs in time",
-            [], FoundOrBcs("The checkpoint: header and certificate; BCS when asked for.", "Checkpoint"), Missing("No block has been signed yet.")),
+            [], FoundOrBcs("The checkpoint: header and certificate; BCS when asked for.", "Checkpoint"),
+            Missing("No block has been signed yet.")),
         .. Read("/v1/ledger/events", "getEvents", "Events in order; with Accept: text/event-stream live",
-            [Parameter.Query("from", "Position to begin with.", Schema.Number), Parameter.Query("kind", "Kinds of events, in a comma list.", example: "BlobCertified"), Parameter.Query("limit", "Events of a page.", PageSize)],
+            [
+                Parameter.Query("from", "Position to begin with.", Schema.Number),
+                Parameter.Query("kind", "Kinds of events, in a comma list.", example: "BlobCertified"),
+                Parameter.Query("limit", "Events of a page.", PageSize),
+            ],
             Found("A page of events, or a stream of them.", Content.Json("EventPage"), new("text/event-stream", Schema.Text)),
             Missing("The position is too old: its events are gone."),
             new(429, "Too many clients follow events.", Content.Error)),
         .. Read("/v1/ledger/blocks/{height}", "getBlock", "A block",
             [Parameter.InPath("height", "Its height.", 1, Schema.Number)],
-            FoundOrBcs("Header, transactions and events; BCS when asked for.", "Block"), Missing("There is no such block."), new(429, "Too many blocks are being read.", Content.Error)),
+            FoundOrBcs("Header, transactions and events; BCS when asked for.", "Block"), Missing("There is no such block."),
+            new(429, "Too many blocks are being read.", Content.Error)),
         .. Read("/v1/ledger/blocks", "getBlocks", "A range of blocks, for other operators",
             [
                 Parameter.Query("from", "Height of the first block.", Schema.Number),
@@ -53,14 +73,22 @@ internal static class LedgerCalls
             [Parameter.InPath("height", "The height in its certificate.", 1, Schema.Number)],
             Found("Frames, each behind its length.", Content.Bytes),
             Missing("This process does not offer it."), new(429, "Too many snapshots are being read.", Content.Error)),
-        .. Read("/v1/ledger/genesis", "getGenesis", "What the network was founded with", [], FoundOrBcs("The genesis; BCS when asked for.", "Genesis")),
-        .. Read("/v1/ledger/handovers/{epoch}", "getHandover", "The hand-over of an epoch's committee", [Epoch], FoundOrBcs("The hand-over; BCS when asked for.", "Handover"), Missing("It is not kept here.")),
+        .. Read(
+            "/v1/ledger/genesis", "getGenesis", "What the network was founded with", [],
+            FoundOrBcs("The genesis; BCS when asked for.", "Genesis")),
+        .. Read(
+            "/v1/ledger/handovers/{epoch}", "getHandover", "The hand-over of an epoch's committee", [Epoch],
+            FoundOrBcs("The hand-over; BCS when asked for.", "Handover"), Missing("It is not kept here.")),
         .. Read("/v1/ledger/proofs/blobs/{blobId}", "proveBlob", "Proof that a blob is available",
-            [Parameter.InPath("blobId", "Blob id.", Values.BlobId), Parameter.Query("fromEpoch", "Epoch whose committee the verifier knows.", Schema.Number)],
+            [
+                Parameter.InPath("blobId", "Blob id.", Values.BlobId),
+                Parameter.Query("fromEpoch", "Epoch whose committee the verifier knows.", Schema.Number),
+            ],
             FoundOrBcs("The proof; BCS when asked for.", "Proof"),
             new(503, "The height was not reached in time, the replica lags, or the committee has not signed yet.", Content.Error)),
         .. Read("/v1/challenges/{epoch}", "getChallenge", "Transcript of an epoch's storage challenge",
-            [Epoch], Found("The transcript, which `walrus verify challenge` checks.", Content.Json("ChallengeTranscript")), Missing("The epoch's challenge has not ended, was not held, or is too long ago.")),
+            [Epoch], Found("The transcript, which `walrus verify challenge` checks.", Content.Json("ChallengeTranscript")),
+            Missing("The epoch's challenge has not ended, was not held, or is too long ago.")),
         Send("/v1/ledger/transactions", "submitTransaction", "Submit a signed transaction; the same twice is applied once"),
         Send("/v1/ledger/simulate", "simulateTransaction", "Effects and cost without applying"),
     ];
@@ -71,7 +99,11 @@ internal static class LedgerCalls
         {
             Parameters = [.. parameters, MinHeight],
             Answers = Answer.Join(
-                [new(400, "The path or the query does not parse.", Content.Error), new(503, "The height was not reached in time, or the replica lags.", Content.Error)], own),
+                [
+                    new(400, "The path or the query does not parse.", Content.Error),
+                    new(503, "The height was not reached in time, or the replica lags.", Content.Error),
+                ],
+                own),
         };
         return [read, read.AsHead("The same without a body")];
     }
@@ -89,7 +121,8 @@ internal static class LedgerCalls
         ],
     };
 
-    private static Answer Found(string description, params ImmutableArray<Content> contents) => new(200, description, contents) { Headers = [Height] };
+    private static Answer Found(string description, params ImmutableArray<Content> contents) =>
+        new(200, description, contents) { Headers = [Height] };
 
     private static Answer FoundOrBcs(string description, string schema) => Found(description, Content.Json(schema), Content.Bytes);
 

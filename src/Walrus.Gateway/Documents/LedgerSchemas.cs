@@ -24,12 +24,15 @@ internal static class LedgerSchemas
     public static IEnumerable<KeyValuePair<string, JsonNode?>> Create() =>
     [
         .. Family("Event", "kind", RecordSchema.KindsOf(typeof(EventBody)), OfEvent),
-        .. Family("Command", "kind", RecordSchema.KindsOf(typeof(Command)), static command => BodySchemas.WithLabel("kind", command.Name, RecordSchema.Of(command))),
-        .. Family("LedgerObject", "type", [.. RecordSchema.KindsOf(typeof(LedgerObject)), typeof(StorageNode)], static item => BodySchemas.WithLabel("type", LedgerJson.TypeOf(item), RecordSchema.Of(item))),
+        .. Family("Command", "kind", RecordSchema.KindsOf(typeof(Command)), static command =>
+            BodySchemas.WithLabel("kind", command.Name, RecordSchema.Of(command))),
+        .. Family("LedgerObject", "type", [.. RecordSchema.KindsOf(typeof(LedgerObject)), typeof(StorageNode)], static item =>
+            BodySchemas.WithLabel("type", LedgerJson.TypeOf(item), RecordSchema.Of(item))),
     ];
 
     /// <summary>A schema for each kind, and one that is any of them and tells them apart by <paramref name="label"/>.</summary>
-    private static IEnumerable<KeyValuePair<string, JsonNode?>> Family(string name, string label, IEnumerable<Type> kinds, Func<Type, JsonObject> describe)
+    private static IEnumerable<KeyValuePair<string, JsonNode?>> Family(
+        string name, string label, IEnumerable<Type> kinds, Func<Type, JsonObject> describe)
     {
         yield return new(name, new JsonObject
         {
@@ -60,14 +63,20 @@ internal static class RecordSchema
     public static JsonObject Of(Type record)
     {
         NullabilityInfoContext nullability = new();
-        return Object(RecordJson.FieldsOf(record).Select(field => KeyValuePair.Create<string, JsonNode?>(field.Name, OfField(field.Property, nullability))));
+        return Object(RecordJson.FieldsOf(record)
+            .Select(field => KeyValuePair.Create<string, JsonNode?>(field.Name, OfField(field.Property, nullability))));
     }
 
     /// <summary>An object that has all these fields.</summary>
     public static JsonObject Object(IEnumerable<KeyValuePair<string, JsonNode?>> fields)
     {
         JsonObject properties = new(fields);
-        return new JsonObject { ["type"] = "object", ["required"] = new JsonArray([.. properties.Select(static field => JsonValue.Create(field.Key))]), ["properties"] = properties };
+        return new JsonObject
+        {
+            ["type"] = "object",
+            ["required"] = new JsonArray([.. properties.Select(static field => JsonValue.Create(field.Key))]),
+            ["properties"] = properties,
+        };
     }
 
     /// <summary>One of the document's schemas.</summary>
@@ -78,13 +87,22 @@ internal static class RecordSchema
 
     private static JsonObject OfField(PropertyInfo property, NullabilityInfoContext nullability) =>
         nullability.Create(property).ReadState == NullabilityState.Nullable
-            ? new JsonObject { ["anyOf"] = new JsonArray(OfValue(Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType), new JsonObject { ["type"] = "null" }) }
+            ? new JsonObject
+            {
+                ["anyOf"] = new JsonArray(
+                    OfValue(Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType),
+                    new JsonObject { ["type"] = "null" }),
+            }
             : OfValue(property.PropertyType);
 
     private static JsonObject OfValue(Type type) => Type.GetTypeCode(type) switch
     {
         // The ledger may hold values of a later version, which are written as numbers.
-        _ when type.IsEnum => new JsonObject { ["type"] = "string", ["examples"] = new JsonArray([.. Enum.GetNames(type).Select(static name => JsonValue.Create(name))]) },
+        _ when type.IsEnum => new JsonObject
+        {
+            ["type"] = "string",
+            ["examples"] = new JsonArray([.. Enum.GetNames(type).Select(static name => JsonValue.Create(name))]),
+        },
         TypeCode.Boolean => new JsonObject { ["type"] = "boolean" },
         TypeCode.String => Text(),
         TypeCode.UInt64 => Reference("Amount"),
@@ -98,7 +116,8 @@ internal static class RecordSchema
         _ when type == typeof(Bytes32) => new JsonObject { ["type"] = "string", ["pattern"] = HexDigits },
         _ when type == typeof(ObjectId) || type == typeof(Address) => Reference("ObjectId"),
         _ when type == typeof(BlobId) => Reference("BlobId"),
-        _ when type == typeof(TransactionDigest) || type == typeof(ObjectArgument) || type.Namespace == typeof(BlsPublicKey).Namespace => Text(),
+        _ when type == typeof(TransactionDigest) || type == typeof(ObjectArgument) || type.Namespace == typeof(BlsPublicKey).Namespace =>
+            Text(),
         _ when type == typeof(ReadOnlyMemory<byte>) => Base64(),
         _ => null,
     };
@@ -116,7 +135,8 @@ internal static class RecordSchema
 
     /// <summary>The kinds of a closed hierarchy, by name.</summary>
     public static IEnumerable<Type> KindsOf(Type family) =>
-        family.Assembly.GetTypes().Where(type => type.IsSubclassOf(family) && !type.IsAbstract).OrderBy(static type => type.Name, StringComparer.Ordinal);
+        family.Assembly.GetTypes().Where(type => type.IsSubclassOf(family) && !type.IsAbstract)
+            .OrderBy(static type => type.Name, StringComparer.Ordinal);
 
     private static JsonObject Text() => new() { ["type"] = "string" };
 

@@ -33,8 +33,14 @@ internal static class ReadingCalls
     // A range, and what is wrong with it.
     private static readonly Answer[] Ranges =
     [
-        new(206, "The bytes of one range.", Content.Bytes, Content.Anything) { Headers = [Tag, new AnswerHeader("Content-Range", "Which bytes these are, and of how many.")] },
-        new(416, "The range begins behind the last byte.", Content.Error) { Headers = [new AnswerHeader("Content-Range", "How many bytes there are.")] },
+        new(206, "The bytes of one range.", Content.Bytes, Content.Anything)
+        {
+            Headers = [Tag, new AnswerHeader("Content-Range", "Which bytes these are, and of how many.")],
+        },
+        new(416, "The range begins behind the last byte.", Content.Error)
+        {
+            Headers = [new AnswerHeader("Content-Range", "How many bytes there are.")],
+        },
     ];
 
     // Of every read.
@@ -42,7 +48,11 @@ internal static class ReadingCalls
     [
         new(304, "If-None-Match names the copy.") { Headers = [Tag] },
         new(400, "The path or the query does not parse (text), or contradicts itself.", Content.Text, Content.Error),
-        new(402, "No voucher covers the read. The metadata are the terms: gateway, readPricePerMib, leastExpiry, readBytes and, once the reader is known, channel, balance, settledBytes, coveredBytes, deliveredBytes, requiredBytes.", Content.Error),
+        new(
+            402,
+            "No voucher covers the read. The metadata are the terms: gateway, readPricePerMib, leastExpiry, readBytes and, "
+                + "once the reader is known, channel, balance, settledBytes, coveredBytes, deliveredBytes, requiredBytes.",
+            Content.Error),
         new(403, TooLarge, Content.Error),
         new(404, "The blob is unknown, expired, not certified or invalid.", Content.Error),
         new(412, "If-Match names another copy.", Content.Text),
@@ -54,19 +64,41 @@ internal static class ReadingCalls
 
     public static ImmutableArray<Operation> All { get; } =
     [
-        .. Read("/v1/blobs/{blob_id}", "readBlob", "Read a blob, or one range of it", [BlobId, .. Checks, Range], [Bytes, .. Ranges], "headBlob"),
-        .. Read("/v1/blobs/by-object-id/{object_id}", "readObject", "Read the blob of an object on the ledger; its attributes become headers",
-            [Parameter.InPath("object_id", "Object id: 0x and hexadecimal digits.", Values.ObjectId), .. Checks, Range], [Bytes, .. Ranges]),
+        .. Read(
+            "/v1/blobs/{blob_id}", "readBlob", "Read a blob, or one range of it",
+            [BlobId, .. Checks, Range], [Bytes, .. Ranges], "headBlob"),
+        .. Read(
+            "/v1/blobs/by-object-id/{object_id}", "readObject", "Read the blob of an object on the ledger; its attributes become headers",
+            [Parameter.InPath("object_id", "Object id: 0x and hexadecimal digits.", Values.ObjectId), .. Checks, Range],
+            [Bytes, .. Ranges]),
         .. Read("/v1/blobs/{blob_id}/byte-range", "readByteRange", "Read a part of a blob as an answer of its own",
-            [BlobId, Parameter.Query("start", "First byte.", Schema.Number, 0).Required(), Parameter.Query("length", "How many bytes.", new("""{"type":"integer","format":"int64","minimum":1}"""), 100).Required()], [Bytes]),
+            [
+                BlobId, Parameter.Query("start", "First byte.", Schema.Number, 0).Required(),
+                Parameter.Query("length", "How many bytes.", new("""{"type":"integer","format":"int64","minimum":1}"""), 100).Required(),
+            ],
+            [Bytes]),
         .. Read("/v1/blobs/by-quilt-patch-id/{patch_id}", "readQuiltPatch", "Read one file of a quilt",
-            [Parameter.InPath("patch_id", "Quilt patch id: 50 characters of URL-safe base64.", Values.PatchId), Range], [File, MissingFile, .. Ranges]),
+            [Parameter.InPath("patch_id", "Quilt patch id: 50 characters of URL-safe base64.", Values.PatchId), Range],
+            [File, MissingFile, .. Ranges]),
         .. Read("/v1/blobs/by-quilt-id/{quilt_id}/{identifier}", "readQuiltFile", "Read one file of a quilt by its name",
-            [QuiltId, Parameter.InPath("identifier", "Name of the file, percent-encoded; the rest of the path, so that slashes may stay.", "css/site.css"), Range], [File, MissingFile, .. Ranges]),
+            [
+                QuiltId,
+                Parameter.InPath(
+                    "identifier", "Name of the file, percent-encoded; the rest of the path, so that slashes may stay.", "css/site.css"),
+                Range,
+            ],
+            [File, MissingFile, .. Ranges]),
         .. Read("/v1/quilts/{quilt_id}/patches", "listQuiltPatches", "List the files of a quilt",
-            [QuiltId], [new(200, "The files, sorted by name.", Content.Json(new Schema("""{"type":"array","items":{"$ref":"#/components/schemas/QuiltPatch"}}"""))) { Headers = [Tag] }]),
+            [QuiltId],
+            [new(
+                200, "The files, sorted by name.",
+                Content.Json(new Schema("""{"type":"array","items":{"$ref":"#/components/schemas/QuiltPatch"}}"""))) { Headers = [Tag] }]),
         .. Read("/v1alpha/blobs/{blob_id}/stream", "streamBlob", "Stream a blob: the first bytes do not wait for the last",
-            [BlobId], [Bytes with { Headers = [Tag, new AnswerHeader("x-walrus-streaming", "true")] }, new(500, "Too few slivers can be had (SLIVER_RETRIEVAL_FAILED).", Content.Error)]),
+            [BlobId],
+            [
+                Bytes with { Headers = [Tag, new AnswerHeader("x-walrus-streaming", "true")] },
+                new(500, "Too few slivers can be had (SLIVER_RETRIEVAL_FAILED).", Content.Error),
+            ]),
         .. Read("/v1alpha/blobs/concat", "concatBlobs", "Read several blobs, one after the other",
             [Parameter.Query("ids", "Blob and object ids, with commas between.", example: Values.BlobId).Required(), .. Checks], Joined()),
         new("POST", "/v1alpha/blobs/concat", "concatPostedBlobs", "The same, with the list in the body")
@@ -86,9 +118,18 @@ internal static class ReadingCalls
     /// <summary>A read, which costs what the network asks, and its <c>HEAD</c>, which is free.</summary>
     private static Operation[] Read(string path, string id, string summary, Parameter[] parameters, Answer[] own, string? headId = null)
     {
-        Operation read = new("GET", path, id, summary) { Parameters = [.. parameters, IfNoneMatch, Voucher], Answers = Answer.Join(Common, own) };
+        Operation read =
+            new("GET", path, id, summary) { Parameters = [.. parameters, IfNoneMatch, Voucher], Answers = Answer.Join(Common, own) };
         Operation head = read.AsHead("Its headers; always free", headId);
-        return [read, head with { Parameters = head.Parameters.Remove(Voucher), Answers = [.. head.Answers.Where(static answer => answer.Status != 402)] }];
+        return
+        [
+            read,
+            head with
+            {
+                Parameters = head.Parameters.Remove(Voucher),
+                Answers = [.. head.Answers.Where(static answer => answer.Status != 402)],
+            },
+        ];
     }
 
     private static Answer[] Joined() =>
@@ -102,10 +143,14 @@ internal static class ReadingCalls
 /// <summary>The call that tells the price of reads.</summary>
 internal static class ReadPaymentCalls
 {
-    private static readonly Operation Terms = new("GET", "/v1/read-channels/{reader}", "getReadChannel", "What reading costs here, and where a reader's channel stands")
+    private static readonly Operation Terms = new(
+        "GET", "/v1/read-channels/{reader}", "getReadChannel", "What reading costs here, and where a reader's channel stands")
     {
         Parameters = [Parameter.InPath("reader", "Account of the reader.", Values.Address)],
-        Answers = [new(200, "The terms.", Content.Json("ReadTerms")), new(400, "The path does not hold an address.", Content.Text, Content.Error)],
+        Answers =
+        [
+            new(200, "The terms.", Content.Json("ReadTerms")), new(400, "The path does not hold an address.", Content.Text, Content.Error),
+        ],
     };
 
     public static ImmutableArray<Operation> All { get; } = [Terms, Terms.AsHead("The same without a body")];

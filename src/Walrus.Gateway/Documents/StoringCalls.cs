@@ -8,7 +8,8 @@ internal static class StoringCalls
 {
     private static readonly Parameter[] Options =
     [
-        Parameter.Query("epochs", "Lifetime in epochs from the current one.", new("""{"type":"integer","minimum":1,"default":1}"""), 5).Usual(),
+        Parameter.Query("epochs", "Lifetime in epochs from the current one.", new("""{"type":"integer","minimum":1,"default":1}"""), 5)
+            .Usual(),
         Parameter.Query("permanent", "Not deletable.", Schema.Flag),
         Parameter.Query("deletable", "Deletable, which is the default.", Schema.Flag),
         Parameter.Query("send_object_to", "Address that gets the Blob object.", example: Values.Address),
@@ -21,8 +22,11 @@ internal static class StoringCalls
 
     private static readonly Parameter[] Headers =
     [
-        Parameter.Header("Idempotency-Key", "Any text of up to 255 characters: a retry with the same key and bytes is not paid for again.", "order-4711"),
-        Parameter.Header("Authorization", "Bearer and a JWT, where the publisher asks for one.", "Bearer eyJhbGciOiJIUzI1NiJ9.e30.c2lnbmF0dXJl"),
+        Parameter.Header(
+            "Idempotency-Key",
+            "Any text of up to 255 characters: a retry with the same key and bytes is not paid for again.", "order-4711"),
+        Parameter.Header(
+            "Authorization", "Bearer and a JWT, where the publisher asks for one.", "Bearer eyJhbGciOiJIUzI1NiJ9.e30.c2lnbmF0dXJl"),
     ];
 
     /// <summary>Refusals that every store may get.</summary>
@@ -31,10 +35,16 @@ internal static class StoringCalls
         new(403, "The ledger refused: an object is not the publisher's.", Content.Error),
         new(408, "Nothing of the body came for too long.", Content.Text),
         new(413, "Larger than the limit.", Content.Text),
-        new(429, "Too many requests (text); or the network does not have enough free space (EStorageExceeded).", Content.Text, Content.Error),
+        new(
+            429, "Too many requests (text); or the network does not have enough free space (EStorageExceeded).",
+            Content.Text, Content.Error),
         new(451, "The blob is blocked network-wide.", Content.Error),
-        new(503, "The gateway has no room for the upload, or the ledger went on while the transaction was on its way; try again.", Content.Error),
-        new(504, "Too few nodes confirmed (INSUFFICIENT_CONFIRMATIONS), or the lifetime ended before enough did (LIFETIME_OVER).", Content.Error),
+        new(
+            503, "The gateway has no room for the upload, or the ledger went on while the transaction was on its way; try again.",
+            Content.Error),
+        new(
+            504, "Too few nodes confirmed (INSUFFICIENT_CONFIRMATIONS), or the lifetime ended before enough did (LIFETIME_OVER).",
+            Content.Error),
     ];
 
     private static readonly Answer WrongToken = new(401, "The signature of the token is wrong.", Content.Error);
@@ -46,19 +56,35 @@ internal static class StoringCalls
             Parameters =
             [
                 .. Options,
-                Parameter.Query("batch", "Share a quilt with other small files that come at the same time; the answer is that of /v1/quilts, with the patch id of this file.", Schema.Flag),
+                Parameter.Query(
+                    "batch",
+                    "Share a quilt with other small files that come at the same time; "
+                        + "the answer is that of /v1/quilts, with the patch id of this file.",
+                    Schema.Flag),
                 .. Headers,
                 Parameter.Header(
                     "Content-Disposition", "A file name. The blob object keeps it, along with the Content-Type.", "inline; filename=a.png"),
-                Parameter.Header("Upload-Complete", "?0: this is the first part, which may be empty, of an upload that can be resumed.", "?0"),
+                Parameter.Header(
+                    "Upload-Complete", "?0: this is the first part, which may be empty, of an upload that can be resumed.", "?0"),
                 Parameter.Header("Upload-Length", "Bytes of the whole body, if the first part is not all of it.", "1048576"),
             ],
             Body = [Content.Bytes],
             Answers = Answer.Join(Refusals,
             [
                 new(200, "Stored, or certified before.", Content.Json(Schema.AnyOf("BlobStoreResult", "QuiltStoreResult"))),
-                new(201, "A resumable upload has started; the other parts go to its Location.") { Headers = [new("Location", "Where the other parts go, relative to this address: ?upload= and the name of the upload."), .. ResumingCalls.Progress] },
-                new(400, "Contradictory or malformed query, or the ledger refused: the reason is the ledger's, such as EInsufficientBalance. A problem: more bytes came than Upload-Length says.", Content.Text, Content.Error, ResumingCalls.Problem),
+                new(201, "A resumable upload has started; the other parts go to its Location.")
+                {
+                    Headers =
+                    [
+                        new("Location", "Where the other parts go, relative to this address: ?upload= and the name of the upload."),
+                        .. ResumingCalls.Progress,
+                    ],
+                },
+                new(
+                    400,
+                    "Contradictory or malformed query, or the ledger refused: the reason is the ledger's, such as EInsufficientBalance. "
+                        + "A problem: more bytes came than Upload-Length says.",
+                    Content.Text, Content.Error, ResumingCalls.Problem),
                 WrongToken,
                 Failed("BlobStoreResult", "QuiltStoreResult"),
             ]),
@@ -79,7 +105,9 @@ internal static class StoringCalls
 
     /// <summary>A store that failed inside, or ended with one of these results.</summary>
     public static Answer Failed(params string[] results) =>
-        new(500, "Something failed inside, or the blob id is known to be inconsistent (markedInvalid).", Content.Json(Schema.AnyOf(["Error", .. results])));
+        new(
+            500, "Something failed inside, or the blob id is known to be inconsistent (markedInvalid).",
+            Content.Json(Schema.AnyOf(["Error", .. results])));
 }
 
 /// <summary>The upload relay (HTTP API 8), whose errors are plain text.</summary>

@@ -20,7 +20,9 @@ public static class ErrorAdvice
         {
             http.Response.OnStarting(FinishError, http);
             await next(http);
-            if (!http.Response.HasStarted && http.Response is { StatusCode: StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed, ContentType: null })
+            if (!http.Response.HasStarted
+                && http.Response
+                    is { StatusCode: StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed, ContentType: null })
                 await ExplainAsync(http);
         });
     }

@@ -15,7 +15,8 @@ internal static class JsonBody
     public static async Task<JsonDocument> ReadAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         if (!request.HasJsonContentType())
-            throw new RefusalException(StatusCodes.Status415UnsupportedMediaType, "the body must be JSON, with Content-Type: application/json");
+            throw new RefusalException(
+                StatusCodes.Status415UnsupportedMediaType, "the body must be JSON, with Content-Type: application/json");
         // The limit below has an answer that explains it.
         ServerBodyLimit.Lift(request.HttpContext);
         using MemoryStream body = new();
@@ -51,15 +52,18 @@ internal static class JsonBody
 
     /// <summary>A member that is true or false; false when it is not there.</summary>
     /// <exception cref="RefusalException">It is something else.</exception>
-    public static bool Flag(JsonElement body, string name) => !body.TryGetProperty(name, out JsonElement value) || value.ValueKind == JsonValueKind.Null
-        ? false
-        : value.ValueKind is JsonValueKind.True or JsonValueKind.False ? value.GetBoolean() : throw Wrong($"'{name}' must be true or false");
+    public static bool Flag(JsonElement body, string name) =>
+        !body.TryGetProperty(name, out JsonElement value) || value.ValueKind == JsonValueKind.Null
+            ? false
+            : value.ValueKind is JsonValueKind.True or JsonValueKind.False ? value.GetBoolean()
+            : throw Wrong($"'{name}' must be true or false");
 
     /// <summary>A member that is a list of texts.</summary>
     /// <exception cref="RefusalException">It is missing, or something else.</exception>
     public static IReadOnlyList<string> Texts(JsonElement body, string name)
     {
-        if (!body.TryGetProperty(name, out JsonElement list) || list.ValueKind != JsonValueKind.Array || list.EnumerateArray().Any(static item => item.ValueKind != JsonValueKind.String))
+        if (!body.TryGetProperty(name, out JsonElement list) || list.ValueKind != JsonValueKind.Array
+            || list.EnumerateArray().Any(static item => item.ValueKind != JsonValueKind.String))
             throw Wrong($"'{name}' must be a list of texts");
         return [.. list.EnumerateArray().Select(item => item.Text() ?? throw Wrong($"'{name}' has a text that is not Unicode"))];
     }

@@ -15,13 +15,15 @@ internal static class PathReader
 
     public static BlobId BlobId(this HttpContext http, string name) => ParseBlobId(Segment(http, name));
 
-    public static ObjectId ObjectId(this HttpContext http, string name) => Core.Identifiers.ObjectId.TryParse(Segment(http, name), out ObjectId id)
-        ? id
-        : throw RefusalException.Malformed("the path does not hold an object id: 0x and hexadecimal digits");
+    public static ObjectId ObjectId(this HttpContext http, string name) =>
+        Core.Identifiers.ObjectId.TryParse(Segment(http, name), out ObjectId id)
+            ? id
+            : throw RefusalException.Malformed("the path does not hold an object id: 0x and hexadecimal digits");
 
-    public static Address Address(this HttpContext http, string name) => Core.Identifiers.Address.TryParse(Segment(http, name), out Address address)
-        ? address
-        : throw RefusalException.Malformed("the path does not hold an address: 0x and hexadecimal digits");
+    public static Address Address(this HttpContext http, string name) =>
+        Core.Identifiers.Address.TryParse(Segment(http, name), out Address address)
+            ? address
+            : throw RefusalException.Malformed("the path does not hold an address: 0x and hexadecimal digits");
 
     public static Epoch Epoch(this HttpContext http) => new(http.Number<uint>("epoch", "an epoch"));
 
@@ -33,9 +35,11 @@ internal static class PathReader
             ? value
             : throw RefusalException.Malformed($"the path does not hold {noun}");
 
-    public static QuiltPatchId PatchId(this HttpContext http, string name) => QuiltPatchId.TryParse(Segment(http, name), out QuiltPatchId patch)
-        ? patch
-        : throw RefusalException.Malformed($"the path does not hold a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
+    public static QuiltPatchId PatchId(this HttpContext http, string name) =>
+        QuiltPatchId.TryParse(Segment(http, name), out QuiltPatchId patch)
+            ? patch
+            : throw RefusalException.Malformed(
+                $"the path does not hold a quilt patch id: {QuiltPatchId.TextLength} characters of URL-safe base64");
 
     /// <summary>
     /// The quilt and the file that a path names. The rest of the path is the file's name, with or without <c>%2F</c> for its slashes, and

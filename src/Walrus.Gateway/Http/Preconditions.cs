@@ -22,7 +22,8 @@ internal static class Preconditions
 
     /// <summary>Whether the ranges of a request are wanted of this content: without <c>If-Range</c>, or when it names the tag.</summary>
     public static bool WantsRange(HttpRequest request, string tag) =>
-        request.Headers.IfRange.Count == 0 || (request.Headers.IfRange.ToString() != Any && Names(request.Headers.IfRange, tag, isStrong: true));
+        request.Headers.IfRange.Count == 0
+        || (request.Headers.IfRange.ToString() != Any && Names(request.Headers.IfRange, tag, isStrong: true));
 
     private static bool Names(StringValues header, string tag, bool isStrong) => header
         .SelectMany(static value => (value ?? "").Split(','))

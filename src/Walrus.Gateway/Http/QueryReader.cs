@@ -51,7 +51,9 @@ internal sealed class QueryReader(IQueryCollection query)
     public int Limit(uint otherwise)
     {
         uint limit = Number("limit") ?? otherwise;
-        return limit is >= 1 and <= MaxPage ? (int)limit : throw RefusalException.Malformed($"query parameter 'limit' must be from 1 to {MaxPage}");
+        return limit is >= 1 and <= MaxPage
+            ? (int)limit
+            : throw RefusalException.Malformed($"query parameter 'limit' must be from 1 to {MaxPage}");
     }
 
     public Address? Address(string name)

@@ -8,7 +8,8 @@ namespace Walrus.Gateway.Http;
 internal static class Refusals
 {
     /// <summary>The blob is blocked: here, network-wide, or by the nodes that hold it.</summary>
-    public static RefusalException Blocked(BlobId blob) => new(ErrorStatus.UnavailableForLegalReasons, "FORBIDDEN_BLOB", $"the blob {blob} is blocked");
+    public static RefusalException Blocked(BlobId blob) =>
+        new(ErrorStatus.UnavailableForLegalReasons, "FORBIDDEN_BLOB", $"the blob {blob} is blocked");
 
     public static RefusalException BlobNotFound(string message) => new(ErrorStatus.NotFound, "BLOB_NOT_FOUND", message);
 
@@ -20,7 +21,8 @@ internal static class Refusals
         new(status, reason, message, ErrorDomains.PublisherAuthentication);
 
     /// <summary>A refusal of the ledger API or of a control (interfaces 2).</summary>
-    public static RefusalException Ledger(ErrorStatus status, string reason, string message) => new(status, reason, message, ErrorDomains.Ledger);
+    public static RefusalException Ledger(ErrorStatus status, string reason, string message) =>
+        new(status, reason, message, ErrorDomains.Ledger);
 
     /// <summary>Wraps a handler so that the refusals it throws are sent.</summary>
     /// <param name="handler">The handler.</param>
@@ -50,7 +52,8 @@ internal static class Refusals
         : http.TextAsync(code, message);
 
     private static bool WantsJson(HttpRequest request) =>
-        request.GetTypedHeaders().Accept.Any(static type => type.MediaType.Equals(WalrusJson.MediaType, StringComparison.OrdinalIgnoreCase));
+        request.GetTypedHeaders().Accept.Any(static type =>
+            type.MediaType.Equals(WalrusJson.MediaType, StringComparison.OrdinalIgnoreCase));
 
     private static (ErrorStatus Status, string Reason)? ClassOf(int code) => code switch
     {

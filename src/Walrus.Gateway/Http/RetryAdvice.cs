@@ -15,7 +15,8 @@ public static class RetryAdvice
         Func<object, Task> advise = state =>
         {
             HttpResponse answer = (HttpResponse)state;
-            if (answer.StatusCode is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable && answer.Headers.RetryAfter.Count == 0)
+            if (answer.StatusCode is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable
+                && answer.Headers.RetryAfter.Count == 0)
                 answer.Headers.RetryAfter = seconds;
             return Task.CompletedTask;
         };

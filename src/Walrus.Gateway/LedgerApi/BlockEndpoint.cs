@@ -34,13 +34,16 @@ internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, Le
             ?? throw Refusals.Ledger(ErrorStatus.NotFound, "BLOCK_NOT_FOUND", $"there is no block {height} yet");
 
         bool isBcs = LedgerReads.WantsBcs(http.Request);
-        List<TransactionEffects?> effects = isBcs ? [] : replica.Read(machine => block.Transactions.Select(signed => machine.FindEffects(signed.Digest)).ToList());
+        List<TransactionEffects?> effects = isBcs
+            ? []
+            : replica.Read(machine => block.Transactions.Select(signed => machine.FindEffects(signed.Digest)).ToList());
         IReadOnlyList<LedgerEvent>? events = isBcs ? null : await EventsAsync(block, effects, http.RequestAborted);
         await LedgerReads.AnswerAsync(http, reads.Height, block, found => LedgerJson.Of(found, effects, events));
     }
 
     /// <summary>The block's events, or null when they are not kept here.</summary>
-    private async Task<IReadOnlyList<LedgerEvent>?> EventsAsync(Block block, List<TransactionEffects?> effects, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<LedgerEvent>?> EventsAsync(
+        Block block, List<TransactionEffects?> effects, CancellationToken cancellationToken)
     {
         // Block 0 has events without transactions.
         if (block.Header.Height > 0 && !effects.Contains(null))

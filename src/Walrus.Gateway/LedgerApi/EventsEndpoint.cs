@@ -26,13 +26,15 @@ internal sealed class EventsEndpoint(LedgerReads reads, LedgerHistory history, E
         EventQuery events = new(query);
         ulong? from = query.LongNumber("from");
         // A stream has no headers worth waiting for its end.
-        if (HttpMethods.IsGet(http.Request.Method) && http.Request.Headers.Accept.ToString().Contains(EventStream.MediaType, StringComparison.OrdinalIgnoreCase))
+        if (HttpMethods.IsGet(http.Request.Method)
+            && http.Request.Headers.Accept.ToString().Contains(EventStream.MediaType, StringComparison.OrdinalIgnoreCase))
         {
             await stream.FollowAsync(http, events, from);
             return;
         }
 
-        (List<LedgerEvent> page, ulong next) = await events.PageAsync(history, from ?? history.First, query.Limit(DefaultLimit), http.RequestAborted);
+        (List<LedgerEvent> page, ulong next) =
+            await events.PageAsync(history, from ?? history.First, query.Limit(DefaultLimit), http.RequestAborted);
         LedgerEventBody[] found = [.. page.Select(LedgerJson.Of)];
         await reads.TryAnswerAsync(http, machine => new EventPageBody(found, next, machine.NextEventPosition));
     }
@@ -50,14 +52,16 @@ internal sealed class EventQuery
     {
         if (query.Text("kind") is not { } text)
             return;
-        _kinds = [.. text.Split(',').Select(static name => Enum.TryParse(name, out EventKind kind) && Enum.IsDefined(kind) && !char.IsAsciiDigit(name[0])
-            ? kind
-            : throw RefusalException.Malformed($"'{name}' is not a kind of event"))];
+        _kinds = [.. text.Split(',')
+            .Select(static name => Enum.TryParse(name, out EventKind kind) && Enum.IsDefined(kind) && !char.IsAsciiDigit(name[0])
+                ? kind
+                : throw RefusalException.Malformed($"'{name}' is not a kind of event"))];
     }
 
     /// <summary>Up to <paramref name="limit"/> events from a position on, and the position to continue from.</summary>
     /// <exception cref="RefusalException">They are not kept here, or cannot be read.</exception>
-    public async Task<(List<LedgerEvent> Events, ulong Next)> PageAsync(LedgerHistory history, ulong from, int limit, CancellationToken cancellationToken)
+    public async Task<(List<LedgerEvent> Events, ulong Next)> PageAsync(
+        LedgerHistory history, ulong from, int limit, CancellationToken cancellationToken)
     {
         List<LedgerEvent> page = [];
         ulong next = from;
@@ -73,7 +77,8 @@ internal sealed class EventQuery
         return (page, next);
     }
 
-    private static async Task<IReadOnlyList<LedgerEvent>> ReadAsync(LedgerHistory history, ulong from, int limit, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<LedgerEvent>> ReadAsync(
+        LedgerHistory history, ulong from, int limit, CancellationToken cancellationToken)
     {
         try
         {
@@ -81,7 +86,9 @@ internal sealed class EventQuery
         }
         catch (EventsNotKeptException gone)
         {
-            throw Refusals.Ledger(ErrorStatus.NotFound, "EVENTS_NOT_KEPT", $"events before position {gone.First} are not kept here; ask another gateway, or replay the blocks");
+            throw Refusals.Ledger(
+                ErrorStatus.NotFound, "EVENTS_NOT_KEPT",
+                $"events before position {gone.First} are not kept here; ask another gateway, or replay the blocks");
         }
         catch (EventsUnreadableException unreadable)
         {
@@ -90,7 +97,8 @@ internal sealed class EventQuery
     }
 
     /// <summary>The refusal when the log of events is damaged.</summary>
-    public static RefusalException Unreadable(EventsUnreadableException failure) => Refusals.Ledger(ErrorStatus.Internal, "EVENTS_UNREADABLE", failure.Message);
+    public static RefusalException Unreadable(EventsUnreadableException failure) =>
+        Refusals.Ledger(ErrorStatus.Internal, "EVENTS_UNREADABLE", failure.Message);
 }
 
 /// <summary>
@@ -110,11 +118,14 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
     /// <summary>Follows from the event after <c>Last-Event-ID</c>, else from <paramref name="from"/>, else from now on.</summary>
     public async Task FollowAsync(HttpContext http, EventQuery events, ulong? from)
     {
-        ulong position = LastEventId(http.Request) is { } last ? last + 1 : from ?? replica.Read(static machine => machine.NextEventPosition);
+        ulong position = LastEventId(http.Request) is { } last
+            ? last + 1
+            : from ?? replica.Read(static machine => machine.NextEventPosition);
         // Refused before the answer begins, if it must be.
         _ = await events.PageAsync(history, position, 1, http.RequestAborted);
         using IDisposable lease = _streams.TryEnter()
-            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_STREAMS", "too many clients follow events here; try again later");
+            ?? throw Refusals.Ledger(
+                ErrorStatus.ResourceExhausted, "TOO_MANY_STREAMS", "too many clients follow events here; try again later");
 
         try
         {

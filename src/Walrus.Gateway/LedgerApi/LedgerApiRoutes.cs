@@ -31,7 +31,8 @@ internal static class LedgerApiRoutes
         new StateEndpoints(reads, services.GetRequiredService<TranscriptKeeper>()).Map(routes);
         new EventsEndpoint(reads, history, new EventStream(replica, history, clock, lifetime.ApplicationStopping)).Map(routes);
         new BlockEndpoint(reads, replica, services.GetRequiredService<LedgerArchive>(), history).Map(routes);
-        new ProofEndpoints(reads, services.GetRequiredService<AvailabilityProver>(), services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
+        new ProofEndpoints(
+            reads, services.GetRequiredService<AvailabilityProver>(), services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
         ConsensusWatch consensus = services.GetRequiredService<ConsensusWatch>();
         new StatusEndpoints(reads, services.GetRequiredService<NetworkSurvey>(), consensus, clock).Map(routes);
@@ -71,13 +72,16 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     public bool IsNode { get; init; }
 
     /// <summary>Maps a read. Its handler gets the query once the replica is at the height that it asks for.</summary>
-    public void Map(IEndpointRouteBuilder routes, string path, Func<HttpContext, QueryReader, Task> handler) => routes.MapMethods(path, Reading, Guard(async http =>
-    {
-        QueryReader query = new(http.Request.Query);
-        if (query.LongNumber(MinHeight) is { } height && !await replica.WaitForHeightAsync(height, HeightTimeout, clock.Underlying, http.RequestAborted))
-            throw Refusals.Ledger(ErrorStatus.Unavailable, "HEIGHT_NOT_REACHED", $"block {height} has not come within {HeightTimeout.TotalSeconds:F0} s");
-        await handler(http, query);
-    }));
+    public void Map(IEndpointRouteBuilder routes, string path, Func<HttpContext, QueryReader, Task> handler) =>
+        routes.MapMethods(path, Reading, Guard(async http =>
+        {
+            QueryReader query = new(http.Request.Query);
+            if (query.LongNumber(MinHeight) is { } height
+                && !await replica.WaitForHeightAsync(height, HeightTimeout, clock.Underlying, http.RequestAborted))
+                throw Refusals.Ledger(
+                    ErrorStatus.Unavailable, "HEIGHT_NOT_REACHED", $"block {height} has not come within {HeightTimeout.TotalSeconds:F0} s");
+            await handler(http, query);
+        }));
 
     /// <summary>A handler whose refusals become envelopes.</summary>
     public RequestDelegate Guard(RequestDelegate handler) => async http =>
@@ -131,7 +135,8 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     }
 
     /// <summary>Whether the client wants BCS rather than JSON.</summary>
-    public static bool WantsBcs(HttpRequest request) => request.Headers.Accept.ToString().Contains(WalrusJson.BcsMediaType, StringComparison.OrdinalIgnoreCase);
+    public static bool WantsBcs(HttpRequest request) =>
+        request.Headers.Accept.ToString().Contains(WalrusJson.BcsMediaType, StringComparison.OrdinalIgnoreCase);
 
     public static void SetHeight(HttpContext http, ulong height) =>
         http.Response.Headers[HeightHeader] = height.ToString(CultureInfo.InvariantCulture);
@@ -144,6 +149,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         SetHeight(http, Height);
         if (refused.StatusCode == StatusCodes.Status503ServiceUnavailable)
             http.Response.Headers.RetryAfter = "1";
-        await http.ErrorAsync(refused.Envelope ?? new(ErrorStatus.InvalidArgument, "INVALID_REQUEST", ErrorDomains.Ledger, refused.Message));
+        await http.ErrorAsync(
+            refused.Envelope ?? new(ErrorStatus.InvalidArgument, "INVALID_REQUEST", ErrorDomains.Ledger, refused.Message));
     }
 }

@@ -41,7 +41,8 @@ internal static class LedgerJson
     public static AccountBody? FindAccount(LedgerMachine machine, Address address, ObjectId? after, int limit)
     {
         // An address that was given objects, but never WAL, has no account of coins.
-        if ((machine.FindAccount(address) ?? (machine.OwnedObjects(address).Any() ? new Account(Balance: 0, Nonce: 0) : null)) is not { } account)
+        if ((machine.FindAccount(address)
+            ?? (machine.OwnedObjects(address).Any() ? new Account(Balance: 0, Nonce: 0) : null)) is not { } account)
             return null;
         ObjectId[] page = [.. machine.OwnedObjects(address, after).Take(limit + 1)];
         IEnumerable<OwnedObjectBody> objects = page.Take(limit).Select(machine.FindObject).OfType<LedgerObject>()
@@ -53,7 +54,8 @@ internal static class LedgerJson
     public static object? FindObject(LedgerMachine machine, ObjectId id) => ((object?)machine.FindObject(id) ?? machine.FindNode(id)) switch
     {
         null => null,
-        StorageReservation space => new StorageReservationBody(TypeOf(space.GetType()), space.Id, space.Owner, space.Start.Value, space.End.Value, space.Size),
+        StorageReservation space =>
+            new StorageReservationBody(TypeOf(space.GetType()), space.Id, space.Owner, space.Start.Value, space.End.Value, space.Size),
         BlobObject blob => Of(blob),
         SharedBlob shared => new SharedBlobBody(TypeOf(shared.GetType()), shared.Id, shared.Funds, Of(shared.Blob)),
         var other => RecordJson.ToElement(other, ("type", TypeOf(other.GetType()))),
@@ -61,7 +63,8 @@ internal static class LedgerJson
 
     /// <summary>The name of a kind of object.</summary>
     public static string TypeOf(Type kind) =>
-        kind == typeof(StorageReservation) ? "storage" : kind == typeof(BlobObject) ? "blob" : JsonNamingPolicy.CamelCase.ConvertName(kind.Name);
+        kind == typeof(StorageReservation) ? "storage"
+            : kind == typeof(BlobObject) ? "blob" : JsonNamingPolicy.CamelCase.ConvertName(kind.Name);
 
     public static LedgerEventBody Of(LedgerEvent item) => new(
         item.Position, item.Height, item.TransactionIndex == LedgerEvent.NoTransaction ? null : item.TransactionIndex, item.EventIndex,
@@ -75,7 +78,8 @@ internal static class LedgerJson
         [.. effects.Created], [.. effects.Mutated], [.. effects.Deleted], [.. effects.Events.Select(Of)]);
 
     public static BlockBody Of(Block block, IReadOnlyList<TransactionEffects?> effects, IReadOnlyList<LedgerEvent>? events) => new(
-        block.Header.Height, Hex(block.Header.ComputeHash()), Of(block.Header), [.. block.Transactions.Zip(effects, Of)], events?.Select(Of).ToArray());
+        block.Header.Height, Hex(block.Header.ComputeHash()), Of(block.Header),
+        [.. block.Transactions.Zip(effects, Of)], events?.Select(Of).ToArray());
 
     /// <summary>The proof and, for people, what it says; verifiers read only <paramref name="bcs"/>.</summary>
     public static ProofBody Of(AvailabilityProof proof, byte[] bcs)
@@ -83,7 +87,8 @@ internal static class LedgerJson
         AvailabilityStatement statement = proof.Statement;
         return new ProofBody(
             statement.BlobId, JsonNamingPolicy.CamelCase.ConvertName(statement.Availability.ToString()), statement.CertifiedUntil?.Value,
-            statement.IsPermanent, statement.Height, statement.Epoch.Value, Time(statement.Time), proof.Checkpoint.Header.Network.ToString(), bcs);
+            statement.IsPermanent, statement.Height, statement.Epoch.Value, Time(statement.Time),
+            proof.Checkpoint.Header.Network.ToString(), bcs);
     }
 
     private static CommitteeBody Of(Committee committee, LedgerMachine machine) =>
@@ -94,26 +99,32 @@ internal static class LedgerJson
         machine.StakeOf(member.Node), node is { NetworkKey.IsEmpty: false } ? node.NetworkKey.ToArray() : null);
 
     private static BlobObjectBody Of(BlobObject blob) => new(
-        TypeOf(blob.GetType()), blob.Id, blob.Owner, blob.BlobId, blob.Size, blob.EncodingType.ToString(), blob.RegisteredEpoch.Value, blob.CertifiedEpoch?.Value,
-        blob.Deletable, new BlobStorageBody(blob.Storage.Id, blob.Storage.Owner, blob.Storage.Start.Value, blob.Storage.End.Value, blob.Storage.Size),
+        TypeOf(blob.GetType()), blob.Id, blob.Owner, blob.BlobId, blob.Size, blob.EncodingType.ToString(),
+        blob.RegisteredEpoch.Value, blob.CertifiedEpoch?.Value,
+        blob.Deletable,
+        new BlobStorageBody(blob.Storage.Id, blob.Storage.Owner, blob.Storage.Start.Value, blob.Storage.End.Value, blob.Storage.Size),
         new(blob.Attributes?.Pairs ?? []));
 
     private static HeaderBody Of(BlockHeader header) => new(
-        BlockHeader.FormatVersion, header.Network.ToString(), header.Height, Hex(header.Previous), Time(header.TimestampMs), header.TimestampMs,
+        BlockHeader.FormatVersion, header.Network.ToString(), header.Height,
+        Hex(header.Previous), Time(header.TimestampMs), header.TimestampMs,
         header.Epoch.Value, Hex(header.TransactionRoot), Hex(header.EventRoot), Hex(header.AvailabilityRoot), Hex(header.CommitteeHash),
         header.NextCommitteeHash is { } next ? Hex(next) : null);
 
     private static BlockTransactionBody Of(SignedTransaction signed, TransactionEffects? effects) => new(
         signed.Digest.ToString(), signed.Transaction.Sender, signed.Transaction.Nonce, signed.Transaction.Expiry.Value,
-        effects is null ? null : StatusOf(effects), effects?.Status.AbortReason, AbortedCommand(effects), [.. signed.Transaction.Commands.Select(Of)]);
+        effects is null ? null : StatusOf(effects), effects?.Status.AbortReason,
+        AbortedCommand(effects), [.. signed.Transaction.Commands.Select(Of)]);
 
     private static string StatusOf(TransactionEffects effects) => effects.Status.IsOk ? "ok" : "aborted";
 
-    private static uint? AbortedCommand(TransactionEffects? effects) => effects?.Status is { IsOk: false } aborted ? aborted.CommandIndex : null;
+    private static uint? AbortedCommand(TransactionEffects? effects) =>
+        effects?.Status is { IsOk: false } aborted ? aborted.CommandIndex : null;
 
     private static string Hex(Bytes32 hash) => "0x" + hash;
 
     private static string Time(ulong milliseconds) => Time(DateTimeOffset.FromUnixTimeMilliseconds((long)milliseconds));
 
-    private static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    private static string Time(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 }

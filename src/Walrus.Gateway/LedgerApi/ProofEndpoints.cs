@@ -42,14 +42,17 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
             throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", unavailable.Message);
         }
 
-        await LedgerReads.AnswerAsync(http, proof.Checkpoint.Header.Height, proof, static value => LedgerJson.Of(value, BcsFormat.ToBytes(value)));
+        await LedgerReads.AnswerAsync(
+            http, proof.Checkpoint.Header.Height, proof, static value => LedgerJson.Of(value, BcsFormat.ToBytes(value)));
     }
 
     private async Task HandOverAsync(HttpContext http, QueryReader query)
     {
         Epoch epoch = http.Epoch();
         CommitteeHandover handover = await keeper.WaitForHandoverAsync(epoch, HandoverTimeout, http.RequestAborted)
-            ?? throw Refusals.Ledger(ErrorStatus.NotFound, "HANDOVER_NOT_FOUND", $"the committee of epoch {epoch} has not handed over, or that is not signed yet");
+            ?? throw Refusals.Ledger(
+                ErrorStatus.NotFound, "HANDOVER_NOT_FOUND",
+                $"the committee of epoch {epoch} has not handed over, or that is not signed yet");
         await LedgerReads.AnswerAsync(http, reads.Height, handover, static value => new HandoverBody(BcsFormat.ToBytes(value)));
     }
 
@@ -58,9 +61,11 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
         Checkpoint checkpoint = await keeper.CertifyAsync(head) ?? keeper.Newest
             ?? throw Refusals.Ledger(ErrorStatus.NotFound, "CHECKPOINT_NOT_FOUND", "no block has been signed by its committee yet");
-        await LedgerReads.AnswerAsync(http, checkpoint.Header.Height, checkpoint, static value => new CheckpointBody(BcsFormat.ToBytes(value)));
+        await LedgerReads.AnswerAsync(
+            http, checkpoint.Header.Height, checkpoint, static value => new CheckpointBody(BcsFormat.ToBytes(value)));
     }
 
     private Task GenesisAsync(HttpContext http, QueryReader query) =>
-        LedgerReads.AnswerAsync(http, reads.Height, replica.Read(static machine => machine.Genesis), static value => new GenesisBody(BcsFormat.ToBytes(value)));
+        LedgerReads.AnswerAsync(
+            http, reads.Height, replica.Read(static machine => machine.Genesis), static value => new GenesisBody(BcsFormat.ToBytes(value)));
 }

@@ -22,14 +22,15 @@ internal static class RecordJson
     private static readonly ConcurrentDictionary<Type, (string Name, PropertyInfo Property)[]> Fields = new();
 
     /// <summary>An object with the fields, after the label that names its kind if one is given.</summary>
-    public static JsonElement ToElement(object record, (string Name, string Value)? label = null) => JsonElement.Parse(WalrusJson.ToUtf8(json =>
-    {
-        json.WriteStartObject();
-        if (label is var (name, value))
-            json.WriteString(name, value);
-        WriteFields(json, record);
-        json.WriteEndObject();
-    }));
+    public static JsonElement ToElement(object record, (string Name, string Value)? label = null) =>
+        JsonElement.Parse(WalrusJson.ToUtf8(json =>
+        {
+            json.WriteStartObject();
+            if (label is var (name, value))
+                json.WriteString(name, value);
+            WriteFields(json, record);
+            json.WriteEndObject();
+        }));
 
     private static void WriteFields(Utf8JsonWriter json, object record)
     {
@@ -64,7 +65,8 @@ internal static class RecordJson
 
     private static void WriteOther(Utf8JsonWriter json, object value)
     {
-        if (value is BlobId or ObjectId or Address or TransactionDigest or ObjectArgument or Enum || value.GetType().Namespace == typeof(Core.Signatures.BlsPublicKey).Namespace)
+        if (value is BlobId or ObjectId or Address or TransactionDigest or ObjectArgument or Enum
+            || value.GetType().Namespace == typeof(Core.Signatures.BlsPublicKey).Namespace)
         {
             json.WriteStringValue(value.ToString());
         }
@@ -103,7 +105,8 @@ internal static class RecordJson
     /// <summary>The public properties in the order of the record's parameters, without those that only its kind repeats.</summary>
     private static (string Name, PropertyInfo Property)[] FindFields(Type type) =>
         [.. type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
-            .Where(property => property.GetMethod is { IsPublic: true } && property.GetIndexParameters().Length == 0 && IsData(type, property))
+            .Where(
+                property => property.GetMethod is { IsPublic: true } && property.GetIndexParameters().Length == 0 && IsData(type, property))
             .Select(static property => (JsonNamingPolicy.CamelCase.ConvertName(property.Name), property))];
 
     private static bool IsData(Type type, PropertyInfo property) =>

@@ -29,7 +29,8 @@ internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica,
     {
         byte[] bytes = await TransactionBody.ReadAsync(http);
         using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
-            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many simulations are waiting; try again later");
+            ?? throw Refusals.Ledger(
+                ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many simulations are waiting; try again later");
         try
         {
             Transaction transaction = Read(bytes);
@@ -39,7 +40,8 @@ internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica,
         }
         catch (LedgerException refused)
         {
-            throw Refusals.Ledger(ErrorStatus.FailedPrecondition, refused.Reason, $"the ledger would refuse the transaction: {refused.Message}");
+            throw Refusals.Ledger(
+                ErrorStatus.FailedPrecondition, refused.Reason, $"the ledger would refuse the transaction: {refused.Message}");
         }
         catch (ProtocolException malformed)
         {

@@ -29,20 +29,25 @@ internal sealed class StateEndpoints(LedgerReads reads, TranscriptKeeper transcr
         ObjectId? after = query.Text("after") is not { } text ? null
             : ObjectId.TryParse(text, out ObjectId id) ? id : throw RefusalException.Malformed("'after' must be an object id");
         int limit = query.Limit(DefaultLimit);
-        return reads.FindAsync(http, machine => LedgerJson.FindAccount(machine, address, after, limit), "ACCOUNT_NOT_FOUND", $"nothing was ever sent to account {address}");
+        return reads.FindAsync(
+            http, machine => LedgerJson.FindAccount(machine, address, after, limit),
+            "ACCOUNT_NOT_FOUND", $"nothing was ever sent to account {address}");
     }
 
     private Task ObjectAsync(HttpContext http, QueryReader query)
     {
         ObjectId id = http.ObjectId("id");
-        return reads.FindAsync(http, machine => LedgerJson.FindObject(machine, id), "OBJECT_NOT_FOUND", $"there is no object {id}: never, deleted, or wrapped in another");
+        return reads.FindAsync(
+            http, machine => LedgerJson.FindObject(machine, id), "OBJECT_NOT_FOUND",
+            $"there is no object {id}: never, deleted, or wrapped in another");
     }
 
     private async Task TranscriptAsync(HttpContext http, QueryReader query)
     {
         Epoch epoch = http.Epoch();
         await using Stream transcript = await transcripts.FindAsync(epoch, http.RequestAborted) ?? throw Refusals.Ledger(
-            ErrorStatus.NotFound, "CHALLENGE_NOT_FOUND", $"there is no transcript of epoch {epoch}: its challenge has not ended, was not held, or is too long ago");
+            ErrorStatus.NotFound, "CHALLENGE_NOT_FOUND",
+            $"there is no transcript of epoch {epoch}: its challenge has not ended, was not held, or is too long ago");
         LedgerReads.SetHeight(http, reads.Height);
         http.Response.ContentType = WalrusJson.MediaType;
         http.Response.ContentLength = transcript.Length;

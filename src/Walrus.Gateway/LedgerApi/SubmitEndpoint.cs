@@ -34,7 +34,8 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
         if (reads.IsNode && replica.Copier is not null)
             throw Refusals.Ledger(ErrorStatus.Unavailable, "LEDGER_ELSEWHERE", "another operator orders the ledger; send it to that one");
         using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
-            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are on their way; try again later");
+            ?? throw Refusals.Ledger(
+                ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are on their way; try again later");
         byte[] bytes = await TransactionBody.ReadAsync(http);
         RequireTransaction(bytes);
         SubmissionReply reply = await SendAsync(new LedgerSubmission(bytes), http.RequestAborted);
@@ -71,7 +72,9 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
             catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
                 if (clock.GetElapsedTime(started) > UnknownOutcomeLimit)
-                    throw Refusals.Ledger(ErrorStatus.Unavailable, "OUTCOME_UNKNOWN", $"the ledger did not answer; send the same transaction again to learn what became of it ({unknown.Message})");
+                    throw Refusals.Ledger(
+                        ErrorStatus.Unavailable, "OUTCOME_UNKNOWN",
+                        $"the ledger did not answer; send the same transaction again to learn what became of it ({unknown.Message})");
             }
 
             await Task.Delay(RetryPause, clock.Underlying, cancellationToken);
@@ -82,12 +85,14 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
         reason switch
         {
             SubmissionRefusals.ResourceExhausted => ErrorStatus.ResourceExhausted,
-            Reason.EInvalidSignature or Reason.EUnknownCommand or Reason.ETransactionTooLarge or Reason.EWrongNetwork => ErrorStatus.InvalidArgument,
+            Reason.EInvalidSignature or Reason.EUnknownCommand or Reason.ETransactionTooLarge or Reason.EWrongNetwork =>
+                ErrorStatus.InvalidArgument,
             _ => ErrorStatus.FailedPrecondition,
         },
         reason,
         $"the ledger refused the transaction, which has no effect: {reason}");
 
     private static RefusalException NoRoom() => Refusals.Ledger(
-        ErrorStatus.Unavailable, SubmissionRefusals.JournalFull, "the disk of the ledger's journal is full; the transaction has no effect, and can be sent again when there is room");
+        ErrorStatus.Unavailable, SubmissionRefusals.JournalFull,
+        "the disk of the ledger's journal is full; the transaction has no effect, and can be sent again when there is room");
 }

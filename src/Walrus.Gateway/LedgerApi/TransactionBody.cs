@@ -54,5 +54,6 @@ internal static class TransactionBody
     }
 
     private static RefusalException TooLarge() => Refusals.Ledger(
-        ErrorStatus.SizeExceeded, Ledger.Errors.Reason.ETransactionTooLarge, $"a transaction has at most {TransactionLimits.MaxBytes} bytes");
+        ErrorStatus.SizeExceeded, Ledger.Errors.Reason.ETransactionTooLarge,
+        $"a transaction has at most {TransactionLimits.MaxBytes} bytes");
 }

@@ -33,7 +33,8 @@ internal sealed class ReadPayments(
         {
             return await AdmitAsync(voucher, (ulong)bytes, cancellationToken);
         }
-        catch (RefusalException refused) when (refused.Reason is Reason.EChannelNotFound or Reason.EWrongChannel or Reason.EChannelOverdrawn)
+        catch (RefusalException refused)
+            when (refused.Reason is Reason.EChannelNotFound or Reason.EWrongChannel or Reason.EChannelOverdrawn)
         {
             // The reader may have paid in a moment ago: a miss is only a miss after catching up (interfaces 7.3).
             await replica.RequireCaughtUpAsync(cancellationToken);
@@ -121,10 +122,15 @@ internal sealed class ReadPayments(
     }
 
     private RefusalException Refuse(string reason, ReaderAccount? account, ulong bytes) =>
-        new(new ErrorEnvelope(ErrorStatus.PaymentRequired, reason, ErrorDomains.Daemon, PaymentMessages.Of(reason)) { Metadata = TermsFor(account, bytes).ToMetadata() });
+        new(new ErrorEnvelope(ErrorStatus.PaymentRequired, reason, ErrorDomains.Daemon, PaymentMessages.Of(reason))
+        {
+            Metadata = TermsFor(account, bytes).ToMetadata(),
+        });
 
     private static RefusalException Unsettled(Exception? cause = null) => new(
-        new ErrorEnvelope(ErrorStatus.Unavailable, "READS_UNSETTLED", ErrorDomains.Daemon, "what was read here is not settled yet, and no more may stand unpaid; please try again later"),
+        new ErrorEnvelope(
+            ErrorStatus.Unavailable, "READS_UNSETTLED", ErrorDomains.Daemon,
+            "what was read here is not settled yet, and no more may stand unpaid; please try again later"),
         cause);
 
     private PaymentTerms TermsFor(ReaderAccount? account, ulong bytes)

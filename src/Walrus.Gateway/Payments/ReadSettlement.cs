@@ -14,7 +14,8 @@ namespace Walrus.Gateway.Payments;
 /// Settles vouchers in one transaction. One that the ledger would refuse is left out, for it would take the others with it: what it stood
 /// for is lost.
 /// </summary>
-internal sealed partial class ReadSettlement(LedgerReplica replica, ReaderAccounts accounts, AccountSubmitter submitter, ILogger<ReadSettlement> logger)
+internal sealed partial class ReadSettlement(
+    LedgerReplica replica, ReaderAccounts accounts, AccountSubmitter submitter, ILogger<ReadSettlement> logger)
 {
     /// <summary>Settles those that can be settled.</summary>
     /// <exception cref="LedgerRefusedException">The ledger refuses the transaction, and not for one of the vouchers.</exception>
@@ -62,13 +63,15 @@ internal sealed partial class ReadSettlement(LedgerReplica replica, ReaderAccoun
 
     private static IEnumerable<ServedBytes> Claim(IReadOnlyList<UnsettledVoucher> vouchers) => vouchers
         .SelectMany(static voucher => voucher.Served)
-        .GroupBy(static served => served.Node, static (node, parts) => new ServedBytes(node, parts.Aggregate(0UL, static (sum, part) => sum + part.Bytes)))
+        .GroupBy(static served => served.Node, static (node, parts) =>
+            new ServedBytes(node, parts.Aggregate(0UL, static (sum, part) => sum + part.Bytes)))
         .OrderBy(static served => served.Node);
 
     /// <summary>Whether the ledger would take it now; if not it is dropped.</summary>
     private bool IsGood(UnsettledVoucher unsettled)
     {
-        (NetworkId network, Epoch epoch, ulong price) = replica.Read(static (LedgerMachine machine) => (machine.Network, machine.Epoch, machine.Prices.Read));
+        (NetworkId network, Epoch epoch, ulong price) =
+            replica.Read(static (LedgerMachine machine) => (machine.Network, machine.Epoch, machine.Prices.Read));
         try
         {
             ReadChannel channel = accounts.FindChannel(unsettled.Account) ?? throw new LedgerException(Reason.EChannelNotFound);
@@ -93,7 +96,9 @@ internal sealed partial class ReadSettlement(LedgerReplica replica, ReaderAccoun
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The voucher of reader {Reader} for {Bytes} bytes in all cannot be settled ({Reason}): what it stood for is lost.")]
+        [LoggerMessage(
+            1, LogLevel.Warning,
+            "The voucher of reader {Reader} for {Bytes} bytes in all cannot be settled ({Reason}): what it stood for is lost.")]
         public static partial void Dropped(ILogger logger, Address reader, ulong bytes, string reason);
     }
 }

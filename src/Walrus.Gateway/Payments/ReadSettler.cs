@@ -12,7 +12,8 @@ namespace Walrus.Gateway.Payments;
 /// its channel; at an orderly stop; and at once on request. Vouchers that an earlier process kept are settled at start.
 /// </summary>
 internal sealed partial class ReadSettler(
-    LedgerReplica replica, ReaderAccounts accounts, ReadSettlement settlement, SettlementOptions options, NetworkClock clock, ILogger<ReadSettler> logger)
+    LedgerReplica replica, ReaderAccounts accounts, ReadSettlement settlement,
+    SettlementOptions options, NetworkClock clock, ILogger<ReadSettler> logger)
     : BackgroundService
 {
     private readonly SemaphoreSlim _turn = new(1, 1);

@@ -60,7 +60,8 @@ internal sealed class ReaderAccount : IDisposable
 
     /// <summary>The state of the channel for a reader who wants to read <paramref name="bytes"/> more.</summary>
     public ChannelTerms TermsFor(ulong bytes) => Locked(() => new ChannelTerms(
-        _meter.Channel.Id, _meter.Channel.Balance, _meter.Channel.SettledBytes, _meter.AcceptedBytes, _meter.DeliveredBytes, _meter.CoverFor(bytes),
+        _meter.Channel.Id, _meter.Channel.Balance, _meter.Channel.SettledBytes,
+        _meter.AcceptedBytes, _meter.DeliveredBytes, _meter.CoverFor(bytes),
         _meter.Channel.WithdrawableFrom));
 
     /// <summary>Follows the ledger; what was seen before something newer is passed over.</summary>
@@ -109,7 +110,8 @@ internal sealed class ReaderAccount : IDisposable
     });
 
     /// <summary>The state to persist; it exists once a voucher was accepted.</summary>
-    public StoredVoucher? ToStore() => Locked(() => _latest is { } latest ? new StoredVoucher(latest, _meter.DeliveredBytes, Served()) : null);
+    public StoredVoucher? ToStore() =>
+        Locked(() => _latest is { } latest ? new StoredVoucher(latest, _meter.DeliveredBytes, Served()) : null);
 
     /// <summary>The voucher to settle, when something was delivered for it or a read waits for it to be settled.</summary>
     /// <param name="whileReading">Whether to settle it while reads are running: one that fails is paid for then, and the reader's next read
@@ -153,7 +155,8 @@ internal sealed class ReaderAccount : IDisposable
     private void FollowLocked(ReadChannel channel)
     {
         ReadChannel known = _meter.Channel;
-        bool isOlder = channel.SettledBytes < known.SettledBytes || (known.WithdrawableFrom is not null && channel.WithdrawableFrom is null);
+        bool isOlder = channel.SettledBytes < known.SettledBytes
+            || (known.WithdrawableFrom is not null && channel.WithdrawableFrom is null);
         if (channel.Id != known.Id || isOlder)
             return;
         _meter.Follow(channel);

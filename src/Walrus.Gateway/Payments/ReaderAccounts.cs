@@ -38,7 +38,9 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
             }
 
             known?.WriteOff();
-            StoredVoucher? kept = _stored.TryGetValue(reader, out StoredVoucher? stored) && stored.Latest.Voucher.Channel == channel.Id ? stored : null;
+            StoredVoucher? kept = _stored.TryGetValue(reader, out StoredVoucher? stored) && stored.Latest.Voucher.Channel == channel.Id
+                ? stored
+                : null;
             return _accounts[reader] = new ReaderAccount(network, channel, kept, options, Unpaid);
         }
     }
@@ -65,7 +67,8 @@ internal sealed class ReaderAccounts(LedgerReplica replica, Address gateway, IVo
         [.. _accounts.Values.Select(account => account.FindUnsettled(whileReading)).OfType<UnsettledVoucher>()];
 
     /// <summary>Whether a reader that owes something wants its balance back.</summary>
-    public bool IsAnyClosing() => _accounts.Values.Any(account => account.FindUnsettled() is not null && FindChannel(account)?.WithdrawableFrom is not null);
+    public bool IsAnyClosing() =>
+        _accounts.Values.Any(account => account.FindUnsettled() is not null && FindChannel(account)?.WithdrawableFrom is not null);
 
     /// <summary>The channel of an account as the ledger has it now; null when it is gone.</summary>
     public ReadChannel? FindChannel(ReaderAccount account)

@@ -19,7 +19,8 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
     /// <param name="work">One attempt.</param>
     /// <param name="noteEpochEnd">Called for every epoch that ended too early.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task<T> RunAsync<T>(Func<CommitteeSnapshot, CancellationToken, Task<T>> work, Action<Epoch> noteEpochEnd, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(
+        Func<CommitteeSnapshot, CancellationToken, Task<T>> work, Action<Epoch> noteEpochEnd, CancellationToken cancellationToken)
     {
         while (true)
         {

@@ -50,7 +50,8 @@ internal sealed record IdempotencyKey(string Hash)
         .Select(known => FindObject(machine, known.Id) ?? FindShared(machine, known))
         .FirstOrDefault(found => found is not null && IsOn(found.Blob) && found.Blob.End > machine.Epoch);
 
-    private static StoredObject? FindObject(LedgerMachine machine, ObjectId id) => machine.FindBlobObject(id) is { } found ? new StoredObject(id, found) : null;
+    private static StoredObject? FindObject(LedgerMachine machine, ObjectId id) =>
+        machine.FindBlobObject(id) is { } found ? new StoredObject(id, found) : null;
 
     /// <summary>A shared blob has an id of its own, which the transaction that certified it knows.</summary>
     private static StoredObject? FindShared(LedgerMachine machine, BlobObjectInfo known) =>

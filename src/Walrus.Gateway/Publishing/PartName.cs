@@ -23,7 +23,8 @@ internal static class PartName
             string value = ReadValue(disposition, equals + 1, out at);
             if (key.Equals("name", StringComparison.OrdinalIgnoreCase) && value.Length > 0)
                 return Decode(value);
-            if (key.Equals("name*", StringComparison.OrdinalIgnoreCase) && value.StartsWith(ExtendedPrefix, StringComparison.OrdinalIgnoreCase))
+            if (key.Equals("name*", StringComparison.OrdinalIgnoreCase)
+                && value.StartsWith(ExtendedPrefix, StringComparison.OrdinalIgnoreCase))
                 extended = Uri.UnescapeDataString(value[ExtendedPrefix.Length..]);
         }
 
@@ -50,7 +51,8 @@ internal static class PartName
         for (end = start; end < text.Length && !(text[end] == '"' && IsLast(text, end)); end++)
         {
             // Before these a backslash is an escape, unless it is the end of a name that a browser sent.
-            if (text[end] == '\\' && end + 1 < text.Length && text[end + 1] is '\\' or '"' or ' ' && !(text[end + 1] == '"' && IsLast(text, end + 1)))
+            if (text[end] == '\\' && end + 1 < text.Length && text[end + 1] is '\\' or '"' or ' '
+                && !(text[end + 1] == '"' && IsLast(text, end + 1)))
                 end++;
             value.Append(text[end]);
         }

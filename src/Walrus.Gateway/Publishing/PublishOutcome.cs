@@ -24,7 +24,10 @@ internal abstract record PublishOutcome
         public static NewlyCreated Of(BlobObject blob, ResourceOperation operation, ulong cost, ObjectId? shared)
         {
             LedgerStorage space = new(blob.Storage.Id, blob.Storage.Start, blob.Storage.End, blob.Storage.Size);
-            return new(new LedgerBlob(blob.Id, blob.BlobId, blob.Size, blob.RegisteredEpoch, blob.CertifiedEpoch, blob.Deletable, space, Attributes: []), operation, cost, shared);
+            return new(
+                new LedgerBlob(
+                    blob.Id, blob.BlobId, blob.Size, blob.RegisteredEpoch, blob.CertifiedEpoch, blob.Deletable, space, Attributes: []),
+                operation, cost, shared);
         }
     }
 
@@ -61,15 +64,18 @@ internal abstract record ResourceOperation(string Name, ulong EncodedLength)
 internal static class PublishOutcomeJson
 {
     /// <summary>HTTP status of the answer.</summary>
-    public static int CodeOf(PublishOutcome outcome) => outcome is PublishOutcome.MarkedInvalid ? StatusCodes.Status500InternalServerError : StatusCodes.Status200OK;
+    public static int CodeOf(PublishOutcome outcome) =>
+        outcome is PublishOutcome.MarkedInvalid ? StatusCodes.Status500InternalServerError : StatusCodes.Status200OK;
 
     public static void Write(Utf8JsonWriter json, PublishOutcome outcome) => ApiJson.Write(json, ToBody(outcome));
 
     public static BlobStoreResultBody ToBody(PublishOutcome outcome) => outcome switch
     {
-        PublishOutcome.NewlyCreated created => new(NewlyCreated: new(BlobBody.Of(created.Blob), ToBody(created.Operation), created.Cost, created.SharedBlob)),
+        PublishOutcome.NewlyCreated created =>
+            new(NewlyCreated: new(BlobBody.Of(created.Blob), ToBody(created.Operation), created.Cost, created.SharedBlob)),
         PublishOutcome.AlreadyCertified copy => new(
-            AlreadyCertified: new(copy.Blob, copy.Object, copy is { Object: null, Event: { } certified } ? ToBody(certified) : null, copy.EndEpoch.Value)),
+            AlreadyCertified: new(
+                copy.Blob, copy.Object, copy is { Object: null, Event: { } certified } ? ToBody(certified) : null, copy.EndEpoch.Value)),
         PublishOutcome.MarkedInvalid invalid => new(MarkedInvalid: new(invalid.Blob, ToBody(invalid.Event))),
         _ => throw new UnreachableException(),
     };
@@ -79,7 +85,8 @@ internal static class PublishOutcomeJson
         ResourceOperation.FromScratch space => new(RegisterFromScratch: new(space.EncodedLength, space.EpochsAhead)),
         ResourceOperation.ReuseStorage => new(ReuseStorage: new(operation.EncodedLength)),
         ResourceOperation.ReuseRegistration => new(ReuseRegistration: new(operation.EncodedLength)),
-        ResourceOperation.ReuseAndExtend { WasCertified: true } space => new(ReuseAndExtend: new(space.EncodedLength, space.EpochsExtended)),
+        ResourceOperation.ReuseAndExtend { WasCertified: true } space =>
+            new(ReuseAndExtend: new(space.EncodedLength, space.EpochsExtended)),
         ResourceOperation.ReuseAndExtend space => new(ReuseAndExtendNonCertified: new(space.EncodedLength, space.EpochsExtended)),
         _ => throw new UnreachableException(),
     };

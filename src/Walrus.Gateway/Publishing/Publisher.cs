@@ -24,8 +24,10 @@ namespace Walrus.Gateway.Publishing;
 /// the upload fails, the registration stays paid for and uncertified, and the next store of the blob uses it.
 /// </summary>
 internal sealed partial class Publisher(
-    GatewayOptions options, Func<BlobId, IBlobStoreGrain> grains, LedgerReplica replica, ILedgerOrderer ledger, CommitteeDirectory committees,
-    AccountSubmitters submitters, BlobUploader uploader, ConcurrencyLimiter limiter, TimeProvider time, ILogger<Publisher> logger, Blocklist? blocked = null)
+    GatewayOptions options, Func<BlobId, IBlobStoreGrain> grains, LedgerReplica replica,
+    ILedgerOrderer ledger, CommitteeDirectory committees,
+    AccountSubmitters submitters, BlobUploader uploader, ConcurrencyLimiter limiter,
+    TimeProvider time, ILogger<Publisher> logger, Blocklist? blocked = null)
 {
     // A plan goes stale only when a second leader acts, the orderer changes, or a reused registration expires.
     private const int MaxPlans = 10;
@@ -33,7 +35,8 @@ internal sealed partial class Publisher(
     private readonly AccountSubmitter _submitter = submitters.For(options.Account);
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
-    private delegate Task<UploadResult> SendSlivers(CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan timeout, CancellationToken cancellationToken);
+    private delegate Task<UploadResult> SendSlivers(
+        CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan timeout, CancellationToken cancellationToken);
 
     /// <summary>The network's encoding.</summary>
     public RedStuffParameters Parameters => committees.Current.Parameters;
@@ -46,11 +49,13 @@ internal sealed partial class Publisher(
     /// </summary>
     /// <exception cref="RefusalException">The ledger does not sell so many epochs, the blob is blocked here, or an equal store
     /// failed.</exception>
-    public Task<PublishOutcome> StoreAsync(IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken) =>
+    public Task<PublishOutcome> StoreAsync(
+        IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken) =>
         StoreAsync(() => Task.FromResult(source), request, arrival, cancellationToken);
 
     /// <summary>Stores bytes that are assembled only when the limiter admits the store.</summary>
-    public async Task<PublishOutcome> StoreAsync(Func<Task<IBlobSource>> assemble, StoreRequest request, Arrival arrival, CancellationToken cancellationToken)
+    public async Task<PublishOutcome> StoreAsync(
+        Func<Task<IBlobSource>> assemble, StoreRequest request, Arrival arrival, CancellationToken cancellationToken)
     {
         RequireLifetime(request.Epochs);
         IBlobSource source;
@@ -62,7 +67,8 @@ internal sealed partial class Publisher(
             store = CreateTicket(prepared.Metadata, request, arrival);
             if (await store.JoinAsync(wait: false, cancellationToken) is { } shared)
                 return shared;
-            SendSlivers send = (committee, persistence, timeout, stop) => uploader.UploadAsync(prepared, committee, persistence, timeout, stop);
+            SendSlivers send = (committee, persistence, timeout, stop) =>
+                uploader.UploadAsync(prepared, committee, persistence, timeout, stop);
             if (store.Leads)
                 return await store.LeadAsync(() => RunAsync(store, send, cancellationToken));
         }
@@ -110,7 +116,9 @@ internal sealed partial class Publisher(
         return await store.LeadAsync(async () =>
         {
             using RateLimitLease lease = await limiter.AcquireAsync(1, cancellationToken);
-            return await RunAsync(store, (committee, persistence, _, stop) => uploader.UploadAsync(store.Metadata, source, committee, persistence, stop), cancellationToken);
+            return await RunAsync(
+                store, (committee, persistence, _, stop) => uploader.UploadAsync(store.Metadata, source, committee, persistence, stop),
+                cancellationToken);
         });
     }
 
@@ -136,7 +144,9 @@ internal sealed partial class Publisher(
             return outcome;
         }
 
-        throw new RefusalException(ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE", $"other stores of blob {store.Blob} keep overtaking this one; please try again");
+        throw new RefusalException(
+            ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE",
+            $"other stores of blob {store.Blob} keep overtaking this one; please try again");
     }
 
     private async Task<StoreStep?> ExtendAsync(StoreTicket store, StoreStep.Extend step, PaymentFence fence)
@@ -150,10 +160,13 @@ internal sealed partial class Publisher(
             commands.Add(new ExtendBlob(blob.Id, step.Epochs));
         if (commands.Count == 0)
             return unchanged;
-        if (await PayAsync(commands.Aggregate(new TransactionBuilder(), static (all, command) => all.Add(command)), fence) is not { } effects)
+        if (await PayAsync(
+            commands.Aggregate(new TransactionBuilder(), static (all, command) => all.Add(command)), fence) is not { } effects)
             return null;
         return step.Epochs == 0 ? unchanged
-            : Created(blob.Id, shared: null, new ResourceOperation.ReuseAndExtend(store.EncodedLength, step.Epochs, WasCertified: true), effects.Cost.Storage);
+            : Created(
+                blob.Id, shared: null, new ResourceOperation.ReuseAndExtend(store.EncodedLength, step.Epochs, WasCertified: true),
+                effects.Cost.Storage);
     }
 
     private async Task<StoreStep?> RegisterAsync(StoreTicket store, StoreStep.Register step, PaymentFence fence)
@@ -200,7 +213,8 @@ internal sealed partial class Publisher(
     }
 
     /// <summary>Uploads to the current committee, and again to the next one if the epoch ends first.</summary>
-    private async Task<StoreStep?> UploadAndCertifyAsync(StoreTicket store, StoreStep.Certify step, SendSlivers send, CancellationToken cancellationToken)
+    private async Task<StoreStep?> UploadAndCertifyAsync(
+        StoreTicket store, StoreStep.Certify step, SendSlivers send, CancellationToken cancellationToken)
     {
         BlobPersistence persistence = new(store.Request.Permanent ? null : step.Object);
         long start = time.GetTimestamp();
@@ -208,7 +222,8 @@ internal sealed partial class Publisher(
         {
             return await _committeeWork.RunAsync(AttemptAsync, ended => Log.EpochChanged(logger, store.Blob, ended), cancellationToken);
         }
-        catch (LedgerRefusedException) when (replica.Read(machine => machine.FindBlob(store.Blob)?.Objects.GetValueOrDefault(step.Object)?.CertifiedEpoch) is not null)
+        catch (LedgerRefusedException)
+            when (replica.Read(machine => machine.FindBlob(store.Blob)?.Objects.GetValueOrDefault(step.Object)?.CertifiedEpoch) is not null)
         {
             // The previous leader's certificate was still on its way.
             return null;
@@ -262,11 +277,13 @@ internal sealed partial class Publisher(
 
     private static RefusalException Expired(BlobObject blob) => new(
         ErrorStatus.DeadlineExceeded, "LIFETIME_OVER",
-        $"the lifetime of blob {blob.BlobId} ended at the start of epoch {blob.End}, before enough nodes had confirmed it; store it for more epochs");
+        $"the lifetime of blob {blob.BlobId} ended at the start of epoch {blob.End}, "
+            + "before enough nodes had confirmed it; store it for more epochs");
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Information, "Epoch {Epoch} ended before blob {Blob} was certified: asking the next committee to confirm it.")]
+        [LoggerMessage(
+            1, LogLevel.Information, "Epoch {Epoch} ended before blob {Blob} was certified: asking the next committee to confirm it.")]
         public static partial void EpochChanged(ILogger logger, BlobId blob, Epoch epoch);
 
         [LoggerMessage(2, LogLevel.Warning, "Blob object {Blob} could not be burned after its store: {Cause}")]

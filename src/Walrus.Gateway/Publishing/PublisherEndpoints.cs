@@ -18,7 +18,8 @@ namespace Walrus.Gateway.Publishing;
 /// <param name="resumable">Takes bodies that come in parts.</param>
 /// <param name="batches">Puts small files of several clients into one quilt.</param>
 /// <param name="gate">Checks tokens; null if none is required.</param>
-internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intake, StoreGuard guard, ResumableEndpoints resumable, UploadBatches batches, TokenGate? gate = null)
+internal sealed class PublisherEndpoints(
+    Publisher publisher, UploadIntake intake, StoreGuard guard, ResumableEndpoints resumable, UploadBatches batches, TokenGate? gate = null)
 {
     private const string Batch = "batch";
 
@@ -42,7 +43,8 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
             using AdmittedToken? token = gate?.Admit(http.Request);
             QueryReader query = QueryReader.Strict(http.Request.Query, [.. StoreRequest.Parameters, Batch]);
             bool isBatched = query.Flag(Batch) ?? false;
-            StoreRequest request = Complete(http, StoreRequest.Parse(query), isBatched ? QuiltAnswer.Attributes : FileAttributes(http.Request));
+            StoreRequest request =
+                Complete(http, StoreRequest.Parse(query), isBatched ? QuiltAnswer.Attributes : FileAttributes(http.Request));
             token?.RequireRequest(request);
             token?.RequireAnnounced(http.Request.ContentLength);
             Arrival arrival = publisher.Now();
@@ -77,7 +79,8 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
 
             async Task<IBlobSource> PackAsync()
             {
-                quilt = Quilt.Build(publisher.Parameters, await new QuiltForm(publisher.Parameters).ReadAsync(upload.Spool, boundary, http.RequestAborted));
+                quilt = Quilt.Build(
+                    publisher.Parameters, await new QuiltForm(publisher.Parameters).ReadAsync(upload.Spool, boundary, http.RequestAborted));
                 token?.Spend(quilt.Length);
                 return quilt;
             }
@@ -87,7 +90,8 @@ internal sealed class PublisherEndpoints(Publisher publisher, UploadIntake intak
     private async Task StoreBatchedAsync(HttpContext http, Upload upload, StoreRequest request, Arrival arrival)
     {
         (StoredBatch batch, string name) = await batches.StoreAsync(upload.Spool, request, arrival);
-        await http.JsonAsync(json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), PublishOutcomeJson.CodeOf(batch.Outcome));
+        await http.JsonAsync(
+            json => QuiltAnswer.Write(json, batch.Outcome, [batch.Index.Find(name)!]), PublishOutcomeJson.CodeOf(batch.Outcome));
     }
 
     /// <summary>With a <c>Content-Disposition</c>, the blob object gets the name and type of the file.</summary>

@@ -28,10 +28,13 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
     /// <exception cref="RefusalException">The body is not a form.</exception>
     public static string BoundaryOf(HttpRequest request)
     {
-        if (!MediaTypeHeaderValue.TryParse(request.ContentType, out MediaTypeHeaderValue? type) || !type.MediaType.Equals("multipart/form-data", StringComparison.OrdinalIgnoreCase))
+        if (!MediaTypeHeaderValue.TryParse(request.ContentType, out MediaTypeHeaderValue? type)
+            || !type.MediaType.Equals("multipart/form-data", StringComparison.OrdinalIgnoreCase))
             throw RefusalException.Malformed(Usage);
         string boundary = HeaderUtilities.RemoveQuotes(type.Boundary).ToString();
-        return boundary.Length is > 0 and <= MaxBoundaryLength ? boundary : throw RefusalException.Malformed($"the Content-Type has no boundary; {Usage}");
+        return boundary.Length is > 0 and <= MaxBoundaryLength
+            ? boundary
+            : throw RefusalException.Malformed($"the Content-Type has no boundary; {Usage}");
     }
 
     /// <summary>The files, in the order of the form.</summary>
@@ -133,7 +136,8 @@ internal sealed class QuiltFormTags
 
     private void Add(JsonElement entry)
     {
-        if (entry.ValueKind != JsonValueKind.Object || !entry.TryGetProperty("identifier", out JsonElement name) || name.ValueKind != JsonValueKind.String || name.Text() is not { } identifier)
+        if (entry.ValueKind != JsonValueKind.Object || !entry.TryGetProperty("identifier", out JsonElement name)
+            || name.ValueKind != JsonValueKind.String || name.Text() is not { } identifier)
             throw Malformed();
         QuiltTags tags = QuiltTags.Empty;
         if (entry.TryGetProperty("tags", out JsonElement given) && given.ValueKind != JsonValueKind.Null)
@@ -163,7 +167,8 @@ internal sealed class QuiltFormTags
         }
     }
 
-    private static RefusalException Malformed() => Refusals.Invalid("_metadata must be a list such as [{\"identifier\":\"a.txt\",\"tags\":{\"key\":\"value\"}}]");
+    private static RefusalException Malformed() =>
+        Refusals.Invalid("_metadata must be a list such as [{\"identifier\":\"a.txt\",\"tags\":{\"key\":\"value\"}}]");
 }
 
 /// <summary>Neighbouring bytes of a body that was taken in.</summary>
@@ -202,9 +207,11 @@ internal sealed class SourceStream(IBlobSource source) : Stream
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => ValueTask.FromResult(Read(buffer.Span));
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        ValueTask.FromResult(Read(buffer.Span));
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) => Task.FromResult(Read(buffer.AsSpan(offset, count)));
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        Task.FromResult(Read(buffer.AsSpan(offset, count)));
 
     public override long Seek(long offset, SeekOrigin origin) => Position = origin switch
     {

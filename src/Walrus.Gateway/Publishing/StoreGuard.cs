@@ -39,8 +39,11 @@ internal sealed partial class StoreGuard(ILogger logger)
     private static RefusalException? RefusalFor(Exception failure) => failure switch
     {
         RefusalException refusal => refusal,
-        MemoryBudgetException => new(StatusCodes.Status429TooManyRequests, "the publisher has no memory left to encode this blob; please try again later"),
-        SpoolFullException full => new(ErrorStatus.Unavailable, full.IsDiskFull ? "DISK_FULL" : "SPOOL_FULL", $"the gateway has no room for this upload: {full.Message}"),
+        MemoryBudgetException =>
+            new(StatusCodes.Status429TooManyRequests, "the publisher has no memory left to encode this blob; please try again later"),
+        SpoolFullException full => new(
+            ErrorStatus.Unavailable, full.IsDiskFull ? "DISK_FULL" : "SPOOL_FULL",
+            $"the gateway has no room for this upload: {full.Message}"),
         LedgerRefusedException refused => new(refused.ToEnvelope()),
         InsufficientConfirmationsException => new(ErrorStatus.DeadlineExceeded, "INSUFFICIENT_CONFIRMATIONS", failure.Message),
         QuiltRefusedException => Refusals.Invalid(failure.Message),

@@ -75,7 +75,8 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
     {
         if (known.CertifiedEpoch is null || known.Deletable == _request.Permanent || !IsRequestedEnd(known.End)
             || FindEffectsSinceArrival(known.Event) is not { } effects || store.Taken.Contains(known.Id)
-            || !effects.Events.Any(emitted => emitted.Body is BlobCertified { IsExtension: false } certified && certified.ObjectId == known.Id))
+            || !effects.Events.Any(
+                emitted => emitted.Body is BlobCertified { IsExtension: false } certified && certified.ObjectId == known.Id))
         {
             return null;
         }
@@ -118,13 +119,15 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
     /// Whether the store may share a certified object. Its first client still relies on it, so it is not given away and keeps its key.
     /// </summary>
     private bool MayKeep(BlobObject found) =>
-        _request is { ReuseResources: true, Force: false, Share: false, Receiver: null } && (_request.Key is null || !IdempotencyKey.IsOnAny(found));
+        _request is { ReuseResources: true, Force: false, Share: false, Receiver: null }
+        && (_request.Key is null || !IdempotencyKey.IsOnAny(found));
 
     /// <summary>The lifetime may count from any epoch in which the store has waited.</summary>
     private bool IsRequestedEnd(Epoch end) => end > machine.Epoch && end >= store.Epoch.Plus(_request.Epochs) && end <= _end;
 
     /// <summary>A retry gets what the first attempt paid for.</summary>
-    private uint MissingEpochs(BlobObject found) => found.End >= _end || _request.Key?.IsOn(found) == true ? 0 : _end.Value - found.End.Value;
+    private uint MissingEpochs(BlobObject found) =>
+        found.End >= _end || _request.Key?.IsOn(found) == true ? 0 : _end.Value - found.End.Value;
 
     private static EventReference Reference(EventId id) => new(id.TransactionDigest.ToString(), id.EventIndex);
 }

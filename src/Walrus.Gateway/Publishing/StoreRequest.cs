@@ -85,10 +85,12 @@ internal sealed record StoreRequest
         };
         if (request.Share && request.Receiver is not null)
             throw RefusalException.Malformed("share and send_object_to exclude each other");
-        if (read.Text("encoding_type") is { } encoding && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
+        if (read.Text("encoding_type") is { } encoding
+            && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
             throw RefusalException.Malformed($"encoding_type '{encoding}' is not supported; it must be RS2");
         return permanent && deletable
-            ? throw new RefusalException(ErrorStatus.InvalidArgument, "INVALID_BLOB_PERSISTENCE", "a blob cannot be both permanent and deletable")
+            ? throw new RefusalException(
+                ErrorStatus.InvalidArgument, "INVALID_BLOB_PERSISTENCE", "a blob cannot be both permanent and deletable")
             : request;
     }
 }

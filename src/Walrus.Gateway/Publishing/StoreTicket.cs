@@ -54,7 +54,8 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     public ulong EncodedLength => (ulong)Metadata.Parameters.EncodedLength(Metadata.UnencodedLength);
 
     private StoreClaim Claim => new(
-        _operation, _fingerprint ??= Request.Fingerprint(Account, Epoch, Burns), time.GetElapsedTime(Arrival.Timestamp), Request.Key is not null, _deleted);
+        _operation, _fingerprint ??= Request.Fingerprint(Account, Epoch, Burns),
+        time.GetElapsedTime(Arrival.Timestamp), Request.Key is not null, _deleted);
 
     /// <summary>Returns the result of an equal store; null if this one <see cref="Leads"/> or has to ask again.</summary>
     /// <exception cref="RefusalException">An equal store has failed.</exception>
@@ -105,7 +106,8 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         catch (Exception slow) when (slow is InsufficientConfirmationsException or LedgerSilentException or LedgerBehindException)
         {
             // Otherwise each waiting store would run into the same timeout, one after the other.
-            result = new SharedResult(null, slow is InsufficientConfirmationsException ? NoQuorum : "TEMPORARILY_UNAVAILABLE", slow.Message);
+            result =
+                new SharedResult(null, slow is InsufficientConfirmationsException ? NoQuorum : "TEMPORARILY_UNAVAILABLE", slow.Message);
             throw;
         }
         finally
@@ -153,14 +155,16 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         }
     }
 
-    private bool Exists(CreatedBlob created) => replica.Read(machine => machine.FindBlobObject(created.SharedBlob ?? created.Id)) is { CertifiedEpoch: not null };
+    private bool Exists(CreatedBlob created) =>
+        replica.Read(machine => machine.FindBlobObject(created.SharedBlob ?? created.Id)) is { CertifiedEpoch: not null };
 
     private static CreatedBlob ToShared(PublishOutcome.NewlyCreated created)
     {
         (LedgerBlob blob, LedgerStorage space) = (created.Blob, created.Blob.Storage);
         uint extended = (created.Operation as ResourceOperation.ReuseAndExtend)?.EpochsExtended ?? 0;
         return new CreatedBlob(
-            blob.Id, blob.RegisteredEpoch, blob.CertifiedEpoch, space.Id, space.Start, space.End, space.Size, created.Operation.Name, extended, created.Cost, created.SharedBlob);
+            blob.Id, blob.RegisteredEpoch, blob.CertifiedEpoch, space.Id, space.Start, space.End, space.Size,
+            created.Operation.Name, extended, created.Cost, created.SharedBlob);
     }
 
     private PublishOutcome.NewlyCreated ToOutcome(CreatedBlob created)
@@ -174,11 +178,15 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
             new ResourceOperation.ReuseAndExtend(EncodedLength, created.EpochsExtended, WasCertified: false),
         ];
         LedgerBlob blob = new(
-            created.Id, Blob, (ulong)Metadata.UnencodedLength, created.RegisteredEpoch, created.CertifiedEpoch, Deletable: !Request.Permanent,
+            created.Id, Blob, (ulong)Metadata.UnencodedLength, created.RegisteredEpoch,
+            created.CertifiedEpoch, Deletable: !Request.Permanent,
             new LedgerStorage(created.Storage, created.Start, created.End, created.StorageSize), Attributes: []);
-        return new PublishOutcome.NewlyCreated(blob, operations.Single(operation => operation.Name == created.Operation), created.Cost, created.SharedBlob);
+        return new PublishOutcome.NewlyCreated(
+            blob, operations.Single(operation => operation.Name == created.Operation), created.Cost, created.SharedBlob);
     }
 
-    [LoggerMessage(3, LogLevel.Information, "The grain of blob {Blob} did not answer, so waiting stores will read this one's progress from the ledger: {Cause}")]
+    [LoggerMessage(
+        3, LogLevel.Information,
+        "The grain of blob {Blob} did not answer, so waiting stores will read this one's progress from the ledger: {Cause}")]
     private static partial void LogUnreachable(ILogger logger, BlobId blob, string cause);
 }

@@ -37,7 +37,8 @@ internal sealed class UploadBody
     /// <param name="limit">Most bytes of the whole body.</param>
     /// <param name="silence">How long it may pause.</param>
     /// <param name="time">The clock.</param>
-    public async Task CopyToAsync(Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write, long length, BodyLimit limit, TimeSpan silence, TimeProvider time)
+    public async Task CopyToAsync(
+        Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write, long length, BodyLimit limit, TimeSpan silence, TimeProvider time)
     {
         PipeReader reader = _http.Request.BodyReader;
         using CancellationTokenSource pause = new(silence, time);
@@ -64,7 +65,8 @@ internal sealed class UploadBody
         }
     }
 
-    private async ValueTask<ReadResult> ReadAsync(PipeReader reader, CancellationTokenSource pause, TimeSpan silence, CancellationToken stop)
+    private async ValueTask<ReadResult> ReadAsync(
+        PipeReader reader, CancellationTokenSource pause, TimeSpan silence, CancellationToken stop)
     {
         try
         {
@@ -72,7 +74,8 @@ internal sealed class UploadBody
         }
         catch (OperationCanceledException) when (pause.IsCancellationRequested && !_http.RequestAborted.IsCancellationRequested)
         {
-            throw new RefusalException(StatusCodes.Status408RequestTimeout, $"nothing of the body came for {silence.TotalSeconds:0} seconds");
+            throw new RefusalException(
+                StatusCodes.Status408RequestTimeout, $"nothing of the body came for {silence.TotalSeconds:0} seconds");
         }
     }
 

@@ -64,7 +64,8 @@ internal sealed class UploadIntake(BodyLimit limit, SpoolSpace space, Concurrenc
     }
 
     private IDisposable Enter() => limiter.TryEnter()
-        ?? throw new RefusalException(StatusCodes.Status429TooManyRequests, "the publisher is receiving too many requests; please try again later");
+        ?? throw new RefusalException(
+            StatusCodes.Status429TooManyRequests, "the publisher is receiving too many requests; please try again later");
 }
 
 /// <summary>A body that is here; disposing makes room for another.</summary>

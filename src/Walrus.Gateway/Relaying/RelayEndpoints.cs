@@ -17,7 +17,8 @@ internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
     public void Map(IEndpointRouteBuilder routes, RequestTally stores)
     {
         // This relay takes no tip.
-        routes.MapMethods("/v1/tip-config", [HttpMethods.Get, HttpMethods.Head], static http => http.JsonAsync(static json => json.WriteStringValue("no_tip")));
+        routes.MapMethods("/v1/tip-config", [HttpMethods.Get, HttpMethods.Head], static http =>
+            http.JsonAsync(static json => json.WriteStringValue("no_tip")));
         routes.MapPost("/v1/blob-upload-relay", stores.Count(StoreAsync));
     }
 
@@ -27,14 +28,17 @@ internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
         try
         {
             RelayRequest request = RelayRequest.Parse(http.Request.Query);
-            await using Upload upload = await intake.ReceiveAsync(http, body, () => relay.RequireRegisteredAsync(request, http.RequestAborted));
+            await using Upload upload =
+                await intake.ReceiveAsync(http, body, () => relay.RequireRegisteredAsync(request, http.RequestAborted));
             ConfirmationCertificate certificate = await relay.StoreAsync(upload.Spool, request, http.RequestAborted);
             await http.RecordAsync(new RelayedBlobBody(
-                [.. request.Blob.Bytes.ToArray()], new CertificateBody([.. certificate.Signers], [.. certificate.SerializedMessage.Span], certificate.Signature.ToArray())));
+                [.. request.Blob.Bytes.ToArray()],
+                new CertificateBody([.. certificate.Signers], [.. certificate.SerializedMessage.Span], certificate.Signature.ToArray())));
         }
         catch (Exception refused) when (CodeOf(refused) is { } code)
         {
-            await http.RefuseAsync(code, code == StatusCodes.Status500InternalServerError ? $"internal client error: {refused.Message}" : refused.Message);
+            await http.RefuseAsync(
+                code, code == StatusCodes.Status500InternalServerError ? $"internal client error: {refused.Message}" : refused.Message);
         }
     }
 

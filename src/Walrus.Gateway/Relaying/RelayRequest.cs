@@ -22,14 +22,17 @@ internal sealed record RelayRequest(BlobId Blob, BlobPersistence Persistence)
         string id = read.Text("blob_id") ?? throw RefusalException.Malformed("query parameter 'blob_id' is missing");
         if (!BlobId.TryParse(id, out BlobId blob))
             throw RefusalException.Malformed($"query parameter 'blob_id' must be a blob id, not '{id}'");
-        if (read.Text("encoding_type") is { } encoding && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
+        if (read.Text("encoding_type") is { } encoding
+            && !string.Equals(encoding, nameof(EncodingType.RS2), StringComparison.OrdinalIgnoreCase))
             throw RefusalException.Malformed($"encoding_type '{encoding}' is not supported; it must be RS2");
         // No tip is asked for, so that a proof of one is not needed; a malformed one shows a mistake all the same.
         if (read.Text("tx_id") is { } transaction && !TransactionDigest.TryParse(transaction, out _))
             throw RefusalException.Malformed($"query parameter 'tx_id' must be a transaction digest, not '{transaction}'");
         if (read.Text("nonce") is { } nonce && !IsNonce(nonce))
             throw RefusalException.Malformed($"query parameter 'nonce' must be {NonceBytes} bytes in URL-safe base64, not '{nonce}'");
-        return new RelayRequest(blob, read.Text("deletable_blob_object") is { } text ? BlobPersistence.Deletable(ParseObject(text)) : BlobPersistence.Permanent);
+        return new RelayRequest(
+            blob,
+            read.Text("deletable_blob_object") is { } text ? BlobPersistence.Deletable(ParseObject(text)) : BlobPersistence.Permanent);
     }
 
     /// <summary>The refusal for a blob that is not registered as the request says. Clients of the relay expect 500.</summary>

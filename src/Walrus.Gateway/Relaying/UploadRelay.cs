@@ -39,7 +39,8 @@ internal sealed partial class UploadRelay(
         if (prepared.Metadata.BlobId != request.Blob)
             throw RefusalException.Malformed($"the body is blob {prepared.Metadata.BlobId}, not {request.Blob}");
         return await _committeeWork.RunAsync(
-            async (committee, stop) => (await uploader.UploadAsync(prepared, committee, request.Persistence, uploader.Deadline, stop)).Certificate,
+            async (committee, stop) =>
+                (await uploader.UploadAsync(prepared, committee, request.Persistence, uploader.Deadline, stop)).Certificate,
             ended => Log.EpochChanged(logger, request.Blob, ended),
             cancellationToken);
     }

@@ -13,5 +13,6 @@ public static class GatewayName
 
     /// <summary>The name of the gateway of this machine whose uploads rest in a folder. It is the same after a restart.</summary>
     public static string Of(string spoolFolder) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Environment.MachineName}:{Path.GetFullPath(spoolFolder)}")))[..Length];
+        Convert.ToHexStringLower(
+            SHA256.HashData(Encoding.UTF8.GetBytes($"{Environment.MachineName}:{Path.GetFullPath(spoolFolder)}")))[..Length];
 }

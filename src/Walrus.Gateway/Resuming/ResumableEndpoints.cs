@@ -47,7 +47,8 @@ internal sealed class ResumableEndpoints(
         token?.RequireRequest(request);
         long? length = UploadHeaders.Number(http.Request, UploadHeaders.TotalLength);
         intake.RequireRoom(length);
-        token?.Spend(length ?? throw RefusalException.Malformed($"with a token, the whole length must be announced: {UploadHeaders.TotalLength}"));
+        token?.Spend(
+            length ?? throw RefusalException.Malformed($"with a token, the whole length must be announced: {UploadHeaders.TotalLength}"));
         ResumableUpload upload = uploads.Begin(new UploadRecord
         {
             Query = http.Request.QueryString.ToString(),
@@ -65,9 +66,12 @@ internal sealed class ResumableEndpoints(
     private Task AppendAsync(HttpContext http) => GuardAsync(http, async (upload, body) =>
     {
         if (!string.Equals(http.Request.ContentType, UploadHeaders.PartType, StringComparison.OrdinalIgnoreCase))
-            throw new RefusalException(StatusCodes.Status415UnsupportedMediaType, $"a part is sent with Content-Type: {UploadHeaders.PartType}");
-        bool isLast = UploadHeaders.IsLast(http.Request) ?? throw RefusalException.Malformed($"{UploadHeaders.Complete} must be ?1 with the last part, otherwise ?0");
-        long offset = UploadHeaders.Number(http.Request, UploadHeaders.Offset) ?? throw RefusalException.Malformed($"{UploadHeaders.Offset} must be the number of bytes before this part");
+            throw new RefusalException(
+                StatusCodes.Status415UnsupportedMediaType, $"a part is sent with Content-Type: {UploadHeaders.PartType}");
+        bool isLast = UploadHeaders.IsLast(http.Request)
+            ?? throw RefusalException.Malformed($"{UploadHeaders.Complete} must be ?1 with the last part, otherwise ?0");
+        long offset = UploadHeaders.Number(http.Request, UploadHeaders.Offset)
+            ?? throw RefusalException.Malformed($"{UploadHeaders.Offset} must be the number of bytes before this part");
         using UploadTurn turn = await upload.TakeAsync(http.RequestAborted);
         if (offset != turn.Length)
             throw WrongOffset(turn.Length, offset);
@@ -112,7 +116,10 @@ internal sealed class ResumableEndpoints(
     /// <summary>Notes what the client says of the whole length, which has to agree with what it said before.</summary>
     private static void NoteLength(HttpRequest request, ResumableUpload upload, long offset, bool isLast)
     {
-        long?[] said = [upload.Record.Length, UploadHeaders.Number(request, UploadHeaders.TotalLength), isLast ? offset + request.ContentLength : null];
+        long?[] said =
+        [
+            upload.Record.Length, UploadHeaders.Number(request, UploadHeaders.TotalLength), isLast ? offset + request.ContentLength : null,
+        ];
         long[] lengths = [.. said.OfType<long>().Distinct()];
         if (lengths.Length > 1)
             throw WrongLength($"the whole was announced with {lengths[0]} bytes, and with {lengths[1]}");
@@ -149,7 +156,8 @@ internal sealed class ResumableEndpoints(
         // A refusal is the answer of the store. What may pass leaves the upload open: an empty last part tries again.
         http.Response.OnStarting(() =>
         {
-            UploadHeaders.SetComplete(http.Response, upload.IsComplete || http.Response.StatusCode is < 500 and not StatusCodes.Status429TooManyRequests);
+            UploadHeaders.SetComplete(
+                http.Response, upload.IsComplete || http.Response.StatusCode is < 500 and not StatusCodes.Status429TooManyRequests);
             return Task.CompletedTask;
         });
         upload.IsComplete = true;
@@ -157,7 +165,9 @@ internal sealed class ResumableEndpoints(
         {
             // It continues without its client, which finds the answer when it returns.
             PublishOutcome outcome = await publisher.StoreAsync(turn, request, publisher.Now(), CancellationToken.None);
-            turn.End(PublishOutcomeJson.CodeOf(outcome), Encoding.UTF8.GetString(WalrusJson.ToUtf8(json => PublishOutcomeJson.Write(json, outcome))));
+            turn.End(
+                PublishOutcomeJson.CodeOf(outcome),
+                Encoding.UTF8.GetString(WalrusJson.ToUtf8(json => PublishOutcomeJson.Write(json, outcome))));
         }
         finally
         {
@@ -183,7 +193,8 @@ internal sealed class ResumableEndpoints(
             if (uploads.Find(id) is { } upload)
                 await ExplainAsync(http, () => work(upload, body));
             else if (others is null || !await others.TryAnswerAsync(http, id, body))
-                await http.RefuseAsync(StatusCodes.Status404NotFound, "there is no such upload: it was cancelled, or its client has not come for long");
+                await http.RefuseAsync(
+                    StatusCodes.Status404NotFound, "there is no such upload: it was cancelled, or its client has not come for long");
         });
     }
 
@@ -199,16 +210,21 @@ internal sealed class ResumableEndpoints(
             if (problem.Body.ExpectedOffset is { } offset)
                 UploadHeaders.SetOffset(http.Response, offset);
             UploadHeaders.SetComplete(http.Response, false);
-            await http.SendAsync(problem.StatusCode, "application/problem+json", WalrusJson.ToUtf8(json => ApiJson.Write(json, problem.Body)));
+            await http.SendAsync(
+                problem.StatusCode, "application/problem+json", WalrusJson.ToUtf8(json => ApiJson.Write(json, problem.Body)));
         }
     }
 
     private static ProblemException WrongOffset(long expected, long provided) =>
-        new(StatusCodes.Status409Conflict, "mismatching-upload-offset", $"the next part begins at byte {expected}, not {provided}", expected, provided);
+        new(
+            StatusCodes.Status409Conflict, "mismatching-upload-offset",
+            $"the next part begins at byte {expected}, not {provided}", expected, provided);
 
-    private static ProblemException WrongLength(string message) => new(StatusCodes.Status400BadRequest, "inconsistent-upload-length", message);
+    private static ProblemException WrongLength(string message) =>
+        new(StatusCodes.Status400BadRequest, "inconsistent-upload-length", message);
 
-    private sealed class ProblemException(int statusCode, string type, string title, long? expected = null, long? provided = null) : Exception(title)
+    private sealed class ProblemException(
+        int statusCode, string type, string title, long? expected = null, long? provided = null) : Exception(title)
     {
         public int StatusCode => statusCode;
 

@@ -9,7 +9,9 @@ namespace Walrus.Gateway.Resuming;
 /// A body that comes in several requests, one at a time. A later request takes the place of an earlier: a client that comes again has lost
 /// the connection that the server may still believe in.
 /// </summary>
-[SuppressMessage("Reliability", "CA1001", Justification = "Requests may still wait for a turn when the upload is given up; a semaphore without a wait handle holds nothing.")]
+[SuppressMessage(
+    "Reliability", "CA1001",
+    Justification = "Requests may still wait for a turn when the upload is given up; a semaphore without a wait handle holds nothing.")]
 internal sealed class ResumableUpload(string id, UploadRecord record, UploadFiles files, SpoolSpace space, TimeProvider time)
 {
     /// <summary>How long an upload waits for its client.</summary>
@@ -135,7 +137,8 @@ internal sealed record UploadRecord
 /// <param name="body">Its bytes.</param>
 /// <param name="space">What they take room from.</param>
 /// <param name="ended">Cancelled when the client has gone, or comes again.</param>
-internal sealed class UploadTurn(ResumableUpload upload, SafeFileHandle body, SpoolSpace space, CancellationToken ended) : IBlobSource, IDisposable
+internal sealed class UploadTurn(ResumableUpload upload, SafeFileHandle body, SpoolSpace space, CancellationToken ended)
+    : IBlobSource, IDisposable
 {
     // How much a crash of this process can make a client send again.
     private const long SyncStep = 16 << 20;

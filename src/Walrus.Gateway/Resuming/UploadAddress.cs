@@ -28,5 +28,6 @@ public static class UploadAddress
 
     /// <summary>Nothing else takes <c>PATCH</c>, and <c>curl -T</c> appends the name of its file to an address without a path.</summary>
     private static bool MayBeForUpload(HttpRequest request) => HttpMethods.IsPatch(request.Method)
-        || (request.Path.Value is "/" or "/v1/blobs" && (HttpMethods.IsHead(request.Method) || HttpMethods.IsGet(request.Method) || HttpMethods.IsDelete(request.Method)));
+        || (request.Path.Value is "/" or "/v1/blobs"
+            && (HttpMethods.IsHead(request.Method) || HttpMethods.IsGet(request.Method) || HttpMethods.IsDelete(request.Method)));
 }

@@ -33,7 +33,8 @@ internal sealed class UploadFiles(string folder)
 
     /// <summary>Opens the bytes of an upload, which are none at first.</summary>
     public SafeFileHandle OpenBody(string id) =>
-        File.OpenHandle(BodyOf(id), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete, FileOptions.Asynchronous);
+        File.OpenHandle(
+            BodyOf(id), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete, FileOptions.Asynchronous);
 
     /// <summary>Replaces the record.</summary>
     public void Save(string id, UploadRecord record)

@@ -28,7 +28,8 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
     /// <summary>Has the gateway that has the upload answer; false when no other can have it.</summary>
     public async Task<bool> TryAnswerAsync(HttpContext http, string upload, UploadBody body)
     {
-        if (upload.Length != GatewayName.Length + ResumableUploads.IdLength || upload.StartsWith(self, StringComparison.Ordinal) || !upload.All(char.IsAsciiHexDigitLower))
+        if (upload.Length != GatewayName.Length + ResumableUploads.IdLength
+            || upload.StartsWith(self, StringComparison.Ordinal) || !upload.All(char.IsAsciiHexDigitLower))
             return false;
         try
         {
@@ -38,13 +39,15 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
                 return true;
             }
         }
-        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, http.RequestAborted) && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
+        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, http.RequestAborted)
+            && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
             // It has just gone, or its connection broke in the middle of the part: the client asks how much is there.
         }
 
         await http.ErrorAsync(
-            ErrorStatus.Unavailable, "UPLOAD_UNAVAILABLE", "the gateway that has this upload does not answer; continue when it is back, or start the upload again");
+            ErrorStatus.Unavailable, "UPLOAD_UNAVAILABLE",
+            "the gateway that has this upload does not answer; continue when it is back, or start the upload again");
         return true;
     }
 
@@ -94,7 +97,8 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
             Headers.TryAddWithoutValidation("Content-Type", request.ContentType);
         }
 
-        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) => _intake.AppendAsync(_body, stream.WriteAsync, 0);
+        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+            _intake.AppendAsync(_body, stream.WriteAsync, 0);
 
         protected override bool TryComputeLength(out long length)
         {

@@ -29,7 +29,10 @@ internal static class UploadHeaders
 
     /// <summary>A number of bytes; null when the header is not there, or malformed and so to be ignored.</summary>
     public static long? Number(HttpRequest request, string name) =>
-        Item(request, name) is { Length: <= MaxDigits } text && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+        Item(request, name) is { Length: <= MaxDigits } text
+        && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number)
+            ? number
+            : null;
 
     /// <summary>Says how large an upload may be, and how long it waits for its client.</summary>
     public static void SetLimit(HttpResponse answer, long maxSize, TimeSpan maxAge) =>
@@ -52,7 +55,8 @@ internal static class UploadHeaders
     }
 
     /// <summary>The item of a structured field, without its parameters.</summary>
-    private static string? Item(HttpRequest request, string name) => request.Headers[name] is { Count: 1 } value ? value.ToString().Split(';')[0].Trim() : null;
+    private static string? Item(HttpRequest request, string name) =>
+        request.Headers[name] is { Count: 1 } value ? value.ToString().Split(';')[0].Trim() : null;
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -67,7 +67,8 @@ public sealed record StoreTurn([property: Id(0)] bool Leads, [property: Id(1)] S
 /// <param name="FailureMessage">The failure's message.</param>
 [GenerateSerializer, Immutable, Alias("walrus.shared-result")]
 public sealed record SharedResult(
-    [property: Id(0)] CreatedBlob? Created, [property: Id(1)] string? FailureReason = null, [property: Id(2)] string? FailureMessage = null);
+    [property: Id(0)] CreatedBlob? Created, [property: Id(1)] string? FailureReason = null,
+    [property: Id(2)] string? FailureMessage = null);
 
 /// <summary>A certified blob object as its store reported it. The ledger may have changed or burned it since.</summary>
 /// <param name="Id">The object.</param>

@@ -258,7 +258,8 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
     /// <summary>
     /// Submitters that get their nonces from the accounts' grains, so that other processes of the cluster may use the same accounts.
     /// </summary>
-    public AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock, IGrainFactory grains)
+    public AccountSubmitters(
+        ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock, IGrainFactory grains)
         : this(operatorAccount, ledger, replica, clock) => _grains = grains;
 
     /// <summary>Submits the permissionless steps that this process takes.</summary>
@@ -266,7 +267,8 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
 
     /// <summary>The submitter of an account.</summary>
     public AccountSubmitter For(Ed25519Account account) =>
-        _submitters.GetOrAdd(account.Address, address => new AccountSubmitter(account, ledger, replica, clock) { Grain = _grains?.GetGrain<IAccountGrain>(address.ToString()) });
+        _submitters.GetOrAdd(account.Address, address =>
+            new AccountSubmitter(account, ledger, replica, clock) { Grain = _grains?.GetGrain<IAccountGrain>(address.ToString()) });
 }
 
 /// <summary>The account in whose name this process takes permissionless steps.</summary>

@@ -72,7 +72,8 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
     {
         TimeSpan ago = _time.GetElapsedTime(store.FinishedAt, joinedAt);
         // An object also serves a client that was still sending its body. A failure only reaches stores that were waiting.
-        return store.Fingerprint == claim.Fingerprint && (store.Result.Created is null ? ago < claim.Age && ago < MaxWait : ago < claim.Age || claim.HasKey);
+        return store.Fingerprint == claim.Fingerprint
+            && (store.Result.Created is null ? ago < claim.Age && ago < MaxWait : ago < claim.Age || claim.HasKey);
     })?.Result;
 
     private bool TryLead(Guid operation)
@@ -91,14 +92,16 @@ internal sealed class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, Ne
         if (info?.Invalid is { } invalid)
             return new StorePlan(null, new LedgerEventId(invalid.Event.TransactionDigest.ToString(), invalid.Event.EventIndex));
         if (intent is { Permanent: true, Force: false } && info?.PermanentCertified is { } copy && copy.End >= now.Plus(intent.Epochs))
-            return new StorePlan(new CertifiedCopy(copy.End, new LedgerEventId(copy.Event.TransactionDigest.ToString(), copy.Event.EventIndex)), null);
+            return new StorePlan(
+                new CertifiedCopy(copy.End, new LedgerEventId(copy.Event.TransactionDigest.ToString(), copy.Event.EventIndex)), null);
         return new StorePlan(null, null);
     }
 
     public Task<SubmissionReply> RegisterAsync(Guid operation, LedgerSubmission registration) => ledger.SubmitAsync(registration);
 
     // Lagging nodes find the certificate on the ledger, which they follow.
-    public Task<SubmissionReply> CertifyAsync(Guid operation, LedgerSubmission certification, string[] lagging) => ledger.SubmitAsync(certification);
+    public Task<SubmissionReply> CertifyAsync(Guid operation, LedgerSubmission certification, string[] lagging) =>
+        ledger.SubmitAsync(certification);
 
     private BlobId Blob => BlobId.Parse(this.GetPrimaryKeyString());
 

@@ -17,7 +17,8 @@ namespace Walrus.Grains.Challenges;
 /// only the one whose account founded the network can make the hash chain. The last round may be opened by all of them.
 /// </summary>
 internal sealed partial class ChallengeOpener(
-    LedgerReplica replica, ProcessAccount process, AccountSubmitters submitters, NetworkClock clock, ILogger<ChallengeOpener> logger) : BackgroundService
+    LedgerReplica replica, ProcessAccount process, AccountSubmitters submitters,
+    NetworkClock clock, ILogger<ChallengeOpener> logger) : BackgroundService
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(200);
 
@@ -56,7 +57,8 @@ internal sealed partial class ChallengeOpener(
             return round.WithoutChainMs > now ? TimeSpan.FromMilliseconds(round.WithoutChainMs - now) : null;
         try
         {
-            await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new OpenChallenge(round.Epoch, round.Number, preimage)), cancellationToken);
+            await submitters.Operator.SubmitAsync(
+                new TransactionBuilder().Add(new OpenChallenge(round.Epoch, round.Number, preimage)), cancellationToken);
             return null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

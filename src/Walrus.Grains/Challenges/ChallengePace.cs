@@ -8,7 +8,8 @@ using Walrus.Ledger;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>Lets a storage challenge take its course while the clock of a development network is moved.</summary>
-public sealed class ChallengePace(LedgerReplica replica, CommitteeDirectory committees, ClusterNodes nodes, IGrainFactory grains, NetworkClock clock)
+public sealed class ChallengePace(
+    LedgerReplica replica, CommitteeDirectory committees, ClusterNodes nodes, IGrainFactory grains, NetworkClock clock)
 {
     private const ulong SecondMs = 1000;
     private static readonly TimeSpan OpeningLimit = TimeSpan.FromSeconds(5);

@@ -20,16 +20,19 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
     /// <param name="disputed">The disputed answers.</param>
     /// <param name="cancellation">Cancels the call.</param>
     public async Task<TranscriptDispute?> GatherAsync(
-        ChallengeQuestion question, IReadOnlyDictionary<ShardIndex, ShardAnswers> answers, ObjectId by, ShardAnswers disputed, CancellationToken cancellation)
+        ChallengeQuestion question, IReadOnlyDictionary<ShardIndex, ShardAnswers> answers,
+        ObjectId by, ShardAnswers disputed, CancellationToken cancellation)
     {
         CommitteeSnapshot committee = committees.Current;
         CommitteeMember accuser = committee.Members.Single(member => member.NodeId == by), holder = committee.HolderOf(disputed.Shard);
         ShardIndex? differing = accuser.Shards
-            .Where(own => answers.TryGetValue(own, out ShardAnswers? shown) && shown[disputed.Shard] != disputed[own]).Select(static own => (ShardIndex?)own).FirstOrDefault();
+            .Where(own => answers.TryGetValue(own, out ShardAnswers? shown) && shown[disputed.Shard] != disputed[own])
+            .Select(static own => (ShardIndex?)own).FirstOrDefault();
         if (differing is not { } own || await FindValuesAsync(accuser, own, disputed.Shard, question, cancellation) is not { } ownValues)
             return null;
         byte[]? values = await FindValuesAsync(holder, disputed.Shard, own, question, cancellation);
-        BlobId[] excused = replica.Read(machine => question.Blobs.Select(static blob => blob.Id).Where(blob => machine.FindBlob(blob)?.Invalid is not null).ToArray());
+        BlobId[] excused = replica.Read(
+            machine => question.Blobs.Select(static blob => blob.Id).Where(blob => machine.FindBlob(blob)?.Invalid is not null).ToArray());
         List<TranscriptSymbol> symbols = [];
         if (values is not null)
         {
@@ -41,7 +44,8 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
             }
         }
 
-        return new TranscriptDispute(disputed.Shard, own, values is null ? default(ReadOnlyMemory<byte>?) : values, ownValues, [.. excused], [.. symbols]);
+        return new TranscriptDispute(
+            disputed.Shard, own, values is null ? default(ReadOnlyMemory<byte>?) : values, ownValues, [.. excused], [.. symbols]);
     }
 
     private async Task<byte[]?> FindValuesAsync(

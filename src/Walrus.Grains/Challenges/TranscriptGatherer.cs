@@ -15,7 +15,8 @@ namespace Walrus.Grains.Challenges;
 
 /// <summary>Puts together what the storage challenge of the current epoch left behind on the ledger and at the nodes.</summary>
 public sealed class TranscriptGatherer(
-    LedgerReplica replica, LedgerHistory history, LedgerArchive archive, CommitteeDirectory committees, StorageNodeClients clients, DisputeEvidence evidence)
+    LedgerReplica replica, LedgerHistory history, LedgerArchive archive, CommitteeDirectory committees,
+    StorageNodeClients clients, DisputeEvidence evidence)
 {
     private const int EventPage = 1000;
 
@@ -46,7 +47,8 @@ public sealed class TranscriptGatherer(
     {
         ChallengeOpened opened => new TranscriptOpening(opened.Round, opened.Seed.Bytes, opened.Eligible, opened.Windows),
         ChallengeSettled settled => new TranscriptSettlement(
-            settled.Applied, [.. settled.Members.SelectMany(static member => member.Unproven).Select(static unproven => unproven.Shard).Order()]),
+            settled.Applied,
+            [.. settled.Members.SelectMany(static member => member.Unproven).Select(static unproven => unproven.Shard).Order()]),
         _ => null,
     };
 
@@ -54,7 +56,8 @@ public sealed class TranscriptGatherer(
     private static ImmutableArray<OpenedQuestion> OpenedQuestions(LedgerMachine machine) =>
     [
         .. machine.Challenge.Rounds.Where(static round => round.Opening is not null).Select(round => new OpenedQuestion(
-            round.Number, round.Opening!.Seed, [.. machine.ChallengedBlobs(round.Number)!.Select(blob => new TranscriptBlob(blob, machine.LengthOf(blob)))])),
+            round.Number, round.Opening!.Seed,
+            [.. machine.ChallengedBlobs(round.Number)!.Select(blob => new TranscriptBlob(blob, machine.LengthOf(blob)))])),
     ];
 
     private async Task<List<LedgerEvent>> ReadEventsAsync(ulong from, CancellationToken cancellationToken)
@@ -62,7 +65,8 @@ public sealed class TranscriptGatherer(
         List<LedgerEvent> found = [];
         while (await history.ReadAsync(from, EventPage, cancellationToken) is { Count: > 0 } page)
         {
-            found.AddRange(page.Where(static entry => entry.Body is ChallengeNonceRevealed or ChallengeOpened or ChallengeAnswersCommitted or ChallengeDisputed));
+            found.AddRange(page.Where(
+                static entry => entry.Body is ChallengeNonceRevealed or ChallengeOpened or ChallengeAnswersCommitted or ChallengeDisputed));
             from = page[^1].Position + 1;
         }
 
@@ -74,7 +78,8 @@ public sealed class TranscriptGatherer(
         List<TranscriptCommand> commands = [];
         foreach (IGrouping<ulong, LedgerEvent> ofBlock in events.GroupBy(static entry => entry.Height))
         {
-            Block block = await archive.FindAsync(ofBlock.Key, cancellationToken) ?? throw new IOException($"The journal has no block {ofBlock.Key}.");
+            Block block = await archive.FindAsync(ofBlock.Key, cancellationToken)
+                ?? throw new IOException($"The journal has no block {ofBlock.Key}.");
             IEnumerable<uint> transactions = ofBlock.Select(static entry => entry.TransactionIndex).Distinct();
             commands.AddRange(transactions
                 .SelectMany(index => block.Transactions[(int)index].Transaction.Commands).Select(Describe).OfType<TranscriptCommand>());
@@ -94,10 +99,12 @@ public sealed class TranscriptGatherer(
     };
 
     private async Task<TranscriptRound> GatherAsync(
-        OpenedQuestion opened, EpochChallenge challenge, CommitteeSnapshot committee, List<TranscriptCommand> commands, CancellationToken cancellationToken)
+        OpenedQuestion opened, EpochChallenge challenge, CommitteeSnapshot committee,
+        List<TranscriptCommand> commands, CancellationToken cancellationToken)
     {
         Dictionary<ShardIndex, ShardAnswers> answers = [];
-        foreach (CommitteeMember member in committee.Members.Where(member => challenge.Answered.TryGetValue(member.NodeId, out byte answered) && answered == opened.Round))
+        foreach (CommitteeMember member in committee.Members.Where(
+            member => challenge.Answered.TryGetValue(member.NodeId, out byte answered) && answered == opened.Round))
         {
             foreach (ShardIndex shard in member.Shards.Where(challenge.Commitments.ContainsKey))
             {
@@ -120,11 +127,14 @@ public sealed class TranscriptGatherer(
 
         return new TranscriptRound(
             opened.Round, opened.Blobs,
-            [.. answers.Values.OrderBy(static shown => shown.Shard).Select(static shown => new TranscriptAnswers(shown.Shard, shown.Answers))], [.. disputes]);
+            [.. answers.Values.OrderBy(static shown => shown.Shard)
+                .Select(static shown => new TranscriptAnswers(shown.Shard, shown.Answers))],
+            [.. disputes]);
     }
 
     /// <summary>The answers that a shard committed to; null when its node does not show them.</summary>
-    private async Task<ShardAnswers?> FindAnswersAsync(Epoch epoch, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, CancellationToken cancellationToken)
+    private async Task<ShardAnswers?> FindAnswersAsync(
+        Epoch epoch, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, CancellationToken cancellationToken)
     {
         try
         {

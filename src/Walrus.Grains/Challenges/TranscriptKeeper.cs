@@ -15,7 +15,8 @@ namespace Walrus.Grains.Challenges;
 /// Gathers the transcript of each epoch's storage challenge when nothing can be disputed any more, and keeps the last ten: nodes show their
 /// answers only until the epoch ends.
 /// </summary>
-public sealed partial class TranscriptKeeper(TranscriptGatherer gatherer, LedgerReplica replica, NetworkClock clock, string folder, ILogger<TranscriptKeeper> logger)
+public sealed partial class TranscriptKeeper(
+    TranscriptGatherer gatherer, LedgerReplica replica, NetworkClock clock, string folder, ILogger<TranscriptKeeper> logger)
     : BackgroundService
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
@@ -93,7 +94,8 @@ public sealed partial class TranscriptKeeper(TranscriptGatherer gatherer, Ledger
     }
 
     private static ChallengeSettled? FindSettlement(LedgerMachine machine, uint epoch) =>
-        machine.Events(machine.FirstRetainedEvent, int.MaxValue).Select(static entry => entry.Body).OfType<ChallengeSettled>().LastOrDefault(settled => settled.Epoch.Value == epoch);
+        machine.Events(machine.FirstRetainedEvent, int.MaxValue).Select(static entry => entry.Body)
+            .OfType<ChallengeSettled>().LastOrDefault(settled => settled.Epoch.Value == epoch);
 
     private static partial class Log
     {
@@ -129,7 +131,10 @@ internal sealed class TranscriptFiles(string folder)
 
     /// <summary>The epoch of a file, finished or not; null when it is something else.</summary>
     private static long? EpochOf(string path) =>
-        uint.TryParse(Path.GetFileName(path)[Prefix.Length..].Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out uint epoch) ? epoch : null;
+        uint.TryParse(
+            Path.GetFileName(path)[Prefix.Length..].Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out uint epoch)
+            ? epoch
+            : null;
 
     private string PathOf(Epoch epoch) => Path.Combine(folder, $"{Prefix}{epoch}.json");
 }

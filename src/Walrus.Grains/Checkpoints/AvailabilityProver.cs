@@ -18,14 +18,16 @@ public sealed class ProofUnavailableException(string message) : Exception(messag
 /// Makes availability proofs as of the head. All who ask at one time share one checkpoint, and between two of them there is a pause, so
 /// that however many ask, the nodes sign a few times a second at most. Where another cluster orders the ledger, that cluster makes them.
 /// </summary>
-public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock, RemoteProofs? remote = null) : BackgroundService
+public sealed class AvailabilityProver(
+    LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock, RemoteProofs? remote = null) : BackgroundService
 {
     private const int Waiting = 1024;
     private const int Together = 256;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(8);
 
-    private readonly Channel<Request> _requests = Channel.CreateBounded<Request>(new BoundedChannelOptions(Waiting) { SingleReader = true });
+    private readonly Channel<Request> _requests =
+        Channel.CreateBounded<Request>(new BoundedChannelOptions(Waiting) { SingleReader = true });
 
     private sealed record Request(BlobId Blob, TaskCompletionSource<(Checkpoint Checkpoint, AvailabilityEvidence Evidence)> Done);
 
@@ -47,7 +49,8 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
             throw new ProofUnavailableException("too many proofs are being asked for");
         try
         {
-            (Checkpoint checkpoint, AvailabilityEvidence evidence) = await request.Done.Task.WaitAsync(ProofTimeout, clock.Underlying, cancellation);
+            (Checkpoint checkpoint, AvailabilityEvidence evidence) =
+                await request.Done.Task.WaitAsync(ProofTimeout, clock.Underlying, cancellation);
             return new AvailabilityProof(checkpoint, evidence, await HandoversAsync(from, checkpoint.Header.Epoch, cancellation));
         }
         catch (TimeoutException)
@@ -56,7 +59,8 @@ public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper k
         }
     }
 
-    private async Task<AvailabilityProof> ProveRemotelyAsync(RemoteProofs source, BlobId blob, Epoch from, CancellationToken cancellationToken)
+    private async Task<AvailabilityProof> ProveRemotelyAsync(
+        RemoteProofs source, BlobId blob, Epoch from, CancellationToken cancellationToken)
     {
         (ulong height, Epoch epoch) = replica.Read(static machine => (machine.Head.Height, machine.Epoch));
         (Checkpoint checkpoint, AvailabilityEvidence evidence) = await source.ProveAsync(blob, height, epoch, cancellationToken);

@@ -16,7 +16,8 @@ namespace Walrus.Grains.Checkpoints;
 /// Asks members of a header's committee for their signatures until they are a quorum. Those asked first are just enough, others each
 /// time; the rest are asked only when some of them do not answer.
 /// </summary>
-public sealed partial class CheckpointGatherer(LedgerReplica replica, StorageNodeClients nodes, NetworkClock clock, ILogger<CheckpointGatherer> logger)
+public sealed partial class CheckpointGatherer(
+    LedgerReplica replica, StorageNodeClients nodes, NetworkClock clock, ILogger<CheckpointGatherer> logger)
 {
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstWave = TimeSpan.FromMilliseconds(500);
@@ -27,7 +28,8 @@ public sealed partial class CheckpointGatherer(LedgerReplica replica, StorageNod
     /// <summary>The checkpoint of the block at <paramref name="height"/>; null when too few signed in time.</summary>
     public async Task<Checkpoint?> GatherAsync(ulong height)
     {
-        if (await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying) is not { } header || FindSigners(header) is not { } signers)
+        if (await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying) is not { } header
+            || FindSigners(header) is not { } signers)
             return null;
         ConfirmationAggregator signatures = new(signers.Roster.Certifying, Checkpoint.MessageOf(header));
         ConfirmationCertificate? certificate = await GatherAsync(signatures, signers, header);

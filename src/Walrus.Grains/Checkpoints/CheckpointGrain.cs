@@ -10,7 +10,8 @@ using Walrus.Storage.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>One gathering for all who ask: several callers of a height share it, and the newest result is kept.</summary>
-internal sealed class CheckpointGrain(CheckpointGatherer gatherer, LedgerReplica replica, ICheckpointStore store, NetworkClock clock) : Grain, ICheckpointGrain
+internal sealed class CheckpointGrain(CheckpointGatherer gatherer, LedgerReplica replica, ICheckpointStore store, NetworkClock clock)
+    : Grain, ICheckpointGrain
 {
     /// <summary>While blocks come there is a checkpoint this often (ledger format 5).</summary>
     internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(900);

@@ -15,7 +15,8 @@ namespace Walrus.Grains.Checkpoints;
 /// of the head once a second while blocks come. What comes from the source is verified against what this process executed.
 /// </summary>
 public sealed partial class CheckpointKeeper(
-    LedgerReplica replica, LedgerFounding founding, ICheckpointStore store, CheckpointGuard guard, ICheckpointSource source, NetworkClock clock, ILogger<CheckpointKeeper> logger)
+    LedgerReplica replica, LedgerFounding founding, ICheckpointStore store, CheckpointGuard guard,
+    ICheckpointSource source, NetworkClock clock, ILogger<CheckpointKeeper> logger)
     : BackgroundService
 {
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
@@ -157,7 +158,8 @@ public sealed partial class CheckpointKeeper(
         Epoch epoch = turn.Header.Epoch;
         if (await store.FindHandoverAsync(epoch) is null)
         {
-            if ((await FindHandoverAsync(epoch) ?? await GatherHandoverAsync(turn)) is not { } handover || handover.Checkpoint.Header != turn.Header)
+            if ((await FindHandoverAsync(epoch) ?? await GatherHandoverAsync(turn)) is not { } handover
+                || handover.Checkpoint.Header != turn.Header)
                 return false;
             handover.Verify(turn.Outgoing, founding.Certificates);
             await store.PutHandoverAsync(epoch, BcsFormat.ToBytes(handover));
@@ -192,7 +194,9 @@ public sealed partial class CheckpointKeeper(
         [LoggerMessage(1, LogLevel.Information, "A checkpoint could not be gathered yet.")]
         public static partial void NotGathered(ILogger logger, Exception failure);
 
-        [LoggerMessage(2, LogLevel.Critical, "The journal cannot be held against what the committee signed, or is another: nothing is signed on top of it.")]
+        [LoggerMessage(
+            2, LogLevel.Critical,
+            "The journal cannot be held against what the committee signed, or is another: nothing is signed on top of it.")]
         public static partial void Refused(ILogger logger, Exception failure);
     }
 }

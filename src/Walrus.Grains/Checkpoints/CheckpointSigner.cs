@@ -14,7 +14,8 @@ namespace Walrus.Grains.Checkpoints;
 /// told; so it cannot sign two headers for one height.
 /// </summary>
 public sealed class CheckpointSigner(
-    LedgerReplica replica, LedgerArchive archive, ICheckpointStore store, CheckpointGuard guard, NetworkClock clock, LedgerReplay? replay = null)
+    LedgerReplica replica, LedgerArchive archive, ICheckpointStore store,
+    CheckpointGuard guard, NetworkClock clock, LedgerReplay? replay = null)
 {
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);
 
@@ -23,7 +24,8 @@ public sealed class CheckpointSigner(
     {
         ArgumentNullException.ThrowIfNull(node);
         await guard.RequireAsync();
-        if ((await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying) ?? await FindHandedOverAsync(height)) is not { } header)
+        if ((await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying)
+            ?? await FindHandedOverAsync(height)) is not { } header)
             return null;
         if (replay is not null && replica.Headers.IsMadeHere(height) && await replay.FindAsync(height, HeaderTimeout) != header)
             return null;

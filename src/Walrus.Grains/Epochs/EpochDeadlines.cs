@@ -15,5 +15,6 @@ internal static class EpochDeadlines
     };
 
     /// <summary>An instant of the ledger, in milliseconds since 1970; the last that can be told if it is later.</summary>
-    public static DateTimeOffset At(UInt128 milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds((long)UInt128.Min(milliseconds, EndOfTimeMs));
+    public static DateTimeOffset At(UInt128 milliseconds) =>
+        DateTimeOffset.FromUnixTimeMilliseconds((long)UInt128.Min(milliseconds, EndOfTimeMs));
 }

@@ -43,7 +43,9 @@ internal sealed partial class EpochDriver(
             (_failingSince, _isLogged) = (null, false);
             TimeSpan wait = report.Due is { } due ? due - clock.GetUtcNow() : MaxWait;
             // A step that is due and was not taken has been refused, as by a full disk.
-            return wait <= TimeSpan.Zero ? PauseAfterFailure : TimeSpan.FromTicks(Math.Clamp(wait.Ticks, TimeSpan.TicksPerMillisecond, MaxWait.Ticks));
+            return wait <= TimeSpan.Zero
+                ? PauseAfterFailure
+                : TimeSpan.FromTicks(Math.Clamp(wait.Ticks, TimeSpan.TicksPerMillisecond, MaxWait.Ticks));
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {

@@ -28,7 +28,8 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
     /// </summary>
     public DateTimeOffset? FindDue()
     {
-        (Epoch epoch, int synced, ulong? timeout) = replica.Read(static machine => (machine.Epoch, machine.EpochStatus.Phase.SyncedWeight, machine.SyncTimeoutMs));
+        (Epoch epoch, int synced, ulong? timeout) =
+            replica.Read(static machine => (machine.Epoch, machine.EpochStatus.Phase.SyncedWeight, machine.SyncTimeoutMs));
         if (timeout is not { } timeoutMs)
             return null;
         if (_raised is { } alarm)
@@ -54,16 +55,19 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
     }
 
     private string FindMissing() => string.Join(", ", replica.Read(static (LedgerMachine machine) => machine.CurrentCommittee.Members
-        .Select(member => machine.FindNode(member.Node)!).Where(node => node.LastSyncDone < machine.Epoch).Select(static node => node.Name).ToArray()));
+        .Select(member => machine.FindNode(member.Node)!).Where(node => node.LastSyncDone < machine.Epoch)
+        .Select(static node => node.Name).ToArray()));
 
     private static partial class Log
     {
         [LoggerMessage(1, LogLevel.Warning,
-            "Epoch {Epoch} continues although only {Synced} of {Shards} shards reached their nodes in time. Look at the nodes that have not confirmed theirs: {Nodes}.")]
+            "Epoch {Epoch} continues although only {Synced} of {Shards} shards reached their nodes in time. "
+            + "Look at the nodes that have not confirmed theirs: {Nodes}.")]
         public static partial void GoesOn(ILogger logger, Epoch epoch, int synced, int shards, string nodes);
 
         [LoggerMessage(2, LogLevel.Warning,
-            "Epoch {Epoch} waits: only {Synced} of {Shards} shards reached their nodes in time, and it takes more than a third. Start the nodes that have not confirmed theirs: {Nodes}.")]
+            "Epoch {Epoch} waits: only {Synced} of {Shards} shards reached their nodes in time, and it takes more than a third. "
+            + "Start the nodes that have not confirmed theirs: {Nodes}.")]
         public static partial void Waits(ILogger logger, Epoch epoch, int synced, int shards, string nodes);
     }
 }

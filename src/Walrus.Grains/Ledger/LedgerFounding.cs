@@ -33,7 +33,8 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
     /// <summary>The genesis that a journal was founded with; null when it is empty.</summary>
     public static async Task<Genesis?> FindAsync(ILedgerJournal journal, CancellationToken cancellation)
     {
-        return await journal.FindAsync(0, cancellation) is { } first && BcsFormat.FromBytes<JournalEntry>(first.Bytes.Span) is JournalEntry.Founding founding
+        return await journal.FindAsync(0, cancellation) is { } first
+            && BcsFormat.FromBytes<JournalEntry>(first.Bytes.Span) is JournalEntry.Founding founding
             ? founding.Genesis
             : null;
     }
@@ -55,4 +56,5 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
 
 /// <summary>The journal was founded with other network-wide values than this process was started with.</summary>
 public sealed class WrongNetworkException(NetworkId expected, NetworkId actual)
-    : Exception($"The ledger's journal belongs to network {actual}, but this process was started for network {expected}: shards, epoch duration, nodes and keys are fixed at genesis.");
+    : Exception($"The ledger's journal belongs to network {actual}, but this process was started for network {expected}: "
+        + "shards, epoch duration, nodes and keys are fixed at genesis.");

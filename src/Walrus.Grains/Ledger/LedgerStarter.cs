@@ -7,7 +7,8 @@ namespace Walrus.Grains.Ledger;
 /// Has the ledger's orderer start once the silo runs, so that a new network is founded before the first request; and again when no block
 /// comes, so that an idle network whose orderer is gone or frozen gets another.
 /// </summary>
-internal sealed class LedgerStarter(ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options) : BackgroundService
+internal sealed class LedgerStarter(
+    ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options) : BackgroundService
 {
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -25,7 +26,8 @@ internal sealed class LedgerStarter(ILedgerOrderer orderer, LedgerReplica replic
             using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stoppingToken);
             await replica.NextMove().WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             // A wait that took longer says that this process itself stood still.
-            if (!limit.IsCancellationRequested || stoppingToken.IsCancellationRequested || clock.Underlying.GetElapsedTime(begin) > 1.5 * silence)
+            if (!limit.IsCancellationRequested || stoppingToken.IsCancellationRequested
+                || clock.Underlying.GetElapsedTime(begin) > 1.5 * silence)
                 continue;
             replica.NoteSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));
             using CancellationTokenSource start = new(silence, clock.Underlying);

@@ -18,7 +18,8 @@ public sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : IAg
     private readonly Queue<Bytes32> _order = new();
 
     /// <inheritdoc/>
-    public bool IsSignedBy(CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
+    public bool IsSignedBy(
+        CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
         Bytes32 question = Digest(committee, signers, message, signature);
         lock (_lock)
@@ -47,7 +48,8 @@ public sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : IAg
     /// <summary>
     /// Everything the answer depends on: how many sign, their keys, the signature, and last the message, the only one of no fixed length.
     /// </summary>
-    private static Bytes32 Digest(CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
+    private static Bytes32 Digest(
+        CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
         Blake2b256Hasher hasher = new();
         hasher.Update([(byte)signers.Length, (byte)(signers.Length >> 8)]);

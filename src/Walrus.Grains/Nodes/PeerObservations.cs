@@ -18,7 +18,8 @@ public sealed class PeerObservations : INodeObserver
     public PeerObservations(IMeterFactory meters)
     {
         ArgumentNullException.ThrowIfNull(meters);
-        _counter = meters.Create(WalrusTelemetry.Name).CreateCounter<long>("walrus.node.failures", "{failure}", "Answers that storage nodes owed, by what was wrong.");
+        _counter = meters.Create(WalrusTelemetry.Name)
+            .CreateCounter<long>("walrus.node.failures", "{failure}", "Answers that storage nodes owed, by what was wrong.");
     }
 
     /// <summary>How often the node of this name failed so.</summary>

@@ -15,7 +15,8 @@ public static class LostActor
     /// each activate the same actor: the orderer that finds the journal's lock taken is the one too many. A call that this process did not
     /// cancel is cancelled by the cluster when it finds no place for the actor in time.
     /// </summary>
-    public static bool IsLost(Exception failure) => failure is OrleansException or TimeoutException or OperationCanceledException or JournalLockedException;
+    public static bool IsLost(Exception failure) =>
+        failure is OrleansException or TimeoutException or OperationCanceledException or JournalLockedException;
 
     /// <summary>
     /// Ends an actor that serves the whole cluster after this call, if its process cannot follow the ledger. It would answer from stale

@@ -13,7 +13,8 @@ public readonly record struct ClockReading(DateTimeOffset Now, Epoch Epoch);
 /// Moves the clock of a development network: from one due deadline to the next, waiting at each until the ledger has acted on
 /// it, so that a jump over a week gives the same blocks as a week.
 /// </summary>
-public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedgerOrderer ledger, ChallengePace? challenge = null) : IDisposable
+public sealed class ClockDriver(
+    NetworkClock clock, LedgerReplica replica, ILedgerOrderer ledger, ChallengePace? challenge = null) : IDisposable
 {
     private static readonly TimeSpan StageTimeout = TimeSpan.FromSeconds(30);
     private readonly SemaphoreSlim _turn = new(1, 1);
@@ -149,7 +150,8 @@ public sealed class ClockDriver(NetworkClock clock, LedgerReplica replica, ILedg
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            throw new TimeoutException($"Epoch {stage.Epoch} stayed in {stage.Kind} for {StageTimeout.TotalSeconds} s: too few storage nodes answer.");
+            throw new TimeoutException(
+                $"Epoch {stage.Epoch} stayed in {stage.Kind} for {StageTimeout.TotalSeconds} s: too few storage nodes answer.");
         }
     }
 

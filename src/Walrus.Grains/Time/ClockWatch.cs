@@ -12,7 +12,8 @@ namespace Walrus.Grains.Time;
 /// contradict it. Says what is wrong with the time.
 /// </summary>
 public sealed partial class ClockWatch(
-    NetworkClock clock, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own, StorageNodeClients clients, ILogger<ClockWatch> logger)
+    NetworkClock clock, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own,
+    StorageNodeClients clients, ILogger<ClockWatch> logger)
     : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -68,7 +69,8 @@ public sealed partial class ClockWatch(
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Timeout);
-        IEnumerable<CommitteeMember> others = committees.Current.Members.ExceptBy(own.All.Select(static node => node.Name), static member => member.Name);
+        IEnumerable<CommitteeMember> others =
+            committees.Current.Members.ExceptBy(own.All.Select(static node => node.Name), static member => member.Name);
         TimeSpan?[] answers = await Task.WhenAll(others.Select(member => CompareAsync(member, limit.Token)));
         TimeSpan[] known = [.. answers.OfType<TimeSpan>().Order()];
         TimeSpan[] off = [.. known.Where(static by => by.Duration() > GuardedClock.Tolerance)];
@@ -103,12 +105,15 @@ public sealed partial class ClockWatch(
     private (Fault Fault, string? Trouble) Judge()
     {
         if (_aheadOfOthers != TimeSpan.Zero)
-            return (Fault.Contradicted, $"The clock of this machine is {Describe(_aheadOfOthers)} the clocks of other storage nodes, and does not count until it is correct.");
+            return (Fault.Contradicted, $"The clock of this machine is {Describe(_aheadOfOthers)} the clocks of other storage nodes, "
+                + "and does not count until it is correct.");
         if (clock.Machine.Leap is var leap && leap != TimeSpan.Zero)
-            return (Fault.Leapt, $"The clock of this machine has leapt: it is {Describe(leap)} the steady clock, and does not count until it has held for a minute.");
+            return (Fault.Leapt, $"The clock of this machine has leapt: it is {Describe(leap)} the steady clock, "
+                + "and does not count until it has held for a minute.");
         TimeSpan ahead = clock.BehindLedger(replica);
         return ahead > GuardedClock.Tolerance
-            ? (Fault.LedgerAhead, $"The ledger's time is {Describe(ahead)} the clock of this machine: epochs stand still until the clock has caught up.")
+            ? (Fault.LedgerAhead,
+                $"The ledger's time is {Describe(ahead)} the clock of this machine: epochs stand still until the clock has caught up.")
             : (Fault.None, null);
     }
 

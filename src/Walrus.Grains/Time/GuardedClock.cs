@@ -29,7 +29,8 @@ public sealed class GuardedClock(TimeProvider machine) : TimeProvider
     /// <summary>The machine's wall clock, unchecked.</summary>
     internal DateTimeOffset Raw => machine.GetUtcNow();
 
-    private DateTimeOffset Expected => new DateTimeOffset(Interlocked.Read(ref _startTicks), TimeSpan.Zero) + machine.GetElapsedTime(_started);
+    private DateTimeOffset Expected =>
+        new DateTimeOffset(Interlocked.Read(ref _startTicks), TimeSpan.Zero) + machine.GetElapsedTime(_started);
 
     /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow()

@@ -21,7 +21,8 @@ internal sealed class NetworkTimer : ITimer
     public NetworkTimer(NetworkClock clock, TimerCallback callback, object? state)
     {
         (_clock, _callback, _state) = (clock, callback, state);
-        _alarm = clock.Underlying.CreateTimer(static timer => ((NetworkTimer)timer!).Ring(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _alarm = clock.Underlying.CreateTimer(
+            static timer => ((NetworkTimer)timer!).Ring(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public bool Change(TimeSpan dueTime, TimeSpan period)

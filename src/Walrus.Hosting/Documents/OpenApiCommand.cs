@@ -8,12 +8,14 @@ namespace Walrus.Hosting.Documents;
 /// <summary><c>openapi FOLDER</c>: the documents of the server's interfaces as files, for code generators. The build runs it.</summary>
 internal static class OpenApiCommand
 {
-    private static readonly (string File, Func<ApiDocument> Describe)[] Documents = [("gateway.json", GatewayDocument.Create), ("storage-node.json", NodeDocument.Create)];
+    private static readonly (string File, Func<ApiDocument> Describe)[] Documents =
+        [("gateway.json", GatewayDocument.Create), ("storage-node.json", NodeDocument.Create)];
 
     public static Command Create()
     {
         Argument<DirectoryInfo> folder = new("folder") { Description = "Where they go." };
-        Command command = new("openapi", "Writes the OpenAPI documents of gateway and storage node into a folder, and starts nothing.") { folder };
+        Command command =
+            new("openapi", "Writes the OpenAPI documents of gateway and storage node into a folder, and starts nothing.") { folder };
         command.SetAction((parsed, cancellationToken) => WriteAsync(parsed.GetRequiredValue(folder), cancellationToken));
         return command;
     }

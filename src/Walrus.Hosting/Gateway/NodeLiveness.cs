@@ -13,7 +13,8 @@ namespace Walrus.Hosting.Gateway;
 /// Whether the storage nodes of the committee answer this gateway. Each scrape starts a probe, and the next scrape reports it:
 /// without scrapes, nothing is sent.
 /// </summary>
-internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, IMeterFactory meters) : IHostedService, IDisposable
+internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, IMeterFactory meters)
+    : IHostedService, IDisposable
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
@@ -26,7 +27,8 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        meters.Create(WalrusTelemetry.Name).CreateObservableGauge("walrus.node.up", Measure, unit: null, "1 when the storage node answers this gateway, 0 when it does not.");
+        meters.Create(WalrusTelemetry.Name).CreateObservableGauge(
+            "walrus.node.up", Measure, unit: null, "1 when the storage node answers this gateway, 0 when it does not.");
         return Task.CompletedTask;
     }
 
@@ -63,7 +65,8 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
         using CancellationTokenSource limit = new(ProbeTimeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stopping.Token);
         Measurement<int>[] answers = await Task.WhenAll(committees.Current.Members.Select(async member =>
-            new Measurement<int>(await AnswersAsync(member, either.Token) ? 1 : 0, new KeyValuePair<string, object?>("node", member.Name))));
+            new Measurement<int>(
+                await AnswersAsync(member, either.Token) ? 1 : 0, new KeyValuePair<string, object?>("node", member.Name))));
         if (!_stopping.IsCancellationRequested)
             _answers = answers;
     }

@@ -7,7 +7,9 @@ namespace Walrus.Hosting.Nodes;
 
 /// <summary>The controls of a storage node in the process that hosts it.</summary>
 [NodePinned]
-internal sealed class NodeControlGrain(IEnumerable<StorageNodeHost> hosts, NodeScrubs scrubs, ChallengeMembers challenges, DevelopmentMode development) : Grain, INodeControlGrain
+internal sealed class NodeControlGrain(
+    IEnumerable<StorageNodeHost> hosts, NodeScrubs scrubs, ChallengeMembers challenges,
+    DevelopmentMode development) : Grain, INodeControlGrain
 {
     private StorageNodeHost Host => hosts.FirstOrDefault(host => host.Hosted.Node.Name == this.GetPrimaryKeyString())
         ?? throw new NodeUnavailableException(this.GetPrimaryKeyString());
@@ -45,7 +47,8 @@ internal sealed class NodeControlGrain(IEnumerable<StorageNodeHost> hosts, NodeS
 
     private StorageNodeHost RequireDevelopment() => development.IsOn
         ? Host
-        : throw new NotSupportedException($"Storage node '{this.GetPrimaryKeyString()}' takes no development controls: its process was started without --dev true.");
+        : throw new NotSupportedException(
+            $"Storage node '{this.GetPrimaryKeyString()}' takes no development controls: its process was started without --dev true.");
 }
 
 /// <summary>Whether the storage nodes of this process may be made to fail.</summary>

@@ -25,18 +25,23 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
     public async Task<IReadOnlyList<ControlledNode>> ListAsync(CancellationToken cancellationToken) =>
         await Task.WhenAll(_nodes.Select(node => DescribeAsync(node.Key, node.Value.Name, node.Value.Url)));
 
-    public Task<bool> StopAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.StopAsync(), cancellationToken);
+    public Task<bool> StopAsync(int index, CancellationToken cancellationToken) =>
+        ControlAsync(index, static node => node.StopAsync(), cancellationToken);
 
-    public Task<bool> StartAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.StartAsync(), cancellationToken);
+    public Task<bool> StartAsync(int index, CancellationToken cancellationToken) =>
+        ControlAsync(index, static node => node.StartAsync(), cancellationToken);
 
     public Task<bool> InjectAsync(int index, NodeFault fault, CancellationToken cancellationToken) =>
         ControlAsync(index, node => node.InjectAsync(fault.Name, fault.Rate, fault.Seed), cancellationToken);
 
-    public Task<bool> DrainAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.DrainAsync(), cancellationToken);
+    public Task<bool> DrainAsync(int index, CancellationToken cancellationToken) =>
+        ControlAsync(index, static node => node.DrainAsync(), cancellationToken);
 
-    public Task<bool> ResumeAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.ResumeAsync(), cancellationToken);
+    public Task<bool> ResumeAsync(int index, CancellationToken cancellationToken) =>
+        ControlAsync(index, static node => node.ResumeAsync(), cancellationToken);
 
-    public Task<bool> ScrubAsync(int index, CancellationToken cancellationToken) => ControlAsync(index, static node => node.ScrubAsync(), cancellationToken);
+    public Task<bool> ScrubAsync(int index, CancellationToken cancellationToken) =>
+        ControlAsync(index, static node => node.ScrubAsync(), cancellationToken);
 
     public async Task<RehearsalReport?> RehearseAsync(int index, CancellationToken cancellationToken)
     {
@@ -58,7 +63,8 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         {
             throw new NotSupportedException(await FindReportAsync(node.Name) is null
                 ? $"The process of storage node '{node.Name}' does not run."
-                : $"The process of storage node '{node.Name}' is of an earlier release, which does not have this control: upgrade it first.");
+                : $"The process of storage node '{node.Name}' is of an earlier release, "
+                    + "which does not have this control: upgrade it first.");
         }
     }
 
@@ -80,7 +86,9 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         try
         {
             INodeControlGrain control = grains.GetGrain<INodeControlGrain>(name);
-            return await control.IsRunningAsync() ? (await grains.GetGrain<INodeGrain>(name).ReportAsync(), await control.ReadScrubAsync()) : default;
+            return await control.IsRunningAsync()
+                ? (await grains.GetGrain<INodeGrain>(name).ReportAsync(), await control.ReadScrubAsync())
+                : default;
         }
         catch (Exception lost) when (IsGone(lost))
         {

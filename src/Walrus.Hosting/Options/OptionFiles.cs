@@ -64,7 +64,9 @@ internal static class OptionFiles
         {
             return AdminToken.TryCreate(File.ReadAllText(file).Trim(), out AdminToken? token)
                 ? token
-                : throw new OptionException($"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or signs. `head -c 32 /dev/urandom | base64` makes one.");
+                : throw new OptionException(
+                    $"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or signs. "
+                        + "`head -c 32 /dev/urandom | base64` makes one.");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

@@ -6,7 +6,8 @@ namespace Walrus.Hosting.Options;
 /// <summary>The server's options on the command line: each becomes a configuration value, and nothing else is accepted.</summary>
 internal sealed class ServerCommand
 {
-    private readonly RootCommand _root = new("A Walrus storage network: storage nodes, publisher, aggregator and ledger. Every option is also configuration: Walrus:GatewayPort or Walrus__GatewayPort for --gateway-port.");
+    private readonly RootCommand _root = new("A Walrus storage network: storage nodes, publisher, aggregator and ledger. "
+        + "Every option is also configuration: Walrus:GatewayPort or Walrus__GatewayPort for --gateway-port.");
     private readonly ServerArguments _arguments;
 
     public ServerCommand()
@@ -28,7 +29,8 @@ internal sealed class ServerCommand
             return 2;
         }
 
-        return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+        return await parsed.InvokeAsync(
+            new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
     }
 }
 

@@ -254,7 +254,11 @@ public sealed record ServerOptions
     public long? MaxBodySize { get => GatewaySettings.MaxBodySize; init => GatewaySettings = GatewaySettings with { MaxBodySize = value }; }
 
     /// <inheritdoc cref="GatewaySettings.EncodeMemory"/>
-    public long EncodeMemory { get => GatewaySettings.EncodeMemory; init => GatewaySettings = GatewaySettings with { EncodeMemory = value }; }
+    public long EncodeMemory
+    {
+        get => GatewaySettings.EncodeMemory;
+        init => GatewaySettings = GatewaySettings with { EncodeMemory = value };
+    }
 
     /// <inheritdoc cref="GatewaySettings.Limits"/>
     public GatewayLimits GatewayLimits { get => GatewaySettings.Limits; init => GatewaySettings = GatewaySettings with { Limits = value }; }
@@ -266,7 +270,11 @@ public sealed record ServerOptions
     public TokenOptions? Tokens { get => GatewaySettings.Tokens; init => GatewaySettings = GatewaySettings with { Tokens = value }; }
 
     /// <inheritdoc cref="GatewaySettings.BurnsAfterStore"/>
-    public bool BurnsAfterStore { get => GatewaySettings.BurnsAfterStore; init => GatewaySettings = GatewaySettings with { BurnsAfterStore = value }; }
+    public bool BurnsAfterStore
+    {
+        get => GatewaySettings.BurnsAfterStore;
+        init => GatewaySettings = GatewaySettings with { BurnsAfterStore = value };
+    }
 
     /// <summary>Reads and checks the options.</summary>
     /// <exception cref="OptionException">An option is unknown, or its value is invalid.</exception>
@@ -334,7 +342,8 @@ public sealed record ServerOptions
         if (LedgerFolder is not null && Journal != StorageKind.Local)
             throw new OptionException("--ledger-folder: only a local journal has a folder; see --journal.");
         if (IsCluster && Ledger is null && (Journal == StorageKind.Memory || (Journal == StorageKind.Local && LedgerFolder is null)))
-            throw new OptionException("--journal: the processes of a cluster share the ledger's journal: postgres, azure, or on one machine local with the same --ledger-folder.");
+            throw new OptionException("--journal: the processes of a cluster share the ledger's journal: postgres, "
+                + "azure, or on one machine local with the same --ledger-folder.");
         if (Ledger is null && ClockCatchUp)
             throw new OptionException("--clock-catch-up: this is for a process with --ledger. Use POST /admin/v1/clock/catch-up.");
         if (Ledger is not null && GenesisFile is null)

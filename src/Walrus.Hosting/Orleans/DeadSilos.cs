@@ -47,7 +47,10 @@ internal sealed partial class DeadSilos(
     private async Task ProbeAsync(CancellationToken stop)
     {
         IReadOnlyList<SiloAddress> next = Successors(
-            self.SiloAddress, membership.CurrentSnapshot.Members.Values.Where(static member => member.Status == SiloStatus.Active).Select(static member => member.SiloAddress), Watched);
+            self.SiloAddress,
+            membership.CurrentSnapshot.Members.Values.Where(static member => member.Status == SiloStatus.Active)
+                .Select(static member => member.SiloAddress),
+            Watched);
         foreach (SiloAddress gone in _refusals.Keys.Except(next).ToList())
             _refusals.Remove(gone);
         PortState[] ports = await Task.WhenAll(next.Select(silo => SiloPort.ProbeAsync(silo, time, stop)));
@@ -90,12 +93,15 @@ internal sealed partial class DeadSilos(
     private async Task<bool> IsWitnessedAsync(SiloAddress silo, CancellationToken stop)
     {
         MembershipTableData members = await table.ReadAllAsync(stop);
-        if (members.Members.FirstOrDefault(row => row.Item1.SiloAddress.Equals(silo)) is not (MembershipEntry entry, string etag) || entry.Status == SiloStatus.Dead)
+        if (members.Members.FirstOrDefault(row => row.Item1.SiloAddress.Equals(silo)) is not (MembershipEntry entry, string etag)
+            || entry.Status == SiloStatus.Dead)
             return false;
-        if (!members.Members.Any(row => row.Item1.Status == SiloStatus.Active && !row.Item1.SiloAddress.Equals(silo) && !IsHere(row.Item1.SiloAddress)))
+        if (!members.Members.Any(
+            row => row.Item1.Status == SiloStatus.Active && !row.Item1.SiloAddress.Equals(silo) && !IsHere(row.Item1.SiloAddress)))
             return true;
         DateTime now = time.GetUtcNow().UtcDateTime;
-        SiloAddress[] suspectors = [.. (entry.SuspectTimes ?? []).Where(suspicion => suspicion.Item2 > now - SuspicionLife).Select(static suspicion => suspicion.Item1)];
+        SiloAddress[] suspectors = [.. (entry.SuspectTimes ?? []).Where(suspicion => suspicion.Item2 > now - SuspicionLife)
+            .Select(static suspicion => suspicion.Item1)];
         if (suspectors.Length == 0)
         {
             entry.AddSuspector(self.SiloAddress, now);
@@ -119,7 +125,8 @@ internal sealed partial class DeadSilos(
     }
 
     private static readonly Comparer<SiloAddress> ByPort =
-        Comparer<SiloAddress>.Create(static (a, b) => a.Endpoint.Port == b.Endpoint.Port ? a.CompareTo(b) : a.Endpoint.Port.CompareTo(b.Endpoint.Port));
+        Comparer<SiloAddress>.Create(
+            static (a, b) => a.Endpoint.Port == b.Endpoint.Port ? a.CompareTo(b) : a.Endpoint.Port.CompareTo(b.Endpoint.Port));
 
     private static partial class Log
     {

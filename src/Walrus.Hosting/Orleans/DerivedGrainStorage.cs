@@ -96,7 +96,8 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The file of actors' state was damaged ({Reason}): it is put aside and a new one made. Nothing is lost.")]
+        [LoggerMessage(
+            1, LogLevel.Warning, "The file of actors' state was damaged ({Reason}): it is put aside and a new one made. Nothing is lost.")]
         public static partial void Replaced(ILogger logger, string reason);
 
         [LoggerMessage(2, LogLevel.Warning, "The state of actors cannot be kept on disk ({Reason}): they continue without it.")]

@@ -67,7 +67,8 @@ internal sealed class GrainStateFile(string path)
         catch (Exception damage) when (damage is GrainStateFormatException || (damage is SqliteException && IsDamage(damage)))
         {
             Replace();
-            warn($"'{path}' was damaged ({damage.Message}). It is now '{Path.GetFileName(path)}{Aside}', and a new one was made; nothing is lost.");
+            warn($"'{path}' was damaged ({damage.Message}). "
+                + $"It is now '{Path.GetFileName(path)}{Aside}', and a new one was made; nothing is lost.");
         }
     }
 }

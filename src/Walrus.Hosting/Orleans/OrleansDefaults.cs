@@ -49,7 +49,8 @@ public static class OrleansDefaults
         ArgumentNullException.ThrowIfNull(configuration);
         ArgumentNullException.ThrowIfNull(warn);
         PreparePostgres(configuration);
-        SqliteDatabases.Prepare(configuration, new[] { Clustering, GrainStorage, Reminders }.Select(configuration.GetSection), section => ConnectionOf(section, configuration));
+        SqliteDatabases.Prepare(configuration, new[] { Clustering, GrainStorage, Reminders }.Select(configuration.GetSection), section =>
+            ConnectionOf(section, configuration));
         string[] missing = [.. new[] { GrainStorage, Reminders }.Where(section => !configuration.GetSection(section).Exists())];
         if (missing.Length == 0)
             return;
@@ -89,7 +90,8 @@ public static class OrleansDefaults
 
     private static string ConnectionOf(IConfigurationSection section, IConfiguration configuration) =>
         section["ConnectionString"] ?? configuration.GetConnectionString(section["ConnectionName"] ?? "")
-        ?? throw new OptionException($"{section.Path} needs a connection string: {section.Path}:ConnectionString, or {section.Path}:ConnectionName and ConnectionStrings of that name.");
+        ?? throw new OptionException($"{section.Path} needs a connection string: {section.Path}:ConnectionString, "
+            + $"or {section.Path}:ConnectionName and ConnectionStrings of that name.");
 
     private static Dictionary<string, string?> InMemory() => new() { ["ProviderType"] = "Memory" };
 

@@ -53,7 +53,8 @@ public static class OrleansPostgresSchema
         Execute(connection, MakeRoom);
         int found = ReadVersion(connection);
         if (found > Version)
-            throw new GrainStateFormatException($"Database '{connection.Database}' holds grain state of version {found}; this program knows versions up to {Version}.");
+            throw new GrainStateFormatException(
+                $"Database '{connection.Database}' holds grain state of version {found}; this program knows versions up to {Version}.");
         for (int version = found + 1; version <= Version; version++)
         {
             Execute(connection, Scripts.Schema(version));

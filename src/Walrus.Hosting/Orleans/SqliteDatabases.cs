@@ -19,13 +19,15 @@ internal static class SqliteDatabases
     /// <exception cref="GrainStateFormatException">A file is of a newer version, or holds something else.</exception>
     /// <exception cref="OptionException">A connection string names no file.</exception>
     /// <exception cref="IOException">A file cannot be written.</exception>
-    public static void Prepare(IConfigurationManager configuration, IEnumerable<IConfigurationSection> sections, Func<IConfigurationSection, string> connectionOf)
+    public static void Prepare(
+        IConfigurationManager configuration, IEnumerable<IConfigurationSection> sections, Func<IConfigurationSection, string> connectionOf)
     {
         foreach (IConfigurationSection section in sections.Where(IsSqlite).ToList())
         {
             Prepare(section, connectionOf(section));
             // Orleans knows it by the name of an older package.
-            configuration.AddInMemoryCollection([KeyValuePair.Create($"{section.Path}:Invariant", (string?)SqliteGrainStorageProvider.Invariant)]);
+            configuration.AddInMemoryCollection(
+                [KeyValuePair.Create($"{section.Path}:Invariant", (string?)SqliteGrainStorageProvider.Invariant)]);
         }
     }
 

@@ -35,6 +35,7 @@ internal sealed class SqliteGrainStorageProvider : IProviderBuilder<ISiloBuilder
         builder.Services.RemoveAllKeyed<IGrainStorage>(name);
         GrainStateFile file = new(new SqliteConnectionStringBuilder(configurationSection["ConnectionString"]).DataSource);
         builder.Services.AddKeyedSingleton<IGrainStorage>(name, (services, _) => new DerivedGrainStorage(
-            new OneWriterGrainStorage(AdoNetGrainStorageFactory.Create(services, name)), file, services.GetRequiredService<ILogger<DerivedGrainStorage>>()));
+            new OneWriterGrainStorage(AdoNetGrainStorageFactory.Create(services, name)), file,
+            services.GetRequiredService<ILogger<DerivedGrainStorage>>()));
     }
 }

@@ -74,7 +74,8 @@ internal sealed class ConsoleLog
     private bool Sends(string? category, LogLevel level) =>
         Shows(category, level) || (level >= (_isServing ? LogLevel.Warning : LogLevel.Error) && !IsRepetitive(category));
 
-    private static bool IsRepetitive(string? category) => Repetitive.Any(name => category?.StartsWith(name, StringComparison.Ordinal) == true);
+    private static bool IsRepetitive(string? category) =>
+        Repetitive.Any(name => category?.StartsWith(name, StringComparison.Ordinal) == true);
 
     private static bool NamesLevels(IConfiguration configuration) => configuration.GetSection("Logging").AsEnumerable()
         .Any(static setting => setting.Value is not null && setting.Key.Contains(":LogLevel:", StringComparison.OrdinalIgnoreCase));

@@ -41,8 +41,12 @@ internal static class FileDescriptors
     private static long Read()
     {
         const string Limits = "/proc/self/limits";
-        string? line = File.Exists(Limits) ? File.ReadLines(Limits).FirstOrDefault(static line => line.StartsWith(LimitName, StringComparison.Ordinal)) : null;
-        return long.TryParse(line?[LimitName.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0], NumberStyles.None, CultureInfo.InvariantCulture, out long limit)
+        string? line = File.Exists(Limits)
+            ? File.ReadLines(Limits).FirstOrDefault(static line => line.StartsWith(LimitName, StringComparison.Ordinal))
+            : null;
+        return long.TryParse(
+            line?[LimitName.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0],
+            NumberStyles.None, CultureInfo.InvariantCulture, out long limit)
             ? limit
             : int.MaxValue;
     }

@@ -137,11 +137,13 @@ internal sealed class LedgerComparison(ServerOptions options)
         if (traces is [LedgerTrace { Data: string data, Last: var last }, ..])
         {
             string whose = last is null ? "a network that is older" : $"network {last.Network}, whose ledger had {last.Height} blocks";
-            throw new OptionException($"The ledger in {Place} is empty, but {data} belong to {whose}. Put its ledger back, or found a new network in another folder. Nothing was changed.");
+            throw new OptionException($"The ledger in {Place} is empty, but {data} belong to {whose}. "
+                + "Put its ledger back, or found a new network in another folder. Nothing was changed.");
         }
 
         if (options.DataFolder is { } folder && FoundsFromOptions && !FoundingNote.Exists(folder) && HasKeys(Path.Combine(folder, "keys")))
-            throw new OptionException($"The ledger in {Place} is empty, but {Path.Combine(folder, "keys")} has the keys of a network. Put its ledger back, or found a new network in another folder. Nothing was changed.");
+            throw new OptionException($"The ledger in {Place} is empty, but {Path.Combine(folder, "keys")} has the keys of a network. "
+                + "Put its ledger back, or found a new network in another folder. Nothing was changed.");
     }
 
     private bool FoundsFromOptions => options is { GenesisFile: null, IsCluster: false, Journal: not StorageKind.Memory };
@@ -154,7 +156,9 @@ internal sealed class LedgerComparison(ServerOptions options)
         string what = end < last
             ? $"ends at block {end}, but {trace.Data} followed it to block {last}"
             : $"has another block {last} than the one that {trace.Data} followed";
-        return new OptionException($"The ledger in {Place} {what}. Put the newer ledger back; if there is none, start once with --ledger-was-restored. Nothing was changed.");
+        return new OptionException(
+            $"The ledger in {Place} {what}. Put the newer ledger back; if there is none, start once with --ledger-was-restored. "
+                + "Nothing was changed.");
     }
 
     /// <summary>Takes back what was noted and signed of blocks that the ledger lost.</summary>

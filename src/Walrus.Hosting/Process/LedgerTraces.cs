@@ -18,7 +18,9 @@ internal sealed class LedgerTraces(ServerOptions options)
     /// <summary>Everything that followed a ledger, or shows that there was one.</summary>
     public async Task<IReadOnlyList<LedgerTrace>> ReadAsync(CancellationToken cancellationToken)
     {
-        List<LedgerTrace> traces = options.Slivers == StorageKind.Azure ? await OfAzureAsync(cancellationToken) : await OfFoldersAsync(cancellationToken);
+        List<LedgerTrace> traces = options.Slivers == StorageKind.Azure
+            ? await OfAzureAsync(cancellationToken)
+            : await OfFoldersAsync(cancellationToken);
         if (await OfCheckpointsAsync(cancellationToken) is { } signed)
             traces.Add(signed);
         ILedgerBookmark note = new StorageFactory(options).CreateSignedNote();
@@ -54,7 +56,8 @@ internal sealed class LedgerTraces(ServerOptions options)
         {
             try
             {
-                if (await TraceAsync($"the slivers in {store}", new LocalLedgerBookmark(store), () => HoldsAnything(store), cancellationToken) is { } trace)
+                if (await TraceAsync(
+                    $"the slivers in {store}", new LocalLedgerBookmark(store), () => HoldsAnything(store), cancellationToken) is { } trace)
                     traces.Add(trace);
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
@@ -75,7 +78,9 @@ internal sealed class LedgerTraces(ServerOptions options)
             : Enumerable.Range(0, options.Nodes ?? ServerOptions.DefaultNodes).Select(NetworkFounder.NodeName);
         foreach (string node in nodes)
         {
-            if (await TraceAsync($"the slivers of {node} in the blob storage", new StorageFactory(options).CreateBookmark(node), static () => false, cancellationToken) is { } trace)
+            if (await TraceAsync(
+                $"the slivers of {node} in the blob storage", new StorageFactory(options).CreateBookmark(node),
+                static () => false, cancellationToken) is { } trace)
                 traces.Add(trace);
         }
 
@@ -93,7 +98,8 @@ internal sealed class LedgerTraces(ServerOptions options)
             : null;
     }
 
-    private static async Task<LedgerTrace?> TraceAsync(string data, ILedgerBookmark bookmark, Func<bool> holdsAnything, CancellationToken cancellationToken)
+    private static async Task<LedgerTrace?> TraceAsync(
+        string data, ILedgerBookmark bookmark, Func<bool> holdsAnything, CancellationToken cancellationToken)
     {
         if (await bookmark.ReadAsync(cancellationToken) is not { } place)
             return holdsAnything() ? new LedgerTrace(data, null, bookmark) : null;

@@ -26,7 +26,8 @@ internal static class ServerFailure
         }
 
         Exception unforeseen = failure.GetBaseException();
-        return $"The server failed: {OneLine(unforeseen.Message)} ({unforeseen.GetType().Name}; set Logging__LogLevel__Default=Debug to see where)";
+        return $"The server failed: {OneLine(unforeseen.Message)} ({unforeseen.GetType().Name}; "
+            + "set Logging__LogLevel__Default=Debug to see where)";
     }
 
     /// <summary>
@@ -47,12 +48,14 @@ internal static class ServerFailure
     }
 
     private static bool IsOfServer(Exception cause) => cause
-        is NpgsqlException or RequestFailedException or AuthenticationFailedException or HttpRequestException or SocketException or TimeoutException
+        is NpgsqlException or RequestFailedException or AuthenticationFailedException
+            or HttpRequestException or SocketException or TimeoutException
         or StoreUnreachableException or JournalFullException or JournalLockedException { InnerException: not DeviceLockedException };
 
     private static bool IsForeseen(Exception cause) => cause
         is OptionException or KeyMissingException or WrongNetworkException or StorageException or GrainStateFormatException
         or InvalidDataException or ProtocolException or IOException or UnauthorizedAccessException or SocketException or TimeoutException;
 
-    private static string OneLine(string message) => string.Join(' ', message.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+    private static string OneLine(string message) =>
+        string.Join(' ', message.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
 }

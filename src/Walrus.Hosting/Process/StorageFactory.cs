@@ -82,7 +82,8 @@ internal sealed class StorageFactory(ServerOptions options)
     private BlobContainerClient Container(string name, BlobClientOptions? settings = null) => Connect(ServerOptions.AzureName, () =>
     {
         string text = options.AzureConnection!;
-        bool isAddress = Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme.StartsWith("http", StringComparison.Ordinal);
+        bool isAddress = Uri.TryCreate(text, UriKind.Absolute, out Uri? address)
+            && address.Scheme.StartsWith("http", StringComparison.Ordinal);
         BlobServiceClient service = isAddress ? new(address, new DefaultAzureCredential(), settings) : new(text, settings);
         return service.GetBlobContainerClient(name);
     });

@@ -29,7 +29,8 @@ internal static class WarmUp
             return Results.Text(name);
         });
         await application.StartAsync();
-        using (HttpClient http = new(new SocketsHttpHandler { UseProxy = false, ConnectCallback = (to, _) => new(memory.Connect(to.DnsEndPoint)!) }))
+        using (HttpClient http =
+            new(new SocketsHttpHandler { UseProxy = false, ConnectCallback = (to, _) => new(memory.Connect(to.DnsEndPoint)!) }))
         {
             using ByteArrayContent body = new([1]);
             using HttpResponseMessage answer = await http.PutAsync(new Uri("http://warm-up/v1/blobs"), body);
@@ -49,6 +50,7 @@ internal static class WarmUp
     {
         _ = new LedgerMachine(parts.Founding.Genesis, parts.Founding.Certificates);
         if (parts.Gateway is not null)
-            new BlobEncoder(new RedStuffParameters(parts.Founding.Genesis.Shards)).ComputeMetadata(new MemoryBlobSource("walrus"u8.ToArray()));
+            new BlobEncoder(new RedStuffParameters(parts.Founding.Genesis.Shards))
+                .ComputeMetadata(new MemoryBlobSource("walrus"u8.ToArray()));
     }
 }

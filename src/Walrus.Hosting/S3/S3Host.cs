@@ -76,7 +76,8 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     {
         // A page whose own name resolves to this machine sends no Origin.
         if (http.Request.Host.Host != "localhost" && !IPAddress.TryParse(http.Request.Host.Host, out _))
-            return Results.Text("Ask by the server's IP address or as localhost.", statusCode: StatusCodes.Status403Forbidden).ExecuteAsync(http);
+            return Results.Text("Ask by the server's IP address or as localhost.", statusCode: StatusCodes.Status403Forbidden)
+                .ExecuteAsync(http);
         return Results.Text(FormatVariables()).ExecuteAsync(http);
     }));
 
@@ -94,7 +95,8 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"'walrus s3 env' will not find this server, because {file} cannot be written: {failure.Message}");
+            await Console.Error.WriteLineAsync(
+                $"'walrus s3 env' will not find this server, because {file} cannot be written: {failure.Message}");
         }
     }
 
@@ -121,7 +123,8 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         if (parts.ServesMetrics)
         {
             application.UseOpenTelemetryPrometheusScrapingEndpoint(
-                services.GetRequiredService<MeterProvider>(), predicate: null, $"/{ManagementEndpoints.Prefix}/metrics", configureBranchedPipeline: null, optionsName: null);
+                services.GetRequiredService<MeterProvider>(), predicate: null, $"/{ManagementEndpoints.Prefix}/metrics",
+                configureBranchedPipeline: null, optionsName: null);
         }
 
         // S3's services are created by the first request, not during the start.

@@ -36,11 +36,14 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
         bool isTemporary = options is { Journal: StorageKind.Memory, Ledger: null };
         string? postgres = isTemporary ? null : PostgresOf(options);
         if (postgres is null && !isTemporary && (options.IsCluster || options.DataFolder is null))
-            return Off($"{(options.IsCluster ? "a cluster" : "a process without a data folder")} needs PostgreSQL for its names; set ConnectionStrings:{ServerOptions.S3Name}");
+            return Off($"{(options.IsCluster ? "a cluster" : "a process without a data folder")} needs PostgreSQL for its names; "
+                + $"set ConnectionStrings:{ServerOptions.S3Name}");
         if (!isTemporary && keys.BucketsFile is null && !keys.Derives)
             return Off("its key would be lost with this process; name a folder with --keys");
 
-        string folder = isTemporary ? Path.Combine(Path.GetTempPath(), $"walrus-s3-{Path.GetRandomFileName()}") : Path.Combine(options.DataFolder ?? spoolFolder, "s3");
+        string folder = isTemporary
+            ? Path.Combine(Path.GetTempPath(), $"walrus-s3-{Path.GetRandomFileName()}")
+            : Path.Combine(options.DataFolder ?? spoolFolder, "s3");
         if (Directory.Exists(folder) && !keys.Derives && !File.Exists(keys.BucketsFile))
             return Off($"'{keys.BucketsFile}' is missing, and no new key can open the buckets; restore it from a backup of the keys");
 
@@ -71,7 +74,8 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
             return Off($"'{keys.BucketsFile}' cannot be read or created: {failure.Message}");
         }
 
-        (S3Parts?, string?) Off(string obstacle) => options.Roles == ServerRoles.S3 ? throw new OptionException($"--roles s3: {obstacle}.") : (null, obstacle);
+        (S3Parts?, string?) Off(string obstacle) =>
+            options.Roles == ServerRoles.S3 ? throw new OptionException($"--roles s3: {obstacle}.") : (null, obstacle);
     }
 
     /// <summary>The database of names for a backup or a restore; null if the options give it no place.</summary>

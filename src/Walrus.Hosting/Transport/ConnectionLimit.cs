@@ -107,7 +107,8 @@ internal sealed class ConnectionLimit(long limit, Func<int> countOpen, TimeProvi
         if (IsOver(_warned, WarningInterval))
         {
             _warned = time.GetTimestamp();
-            warn($"There is no room for more connections: {_open.Count} are open, and this process may open {limit} files in all. The oldest make way. {FileDescriptors.Advice}");
+            warn($"There is no room for more connections: {_open.Count} are open, and this process may open {limit} files in all. "
+                + $"The oldest make way. {FileDescriptors.Advice}");
         }
 
         close = _leaving < _spare / 4 ? _open.First?.Value : null;

@@ -13,7 +13,8 @@ public sealed record Answer(int Status, string Description, params ImmutableArra
     public ImmutableArray<AnswerHeader> Headers { get; init; } = [];
 
     /// <summary>All of <paramref name="own"/>, and those of <paramref name="common"/> that have another status.</summary>
-    public static ImmutableArray<Answer> Join(IEnumerable<Answer> common, params ReadOnlySpan<Answer> own) => [.. own.ToArray().UnionBy(common, static answer => answer.Status)];
+    public static ImmutableArray<Answer> Join(IEnumerable<Answer> common, params ReadOnlySpan<Answer> own) =>
+        [.. own.ToArray().UnionBy(common, static answer => answer.Status)];
 
     internal JsonObject ToJson()
     {
@@ -21,7 +22,8 @@ public sealed record Answer(int Status, string Description, params ImmutableArra
         if (!Contents.IsEmpty)
             json["content"] = Content.ToJson(Contents);
         if (!Headers.IsEmpty)
-            json["headers"] = new JsonObject(Headers.Select(static header => KeyValuePair.Create<string, JsonNode?>(header.Name, header.ToJson())));
+            json["headers"] =
+                new JsonObject(Headers.Select(static header => KeyValuePair.Create<string, JsonNode?>(header.Name, header.ToJson())));
         return json;
     }
 }

@@ -16,13 +16,15 @@ public sealed record ApiDocument(string Title, string Description, ImmutableArra
     private const string OpenApiVersion = "3.1.0";
     private const string InterfaceVersion = "1";
 
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Readable =
+        new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Reads the schemas of an interface, which are a resource of its assembly called <c>schemas.json</c>.</summary>
     public static JsonObject ReadSchemas(Assembly assembly)
     {
         ArgumentNullException.ThrowIfNull(assembly);
-        using Stream stream = assembly.GetManifestResourceStream("schemas.json") ?? throw new ArgumentException($"{assembly} has no schemas.json.", nameof(assembly));
+        using Stream stream = assembly.GetManifestResourceStream("schemas.json")
+            ?? throw new ArgumentException($"{assembly} has no schemas.json.", nameof(assembly));
         return JsonNode.Parse(stream)!.AsObject();
     }
 
@@ -34,14 +36,22 @@ public sealed record ApiDocument(string Title, string Description, ImmutableArra
         ["openapi"] = OpenApiVersion,
         ["info"] = new JsonObject { ["title"] = Title, ["version"] = InterfaceVersion, ["description"] = Description },
         ["servers"] = new JsonArray(new JsonObject { ["url"] = "/" }),
-        ["tags"] = new JsonArray([.. Sections.Select(static section => new JsonObject { ["name"] = section.Name, ["description"] = section.Description })]),
+        ["tags"] = new JsonArray(
+            [.. Sections.Select(static section => new JsonObject { ["name"] = section.Name, ["description"] = section.Description })]),
         ["paths"] = Paths(),
-        ["components"] = new JsonObject { ["schemas"] = new JsonObject(ReadSchemas(typeof(ApiDocument).Assembly).Concat(Schemas).Select(static schema => KeyValuePair.Create(schema.Key, schema.Value?.DeepClone()))) },
+        ["components"] = new JsonObject
+        {
+            ["schemas"] = new JsonObject(ReadSchemas(typeof(ApiDocument).Assembly).Concat(Schemas)
+                .Select(static schema => KeyValuePair.Create(schema.Key, schema.Value?.DeepClone()))),
+        },
     };
 
     private JsonObject Paths() => new(Sections
-        .SelectMany(static section => section.Operations.Select(operation => (operation.Path, operation.Method, Json: operation.ToJson(section.Name))))
+        .SelectMany(static section =>
+            section.Operations.Select(operation => (operation.Path, operation.Method, Json: operation.ToJson(section.Name))))
         .GroupBy(static operation => operation.Path)
         .Select(static path => KeyValuePair.Create<string, JsonNode?>(
-            path.Key, new JsonObject(path.Select(static operation => KeyValuePair.Create<string, JsonNode?>(operation.Method.ToLowerInvariant(), operation.Json))))));
+            path.Key,
+            new JsonObject(path.Select(
+                static operation => KeyValuePair.Create<string, JsonNode?>(operation.Method.ToLowerInvariant(), operation.Json))))));
 }

@@ -20,15 +20,20 @@ public static class ApiPage
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
 
     /// <summary>The call that gives the page.</summary>
-    public static Operation Operation { get; } = new("GET", PagePath, "getApiPage", "This document as a page") { Answers = [new Answer(200, "HTML.", new Content("text/html", Schema.Text))] };
+    public static Operation Operation { get; } = new("GET", PagePath, "getApiPage", "This document as a page")
+    {
+        Answers = [new Answer(200, "HTML.", new Content("text/html", Schema.Text))],
+    };
 
     /// <summary>Serves the document and its page; both are made when they are first asked for.</summary>
     public static void MapApiPage(this IEndpointRouteBuilder routes, Func<ApiDocument> describe)
     {
         Lazy<ApiDocument> document = new(describe);
         Lazy<byte[]> json = new(() => document.Value.ToUtf8()), page = new(() => Render(document.Value));
-        routes.MapMethods(DocumentPath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "application/json", json.Value)));
-        routes.MapMethods(PagePath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "text/html; charset=utf-8", page.Value)));
+        routes.MapMethods(
+            DocumentPath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "application/json", json.Value)));
+        routes.MapMethods(
+            PagePath, Reading, (RequestDelegate)(http => http.SendAsync(StatusCodes.Status200OK, "text/html; charset=utf-8", page.Value)));
         // Brings the script. Its own page answers with a redirect first, which clients of the interface do not expect.
         routes.MapScalarApiReference(PagePath, Configure);
     }
@@ -70,7 +75,10 @@ internal static class ApiSummary
     public static string Render(ApiDocument document, string path)
     {
         StringBuilder page = new();
-        page.Append(CultureInfo.InvariantCulture, $"<h1>{Encode(document.Title)}</h1><p>{Encode(document.Description)} The machine-readable document is <a href=\"{path}\">{path}</a>.</p>");
+        page.Append(
+            CultureInfo.InvariantCulture,
+            $"<h1>{Encode(document.Title)}</h1><p>{Encode(document.Description)} The "
+                + $"machine-readable document is <a href=\"{path}\">{path}</a>.</p>");
         foreach (ApiSection section in document.Sections)
         {
             page.Append(CultureInfo.InvariantCulture, $"<h2>{Encode(section.Name)}</h2><p>{Encode(section.Description)}</p>");
@@ -83,12 +91,18 @@ internal static class ApiSummary
 
     private static void Append(StringBuilder page, Operation operation)
     {
-        page.Append(CultureInfo.InvariantCulture, $"<details><summary><code>{operation.Method} {Encode(operation.Path)}</code> {Encode(operation.Summary)}</summary>");
+        page.Append(
+            CultureInfo.InvariantCulture,
+            $"<details><summary><code>{operation.Method} {Encode(operation.Path)}</code> {Encode(operation.Summary)}</summary>");
         if (!operation.Parameters.IsEmpty)
         {
             page.Append("<table><tr><th>parameter</th><th>in</th><th></th></tr>");
             foreach (Parameter parameter in operation.Parameters)
-                page.Append(CultureInfo.InvariantCulture, $"<tr><td><code>{Encode(parameter.Name)}</code></td><td>{parameter.Place}</td><td>{Encode(parameter.Description)}</td></tr>");
+            {
+                page.Append(CultureInfo.InvariantCulture, $"<tr><td><code>{Encode(parameter.Name)}</code></td><td>{parameter.Place}</td>");
+                page.Append(CultureInfo.InvariantCulture, $"<td>{Encode(parameter.Description)}</td></tr>");
+            }
+
             page.Append("</table>");
         }
 

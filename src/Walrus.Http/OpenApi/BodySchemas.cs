@@ -39,7 +39,8 @@ internal sealed class BodySchemas(JsonSerializerOptions options, params Type[] n
 
     private static string NameOf(Type type) => type.Name.Replace("Body", "", StringComparison.Ordinal);
 
-    private JsonObject Of(Type type) => (named.Contains(type) ? Schema.Of(NameOf(type)) : Values.GetValueOrDefault(type))?.ToJson().AsObject() ?? Describe(type);
+    private JsonObject Of(Type type) =>
+        (named.Contains(type) ? Schema.Of(NameOf(type)) : Values.GetValueOrDefault(type))?.ToJson().AsObject() ?? Describe(type);
 
     private JsonObject Describe(Type type)
     {
@@ -53,7 +54,8 @@ internal sealed class BodySchemas(JsonSerializerOptions options, params Type[] n
             var info when type.GetCustomAttribute<UnionAttribute>() is { } union => OneOf(info.Properties
                 .Select(member => OfMembers([member], [member]))
                 .Prepend(union.OrText is { } text ? new JsonObject { ["const"] = text } : null)),
-            { Kind: JsonTypeInfoKind.Object } info => OfMembers(info.Properties, info.Properties.Where(static member => member.ShouldSerialize is null)),
+            { Kind: JsonTypeInfoKind.Object } info =>
+                OfMembers(info.Properties, info.Properties.Where(static member => member.ShouldSerialize is null)),
             _ => throw new NotSupportedException($"{type} has a converter, but no schema."),
         };
         return Merge(schema, type.GetCustomAttribute<KeywordsAttribute>()?.Json);
@@ -76,7 +78,8 @@ internal sealed class BodySchemas(JsonSerializerOptions options, params Type[] n
 
     private JsonObject OfMember(JsonPropertyInfo member)
     {
-        JsonObject schema = Merge(Of(Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType), member.Attribute<KeywordsAttribute>()?.Json);
+        JsonObject schema =
+            Merge(Of(Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType), member.Attribute<KeywordsAttribute>()?.Json);
         if (member is { IsGetNullable: true, ShouldSerialize: null } && member.Attribute<AlwaysSentAttribute>() is null)
         {
             if (schema["type"] is { } type)

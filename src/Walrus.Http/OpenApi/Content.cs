@@ -26,5 +26,6 @@ public sealed record Content(string MediaType, Schema Schema)
     public static Content Json(Schema schema) => new("application/json", schema);
 
     internal static JsonObject ToJson(IEnumerable<Content> contents) =>
-        new(contents.Select(static content => KeyValuePair.Create<string, JsonNode?>(content.MediaType, new JsonObject { ["schema"] = content.Schema.ToJson() })));
+        new(contents.Select(static content =>
+            KeyValuePair.Create<string, JsonNode?>(content.MediaType, new JsonObject { ["schema"] = content.Schema.ToJson() })));
 }

@@ -29,10 +29,18 @@ public sealed record Operation(string Method, string Path, string Id, string Sum
     /// <param name="summary">What it does, in a line.</param>
     /// <param name="id">Name that code generators give it; made from this call's if none is given.</param>
     public Operation AsHead(string summary, string? id = null) =>
-        this with { Method = "HEAD", Id = id ?? NameOfHead(), Summary = summary, IsHidden = true, Answers = [.. Answers.Select(static answer => answer with { Contents = [] })] };
+        this with
+        {
+            Method = "HEAD",
+            Id = id ?? NameOfHead(),
+            Summary = summary,
+            IsHidden = true,
+            Answers = [.. Answers.Select(static answer => answer with { Contents = [] })],
+        };
 
     /// <summary><c>headStatus</c> for <c>getStatus</c>, <c>headReadBlob</c> for <c>readBlob</c>.</summary>
-    private string NameOfHead() => Id.StartsWith("get", StringComparison.Ordinal) ? $"head{Id[3..]}" : $"head{char.ToUpperInvariant(Id[0])}{Id[1..]}";
+    private string NameOfHead() =>
+        Id.StartsWith("get", StringComparison.Ordinal) ? $"head{Id[3..]}" : $"head{char.ToUpperInvariant(Id[0])}{Id[1..]}";
 
     internal JsonObject ToJson(string section)
     {
@@ -43,7 +51,8 @@ public sealed record Operation(string Method, string Path, string Id, string Sum
             json["parameters"] = new JsonArray([.. Parameters.Select(static parameter => parameter.ToJson())]);
         if (!Body.IsEmpty)
             json["requestBody"] = new JsonObject { ["required"] = true, ["content"] = Content.ToJson(Body) };
-        json["responses"] = new JsonObject(Answers.OrderBy(static answer => answer.Status).Select(static answer => KeyValuePair.Create<string, JsonNode?>($"{answer.Status}", answer.ToJson())));
+        json["responses"] = new JsonObject(Answers.OrderBy(static answer => answer.Status)
+            .Select(static answer => KeyValuePair.Create<string, JsonNode?>($"{answer.Status}", answer.ToJson())));
         return json;
     }
 }

@@ -23,7 +23,8 @@ public sealed record Schema([StringSyntax(StringSyntaxAttribute.Json)] string Js
     public static Schema Of(string name) => new($$"""{"$ref":"#/components/schemas/{{name}}"}""");
 
     /// <summary>One of several schemas of the document.</summary>
-    public static Schema AnyOf(params string[] names) => new($$"""{"oneOf":[{{string.Join(',', names.Select(static name => Of(name).Json))}}]}""");
+    public static Schema AnyOf(params string[] names) =>
+        new($$"""{"oneOf":[{{string.Join(',', names.Select(static name => Of(name).Json))}}]}""");
 
     internal JsonNode ToJson() => JsonNode.Parse(Json)!;
 }

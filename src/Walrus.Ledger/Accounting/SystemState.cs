@@ -25,5 +25,6 @@ internal sealed record SystemState(
     }
 
     public static SystemState Read(ref BcsReader reader) => new(
-        reader.U64(), new LedgerPrices(reader.U64(), reader.U64(), reader.U64()), FutureAccounting.Read(ref reader), reader.U64(), reader.U64(), reader.U64());
+        reader.U64(), new LedgerPrices(reader.U64(), reader.U64(), reader.U64()),
+        FutureAccounting.Read(ref reader), reader.U64(), reader.U64(), reader.U64());
 }

@@ -19,7 +19,8 @@ public readonly partial record struct DeletableEnd(ObjectId Object, Epoch End) :
 /// <param name="PermanentEnd">Latest end of its certified permanent objects.</param>
 /// <param name="Deletable">Its certified deletable objects, by id.</param>
 [BcsRecord]
-public sealed partial record AvailabilityValue(bool Invalid, Epoch? PermanentEnd, ImmutableArray<DeletableEnd> Deletable) : IBcs<AvailabilityValue>
+public sealed partial record AvailabilityValue(bool Invalid, Epoch? PermanentEnd, ImmutableArray<DeletableEnd> Deletable)
+    : IBcs<AvailabilityValue>
 {
     /// <summary>Whether the network must hold the blob in <paramref name="epoch"/>.</summary>
     public bool IsAvailable(Epoch epoch) => !Invalid && (PermanentEnd > epoch || Deletable.Any(item => item.End > epoch));

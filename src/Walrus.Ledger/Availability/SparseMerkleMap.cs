@@ -114,7 +114,9 @@ internal sealed class SparseMerkleMap
         (null, null) => null,
         (Leaf only, null) => only,
         (null, Leaf only) => only,
-        _ => before is not null && ReferenceEquals(left, before.Left) && ReferenceEquals(right, before.Right) ? before : new Inner(left, right),
+        _ => before is not null && ReferenceEquals(left, before.Left) && ReferenceEquals(right, before.Right)
+            ? before
+            : new Inner(left, right),
     };
 
     private abstract class Node(Bytes32 hash)

@@ -54,7 +54,10 @@ internal static class ChallengeRules
         ChallengeOpening opening = new(
             context.Now, context.TimestampMs, ChallengeSeed.OfRound(command.Preimage, round.Nonces.Values), eligible, windows,
             schedule.CommitByMs(context.TimestampMs, windows));
-        Save(context, Of(context).Opened(round with { Opening = opening }, element, committee.Members.Select(member => state.Nodes.Find(member.Node)!)));
+        Save(
+            context,
+            Of(context)
+                .Opened(round with { Opening = opening }, element, committee.Members.Select(member => state.Nodes.Find(member.Node)!)));
         context.Emit(new ChallengeOpened(context.Now, command.Round, opening.Seed, eligible, (uint)windows, opening.CommitByMs));
     }
 
@@ -82,12 +85,14 @@ internal static class ChallengeRules
         ImmutableSortedSet<ShardIndex> before = challenge.Disputes.GetValueOrDefault(member.Node, []);
         HashSet<ShardIndex> own = [.. member.Shards];
         LedgerException.Require(
-            AreAscending(command.Shards) && command.Shards.All(shard => challenge.Commitments.ContainsKey(shard) && !own.Contains(shard) && !before.Contains(shard)),
+            AreAscending(command.Shards)
+                && command.Shards.All(shard => challenge.Commitments.ContainsKey(shard) && !own.Contains(shard) && !before.Contains(shard)),
             Reason.EWrongShards);
         int[] against = challenge.WeightsAgainst(context.State.Epochs.Value.Current);
         Save(context, challenge.Disputed(member.Node, command.Shards));
         context.Emit(new ChallengeDisputed(
-            context.Now, member.Node, command.Shards, [.. command.Shards.Where(shard => IsRefutedBy(member, against[shard.Value], context.Rules.Shards))]));
+            context.Now, member.Node, command.Shards,
+            [.. command.Shards.Where(shard => IsRefutedBy(member, against[shard.Value], context.Rules.Shards))]));
     }
 
     private static bool IsRefutedBy(CommitteeMember member, int others, int shards) =>

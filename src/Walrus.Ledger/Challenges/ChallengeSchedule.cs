@@ -31,7 +31,9 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
         get
         {
             ulong longest = Settings.EpochDurationMs / 30;
-            UInt128 answered = longest <= AnswerMs ? 0 : (UInt128)(longest - AnswerMs) * 1000 / ((UInt128)Settings.Shards * Settings.CommitMicros);
+            UInt128 answered = longest <= AnswerMs
+                ? 0
+                : (UInt128)(longest - AnswerMs) * 1000 / ((UInt128)Settings.Shards * Settings.CommitMicros);
             return (int)UInt128.Min(UInt128.Min(Settings.Windows, answered), int.MaxValue);
         }
     }
@@ -94,7 +96,8 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     /// <summary>The time that proposers can take from the nodes, by dating the opening early and the last block late.</summary>
     private ulong MisdatingMs => Settings.OrdersByCommittee ? (4 * Settings.SkewMs) + ProposalAllowanceMs : 0;
 
-    private int RoundsThatFit => Enumerable.Range(0, MostRounds).Count(round => StartPermille(round) + 2 * RoundPermille <= Settings.EndPermille);
+    private int RoundsThatFit =>
+        Enumerable.Range(0, MostRounds).Count(round => StartPermille(round) + 2 * RoundPermille <= Settings.EndPermille);
 
     private ulong GatheringMs => Math.Min(MaxGatheringMs, Settings.EpochDurationMs / 100);
 
@@ -114,5 +117,6 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
 
     private static ulong Saturated(UInt128 value) => (ulong)UInt128.Min(value, ulong.MaxValue / 2);
 
-    private static ulong Later(ulong timeMs, ulong durationMs) => timeMs > ulong.MaxValue - durationMs ? ulong.MaxValue : timeMs + durationMs;
+    private static ulong Later(ulong timeMs, ulong durationMs) =>
+        timeMs > ulong.MaxValue - durationMs ? ulong.MaxValue : timeMs + durationMs;
 }

@@ -17,11 +17,13 @@ internal static class ChallengeSettlement
     {
         ChallengeSettled? settled = verdict is null ? null : new ChallengeSettled(
             state.Now, verdict.Applies, [.. verdict.Members.Select((member, i) => new ChallengeOutcome(
-                member.Member.Node, (ushort)member.Proven, member.Unproven, split.Lost[i], PenaltyOf(state, verdict, member, split.Paid[i])))]);
+                member.Member.Node, (ushort)member.Proven, member.Unproven, split.Lost[i],
+                PenaltyOf(state, verdict, member, split.Paid[i])))]);
         if (settled is not null)
             WalRules.Destroy(state, settled.Members.Aggregate(0UL, static (sum, member) => sum + member.Penalty));
         if (!state.Challenge.Value.IsNone)
-            state.Challenge.Value = state.Challenge.Value.Ended(verdict?.Members.Where(verdict.IsFailing).Select(static member => member.Member.Node) ?? []);
+            state.Challenge.Value =
+                state.Challenge.Value.Ended(verdict?.Members.Where(verdict.IsFailing).Select(static member => member.Member.Node) ?? []);
         state.Certified.Value = state.Certified.Value.InNewEpoch();
         return settled;
     }

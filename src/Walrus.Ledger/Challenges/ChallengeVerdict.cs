@@ -26,7 +26,8 @@ internal sealed record ChallengeVerdict(bool Applies, ImmutableArray<MemberVerdi
         Committee committee = state.Epochs.Value.Current;
         int[] against = challenge.WeightsAgainst(committee);
         ImmutableArray<MemberVerdict> members =
-            [.. committee.Members.Select(member => new MemberVerdict(member, [.. member.Shards.Order().Select(Judge).OfType<UnprovenShard>()]))];
+            [.. committee.Members.Select(
+                member => new MemberVerdict(member, [.. member.Shards.Order().Select(Judge).OfType<UnprovenShard>()]))];
         bool opened = challenge.Rounds.Any(static round => round.Opening is not null);
         return new ChallengeVerdict(opened && 2 * members.Sum(static member => member.Proven) >= committee.Weight, members);
 

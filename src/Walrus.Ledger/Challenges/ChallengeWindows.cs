@@ -11,7 +11,8 @@ internal sealed class ChallengeWindows
     public ChallengeWindows(ChallengeSeed seed, Epoch epoch, ulong eligible, int count)
     {
         BigInteger length = ChallengeWindow.LengthFor(eligible);
-        _windows = [.. Enumerable.Range(0, count).Select(index => ChallengeWindow.From(seed.WindowStart(epoch, default, (uint)index), length))];
+        _windows =
+            [.. Enumerable.Range(0, count).Select(index => ChallengeWindow.From(seed.WindowStart(epoch, default, (uint)index), length))];
         Array.Sort(_windows, static (left, right) => left.First.CompareTo(right.First));
     }
 

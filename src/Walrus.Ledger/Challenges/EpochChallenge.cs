@@ -24,14 +24,16 @@ public sealed partial record EpochChallenge
     public ImmutableSortedDictionary<ObjectId, byte> Answered { get; private init; } = ImmutableSortedDictionary<ObjectId, byte>.Empty;
 
     /// <summary>The commitment of each shard that has one.</summary>
-    public ImmutableSortedDictionary<ShardIndex, Bytes32> Commitments { get; private init; } = ImmutableSortedDictionary<ShardIndex, Bytes32>.Empty;
+    public ImmutableSortedDictionary<ShardIndex, Bytes32> Commitments { get; private init; } =
+        ImmutableSortedDictionary<ShardIndex, Bytes32>.Empty;
 
     /// <summary>The shards that each member disputes.</summary>
     public ImmutableSortedDictionary<ObjectId, ImmutableSortedSet<ShardIndex>> Disputes { get; private init; } =
         ImmutableSortedDictionary<ObjectId, ImmutableSortedSet<ShardIndex>>.Empty;
 
     /// <summary>The largest deny list that each member had at an opening, in encoded bytes.</summary>
-    public ImmutableSortedDictionary<ObjectId, ulong> DenyListSizes { get; private init; } = ImmutableSortedDictionary<ObjectId, ulong>.Empty;
+    public ImmutableSortedDictionary<ObjectId, ulong> DenyListSizes { get; private init; } =
+        ImmutableSortedDictionary<ObjectId, ulong>.Empty;
 
     /// <summary>Nodes that failed in the epoch before.</summary>
     public ImmutableSortedSet<ObjectId> Failing { get; private init; } = [];

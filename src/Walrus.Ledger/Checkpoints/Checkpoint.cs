@@ -30,7 +30,8 @@ public sealed partial record Checkpoint(BlockHeader Header, Certificate Certific
         if (Header.Epoch != committee.Epoch || Header.CommitteeHash != committee.Hash)
         {
             throw new InvalidProofException(
-                ProofFault.WrongCommittee, $"Block {Header.Height} of epoch {Header.Epoch} names another committee than that of epoch {committee.Epoch}.");
+                ProofFault.WrongCommittee,
+                $"Block {Header.Height} of epoch {Header.Epoch} names another committee than that of epoch {committee.Epoch}.");
         }
 
         if (!Certificate.Message.Span.SequenceEqual(MessageOf(Header).ToBytes()))
@@ -41,7 +42,8 @@ public sealed partial record Checkpoint(BlockHeader Header, Certificate Certific
         }
         catch (InvalidCertificateException refused)
         {
-            throw new InvalidProofException(ProofFault.InvalidCertificate, $"The checkpoint of block {Header.Height} is not certified: {refused.Message}", refused);
+            throw new InvalidProofException(
+                ProofFault.InvalidCertificate, $"The checkpoint of block {Header.Height} is not certified: {refused.Message}", refused);
         }
     }
 }

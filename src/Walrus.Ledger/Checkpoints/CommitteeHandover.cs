@@ -20,7 +20,8 @@ public sealed record CommitteeHandover(Checkpoint Checkpoint, CommitteeRoster Ne
         if (Checkpoint.Header.NextCommitteeHash != Next.Hash || Next.Epoch.Value - 1 != Checkpoint.Header.Epoch.Value)
         {
             throw new InvalidProofException(
-                ProofFault.WrongNextCommittee, $"Block {Checkpoint.Header.Height} does not hand over to this committee of epoch {Next.Epoch}.");
+                ProofFault.WrongNextCommittee,
+                $"Block {Checkpoint.Header.Height} does not hand over to this committee of epoch {Next.Epoch}.");
         }
     }
 

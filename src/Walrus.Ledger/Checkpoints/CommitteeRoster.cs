@@ -59,7 +59,8 @@ public sealed class CommitteeRoster : IBcs<CommitteeRoster>
     {
         ArgumentNullException.ThrowIfNull(committee);
         return new CommitteeRoster(
-            committee.Epoch, [.. committee.Members.Select(static member => new RosterMember(member.Node, member.Key, (ushort)member.Weight))]);
+            committee.Epoch,
+            [.. committee.Members.Select(static member => new RosterMember(member.Node, member.Key, (ushort)member.Weight))]);
     }
 
     /// <summary>The committee of epoch 1, which follows from the genesis alone: what a light client may begin with.</summary>

@@ -12,7 +12,8 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Round">The round that runs.</param>
 /// <param name="Signature">96-byte signature over <see cref="Core.Messages.ChallengeNonceMessage"/>.</param>
 [Command(120)]
-public sealed partial record RevealNonce(ObjectId Node, Epoch Epoch, byte Round, [FixedLength(BlsSignature.Length)] ReadOnlyMemory<byte> Signature) : Command
+public sealed partial record RevealNonce(
+    ObjectId Node, Epoch Epoch, byte Round, [FixedLength(BlsSignature.Length)] ReadOnlyMemory<byte> Signature) : Command
 {
     internal override void Execute(TransactionContext context) => ChallengeRules.Reveal(context, this);
 }

@@ -71,7 +71,8 @@ public sealed class Committee
         reader.Vector(static (ref BcsReader r) => new CommitteeMember(
             ObjectId.Read(ref r),
             BlsPublicKey.Read(ref r),
-            [.. r.Vector(static (ref BcsReader s) => new ShardIndex(s.U16()), minimumSize: 2)])).RequireAscending(static member => member.Node));
+            [.. r.Vector(static (ref BcsReader s) => new ShardIndex(s.U16()), minimumSize: 2)])).RequireAscending(
+                static member => member.Node));
 
     private static Bytes32 HashOf(ImmutableArray<CommitteeMember> members)
     {

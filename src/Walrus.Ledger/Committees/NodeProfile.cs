@@ -9,7 +9,8 @@ namespace Walrus.Ledger.Committees;
 /// <param name="NetworkKey">The public key of its transport.</param>
 /// <param name="Metadata">What it tells people.</param>
 [BcsRecord]
-public sealed partial record NodeProfile(string Name, string Url, ReadOnlyMemory<byte> NetworkKey, NodeMetadata Metadata) : IBcs<NodeProfile>
+public sealed partial record NodeProfile(
+    string Name, string Url, ReadOnlyMemory<byte> NetworkKey, NodeMetadata Metadata) : IBcs<NodeProfile>
 {
     /// <summary>Most bytes of a name.</summary>
     public const int MaxNameLength = 100;

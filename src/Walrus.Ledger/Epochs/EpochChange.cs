@@ -90,7 +90,8 @@ internal static class EpochChange
     }
 
     /// <summary>Burns and divides the bucket of the epoch that ends, and opens the next (control plane 2.6, 7.1).</summary>
-    private static EpochRewardsPaid CloseBucket(LedgerState state, EpochState epochs, ChallengeVerdict? verdict, out ChallengeSettled? settled)
+    private static EpochRewardsPaid CloseBucket(
+        LedgerState state, EpochState epochs, ChallengeVerdict? verdict, out ChallengeSettled? settled)
     {
         SystemState system = state.System.Value;
         (RingEntry ended, FutureAccounting ring) = system.Ring.Pop();
@@ -117,7 +118,8 @@ internal static class EpochChange
         EpochChallenge challenge = state.Challenge.Value;
         return [.. committee.Members.Select((member, i) => new ProvenShare(
             new RewardShare(
-                member.Node, member.Weight, Math.Max(state.Nodes.Find(member.Node)!.DenyListSize, challenge.DenyListSizes.GetValueOrDefault(member.Node))),
+                member.Node, member.Weight,
+                Math.Max(state.Nodes.Find(member.Node)!.DenyListSize, challenge.DenyListSizes.GetValueOrDefault(member.Node))),
             verdict is { Applies: true } ? verdict.Members[i].Proven : member.Weight))];
     }
 

@@ -19,7 +19,8 @@ public sealed partial record ChallengeNonceRevealed(Epoch Epoch, byte Round, Obj
 /// <param name="Windows">K, how many windows are laid over them.</param>
 /// <param name="CommitByMs">When the round is over at the latest, in milliseconds since 1970.</param>
 [Event(117)]
-public sealed partial record ChallengeOpened(Epoch Epoch, byte Round, ChallengeSeed Seed, ulong Eligible, uint Windows, ulong CommitByMs) : EventBody;
+public sealed partial record ChallengeOpened(
+    Epoch Epoch, byte Round, ChallengeSeed Seed, ulong Eligible, uint Windows, ulong CommitByMs) : EventBody;
 
 /// <summary>A member committed to its answers.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
@@ -27,7 +28,8 @@ public sealed partial record ChallengeOpened(Epoch Epoch, byte Round, ChallengeS
 /// <param name="Node">The node.</param>
 /// <param name="Shards">For which shards.</param>
 [Event(118)]
-public sealed partial record ChallengeAnswersCommitted(Epoch Epoch, byte Round, ObjectId Node, ImmutableArray<ShardIndex> Shards) : EventBody;
+public sealed partial record ChallengeAnswersCommitted(
+    Epoch Epoch, byte Round, ObjectId Node, ImmutableArray<ShardIndex> Shards) : EventBody;
 
 /// <summary>A member says that others' answers are wrong.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
@@ -35,7 +37,8 @@ public sealed partial record ChallengeAnswersCommitted(Epoch Epoch, byte Round, 
 /// <param name="Shards">Whose answers.</param>
 /// <param name="Refuted">Those of them that more than f shards dispute since now.</param>
 [Event(119)]
-public sealed partial record ChallengeDisputed(Epoch Epoch, ObjectId Node, ImmutableArray<ShardIndex> Shards, ImmutableArray<ShardIndex> Refuted) : EventBody;
+public sealed partial record ChallengeDisputed(
+    Epoch Epoch, ObjectId Node, ImmutableArray<ShardIndex> Shards, ImmutableArray<ShardIndex> Refuted) : EventBody;
 
 /// <summary>The storage challenge of an epoch was settled.</summary>
 /// <param name="Epoch">The epoch that ended.</param>

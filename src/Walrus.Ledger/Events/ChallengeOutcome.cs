@@ -30,7 +30,9 @@ public readonly record struct UnprovenShard(ShardIndex Shard, UnprovenReason Rea
     public static UnprovenShard Read(ref BcsReader reader) => new(new ShardIndex(reader.U16()), ReadReason(reader.U8()));
 
     private static UnprovenReason ReadReason(byte number) =>
-        number <= (byte)UnprovenReason.Refuted ? (UnprovenReason)number : throw new BcsException($"{number} is not a reason why a shard is unproven.");
+        number <= (byte)UnprovenReason.Refuted
+            ? (UnprovenReason)number
+            : throw new BcsException($"{number} is not a reason why a shard is unproven.");
 }
 
 /// <summary>A member's result in a storage challenge, and its penalty.</summary>
@@ -40,5 +42,6 @@ public readonly record struct UnprovenShard(ShardIndex Shard, UnprovenReason Rea
 /// <param name="Forfeited">FROST that they would have earned; burned, and counted in <see cref="EpochRewardsPaid.Burned"/>.</param>
 /// <param name="Penalty">FROST that it paid beyond, out of its commission and its stakers' rewards; burned.</param>
 [BcsRecord]
-public sealed partial record ChallengeOutcome(ObjectId Node, ushort Proven, ImmutableArray<UnprovenShard> Unproven, ulong Forfeited, ulong Penalty)
+public sealed partial record ChallengeOutcome(
+    ObjectId Node, ushort Proven, ImmutableArray<UnprovenShard> Unproven, ulong Forfeited, ulong Penalty)
     : IBcs<ChallengeOutcome>;

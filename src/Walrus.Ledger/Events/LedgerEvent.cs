@@ -9,7 +9,8 @@ namespace Walrus.Ledger.Events;
 /// <param name="EventIndex">Index among the transaction's events.</param>
 /// <param name="Body">What happened.</param>
 [BcsRecord]
-public sealed partial record LedgerEvent(ulong Position, ulong Height, uint TransactionIndex, uint EventIndex, EventBody Body) : IBcs<LedgerEvent>
+public sealed partial record LedgerEvent(
+    ulong Position, ulong Height, uint TransactionIndex, uint EventIndex, EventBody Body) : IBcs<LedgerEvent>
 {
     /// <summary>Transaction index of the events of the genesis, which no transaction emits.</summary>
     public const uint NoTransaction = uint.MaxValue;

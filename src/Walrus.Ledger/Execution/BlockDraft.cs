@@ -99,7 +99,8 @@ internal sealed class BlockDraft
 
     public ImmutableArray<LedgerEvent> Events()
     {
-        ImmutableArray<LedgerEvent>.Builder events = ImmutableArray.CreateBuilder<LedgerEvent>(_effects.Sum(static effects => effects.Events.Length));
+        ImmutableArray<LedgerEvent>.Builder events =
+            ImmutableArray.CreateBuilder<LedgerEvent>(_effects.Sum(static effects => effects.Events.Length));
         foreach (TransactionEffects effects in _effects)
             events.AddRange(effects.Events);
         return events.MoveToImmutable();

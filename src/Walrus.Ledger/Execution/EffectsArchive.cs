@@ -55,7 +55,9 @@ internal sealed class EffectsArchive
 
     /// <summary>The canonical bytes of a transaction's effects, or none.</summary>
     public ReadOnlySpan<byte> Find(TransactionDigest digest) =>
-        _shards[ShardOf(digest)] is { } shard && shard.TryGetValue(digest, out Place place) ? Bytes(_chunks[place.Chunk], place.Offset) : [];
+        _shards[ShardOf(digest)] is { } shard && shard.TryGetValue(digest, out Place place)
+            ? Bytes(_chunks[place.Chunk], place.Offset)
+            : [];
 
     /// <summary>The current contents, in insertion order.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> View()

@@ -7,4 +7,5 @@ namespace Walrus.Ledger.Execution;
 /// <param name="Member">Position of the member that must have signed.</param>
 /// <param name="Message">What it must have signed.</param>
 /// <param name="Signature">Its signature.</param>
-public readonly record struct NonceCheck(CertifyingCommittee Committee, ushort Member, ReadOnlyMemory<byte> Message, ReadOnlyMemory<byte> Signature);
+public readonly record struct NonceCheck(
+    CertifyingCommittee Committee, ushort Member, ReadOnlyMemory<byte> Message, ReadOnlyMemory<byte> Signature);

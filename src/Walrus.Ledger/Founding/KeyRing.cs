@@ -154,7 +154,8 @@ public sealed class KeyRing
         }
         catch (InvalidKeyException damaged)
         {
-            throw new InvalidDataException($"'{file}' is not a protocol key file: {damaged.Message} Restore it from a backup of the keys.", damaged);
+            throw new InvalidDataException(
+                $"'{file}' is not a protocol key file: {damaged.Message} Restore it from a backup of the keys.", damaged);
         }
     }
 

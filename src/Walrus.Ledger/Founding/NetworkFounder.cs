@@ -41,7 +41,8 @@ public static class NetworkFounder
         // All processes with the role s3 need the same one.
         using Ed25519Account s3 = Ed25519Account.FromSeed(keys.Buckets());
         List<GenesisAccount> funded =
-            [.. Enumerable.Range(0, plan.Gateways).Select(index => new GenesisAccount(AddressOf(keys, GatewayName(index)), GatewayBalance / (ulong)plan.Gateways))];
+            [.. Enumerable.Range(0, plan.Gateways)
+                .Select(index => new GenesisAccount(AddressOf(keys, GatewayName(index)), GatewayBalance / (ulong)plan.Gateways))];
         if (plan.FundsS3)
             funded.Add(new GenesisAccount(s3.Address, S3Balance));
         if (plan.Development)
@@ -71,7 +72,9 @@ public static class NetworkFounder
         for (int i = 0; i < urls.Count; i++)
         {
             if (!urls[i].IsAbsoluteUri || (urls[i].Scheme != Uri.UriSchemeHttp && urls[i].Scheme != Uri.UriSchemeHttps))
-                throw new ArgumentException($"Invalid URL '{urls[i].OriginalString}' of {NodeName(i)}: expected one that begins with http:// or https://.", nameof(urls));
+                throw new ArgumentException(
+                    $"Invalid URL '{urls[i].OriginalString}' of {NodeName(i)}: expected one that begins with http:// or https://.",
+                    nameof(urls));
         }
     }
 

@@ -13,7 +13,8 @@ public static class JointVote
     /// <param name="change">What to change: <c>SetParameter(ChallengeRounds, 3)</c> brings storage challenges to a network founded before
     /// them.</param>
     /// <param name="submit">Sends a command in the name of a node's account, and waits until it has succeeded.</param>
-    public static async Task AdoptAsync(IReadOnlyList<ObjectId> nodes, GovernedChange change, Func<ObjectId, Command, Task<TransactionEffects>> submit)
+    public static async Task AdoptAsync(
+        IReadOnlyList<ObjectId> nodes, GovernedChange change, Func<ObjectId, Command, Task<TransactionEffects>> submit)
     {
         ArgumentNullException.ThrowIfNull(nodes);
         ArgumentNullException.ThrowIfNull(submit);

@@ -17,13 +17,15 @@ internal static class ChallengeInvariants
             yield return $"challenge: {state.Certified.Value} are remembered, and there are {counted}";
         EpochChallenge challenge = state.Challenge.Value;
         Committee committee = state.Epochs.Value.Current;
-        foreach (ObjectId node in challenge.Rounds.SelectMany(static round => round.Nonces.Keys).Concat(challenge.Answered.Keys).Concat(challenge.Disputes.Keys))
+        foreach (ObjectId node in challenge.Rounds.SelectMany(static round => round.Nonces.Keys)
+            .Concat(challenge.Answered.Keys).Concat(challenge.Disputes.Keys))
         {
             if (committee.Find(node) is null)
                 yield return $"challenge: node {node} takes part and is not a member";
         }
 
-        HashSet<ShardIndex> answered = [.. challenge.Answered.Keys.Select(committee.Find).OfType<CommitteeMember>().SelectMany(static member => member.Shards)];
+        HashSet<ShardIndex> answered =
+            [.. challenge.Answered.Keys.Select(committee.Find).OfType<CommitteeMember>().SelectMany(static member => member.Shards)];
         foreach (ShardIndex shard in challenge.Commitments.Keys.Concat(challenge.Disputes.Values.SelectMany(static shards => shards)))
         {
             if (!answered.Contains(shard))

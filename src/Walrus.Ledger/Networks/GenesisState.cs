@@ -16,7 +16,8 @@ internal static class GenesisState
 {
     public static LedgerState Create(Genesis genesis, NetworkId network)
     {
-        NetworkRules rules = new(genesis.Shards, genesis.EpochDurationMs, genesis.MaxEpochsAhead) { ChallengeChainEnd = genesis.ChallengeChainEnd };
+        NetworkRules rules =
+            new(genesis.Shards, genesis.EpochDurationMs, genesis.MaxEpochsAhead) { ChallengeChainEnd = genesis.ChallengeChainEnd };
         FutureAccounting ring = FutureAccounting.Create(new Epoch(0), genesis.MaxEpochsAhead);
         SystemState system = new(genesis.Capacity, genesis.Prices, ring, Genesis.Supply, Burned: 0, NextEventPosition: 0);
         EpochState epochs = new(

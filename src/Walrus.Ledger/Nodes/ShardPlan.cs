@@ -7,7 +7,8 @@ namespace Walrus.Ledger.Nodes;
 /// <summary>The changes to one node's shards at the start of an epoch. Every set ascends. Immutable.</summary>
 public sealed class ShardPlan
 {
-    private ShardPlan(ImmutableSortedSet<ShardIndex> previous, ImmutableSortedSet<ShardIndex> current, ImmutableSortedSet<ShardIndex> stored)
+    private ShardPlan(
+        ImmutableSortedSet<ShardIndex> previous, ImmutableSortedSet<ShardIndex> current, ImmutableSortedSet<ShardIndex> stored)
     {
         Owned = current;
         Gained = current.Except(previous);

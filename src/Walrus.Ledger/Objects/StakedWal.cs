@@ -24,5 +24,6 @@ public sealed record StakedWal(ObjectId Id, Address? Owner, ObjectId Node, ulong
     }
 
     internal static StakedWal ReadFields(ObjectId id, Address? owner, ref BcsReader reader) => new(
-        id, owner, ObjectId.Read(ref reader), reader.U64(), new Epoch(reader.U32()), reader.Option(static (ref BcsReader r) => new Epoch(r.U32())));
+        id, owner, ObjectId.Read(ref reader), reader.U64(), new Epoch(reader.U32()),
+        reader.Option(static (ref BcsReader r) => new Epoch(r.U32())));
 }

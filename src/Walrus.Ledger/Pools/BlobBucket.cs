@@ -26,5 +26,6 @@ public sealed record BlobBucketCapability(ObjectId Id, Address? Owner, ObjectId 
 
     private protected override void WriteFields(BcsWriter writer) => writer.Value(Bucket);
 
-    internal static BlobBucketCapability ReadFields(ObjectId id, Address? owner, ref BcsReader reader) => new(id, owner, ObjectId.Read(ref reader));
+    internal static BlobBucketCapability ReadFields(ObjectId id, Address? owner, ref BcsReader reader) =>
+        new(id, owner, ObjectId.Read(ref reader));
 }

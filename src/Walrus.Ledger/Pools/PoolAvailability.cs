@@ -17,7 +17,8 @@ internal static class PoolAvailability
         IEnumerable<BlobId> touched = block.Blobs.ChangedKeys;
         foreach (ObjectId id in block.Objects.ChangedKeys)
         {
-            if (block.Objects.Find(id) is StoragePool pool && block.Objects.Parent!.Find(id) is StoragePool before && before.End != pool.End)
+            if (block.Objects.Find(id) is StoragePool pool
+                && block.Objects.Parent!.Find(id) is StoragePool before && before.End != pool.End)
                 touched = touched.Union(pool.Blobs.Keys);
         }
 
@@ -38,12 +39,13 @@ internal static class PoolAvailability
     }
 
     /// <summary>With the certified pooled objects that can be deleted, in the order of ids.</summary>
-    public static IEnumerable<DeletableEnd> AndPooled(this IEnumerable<DeletableEnd> own, LedgerState state, BlobInfo info) => info.Pooled.IsEmpty
-        ? own
-        : own.Concat(info.Pooled.Values
-                .Where(static item => item.Deletable && item.CertifiedEpoch is not null)
-                .Select(item => new DeletableEnd(item.Id, EndOf(state, item.Pool))))
-            .OrderBy(static item => item.Object);
+    public static IEnumerable<DeletableEnd> AndPooled(this IEnumerable<DeletableEnd> own, LedgerState state, BlobInfo info) =>
+        info.Pooled.IsEmpty
+            ? own
+            : own.Concat(info.Pooled.Values
+                    .Where(static item => item.Deletable && item.CertifiedEpoch is not null)
+                    .Select(item => new DeletableEnd(item.Id, EndOf(state, item.Pool))))
+                .OrderBy(static item => item.Object);
 
     private static Epoch EndOf(LedgerState state, ObjectId pool) => ((StoragePool)state.Objects.Find(pool)!).End;
 }

@@ -69,7 +69,8 @@ internal static class PooledBlobRules
         context.Emit(new PooledBlobBurned(context.Now, blob.BlobId, blob.Id, pool.Id));
     }
 
-    public static void ChangeAttributes(TransactionContext context, PooledAttributeCommand command, Func<BlobAttributes?, BlobAttributes?> change)
+    public static void ChangeAttributes(
+        TransactionContext context, PooledAttributeCommand command, Func<BlobAttributes?, BlobAttributes?> change)
     {
         StoragePool pool = context.Owned<StoragePool>(command.Pool);
         PooledBlob blob = Find(pool, command.BlobId);

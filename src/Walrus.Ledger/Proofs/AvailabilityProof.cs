@@ -35,7 +35,8 @@ public sealed record AvailabilityProof(Checkpoint Checkpoint, AvailabilityEviden
     {
         byte version = reader.U8();
         if (version != FormatVersion)
-            throw new BcsException($"Availability proofs of version {version} are not supported; this program reads version {FormatVersion}.");
+            throw new BcsException(
+                $"Availability proofs of version {version} are not supported; this program reads version {FormatVersion}.");
         return new AvailabilityProof(
             Checkpoint.Read(ref reader), AvailabilityEvidence.Read(ref reader), [.. reader.Vector<CommitteeHandover>()]);
     }

@@ -25,7 +25,9 @@ public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trus
         RequireNetwork(proof.Checkpoint);
         proof.Checkpoint.Verify(committee, certificates);
         if (!proof.Evidence.IsShownBy(proof.Checkpoint.Header))
-            throw new InvalidProofException(ProofFault.WrongPath, $"The path does not lead from the value of blob {blob} to the root of block {proof.Checkpoint.Header.Height}.");
+            throw new InvalidProofException(
+                ProofFault.WrongPath,
+                $"The path does not lead from the value of blob {blob} to the root of block {proof.Checkpoint.Header.Height}.");
         return new VerifiedAvailability(AvailabilityStatement.Of(blob, proof.Evidence.Value, proof.Checkpoint.Header), committee);
     }
 
@@ -67,7 +69,9 @@ public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trus
     private void RequireNetwork(Checkpoint checkpoint)
     {
         if (checkpoint.Header.Network != network)
-            throw new InvalidProofException(ProofFault.WrongNetwork, $"Block {checkpoint.Header.Height} belongs to network {checkpoint.Header.Network}, not {network}.");
+            throw new InvalidProofException(
+                ProofFault.WrongNetwork,
+                $"Block {checkpoint.Header.Height} belongs to network {checkpoint.Header.Network}, not {network}.");
     }
 }
 

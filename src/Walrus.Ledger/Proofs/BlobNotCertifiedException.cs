@@ -8,7 +8,8 @@ public sealed class BlobNotCertifiedException : ProtocolException
     internal BlobNotCertifiedException(AvailabilityStatement statement)
         : base(statement.Availability == BlobAvailability.Invalid
             ? $"Blob {statement.BlobId} is certified to be invalid, as of height {statement.Height}."
-            : $"Blob {statement.BlobId} is not certified, as of height {statement.Height} in epoch {statement.Epoch}: never, deleted, or expired.") =>
+            : $"Blob {statement.BlobId} is not certified, "
+                + $"as of height {statement.Height} in epoch {statement.Epoch}: never, deleted, or expired.") =>
         Statement = statement;
 
     /// <summary>The proof's statement.</summary>

@@ -6,7 +6,8 @@ namespace Walrus.Ledger.Proofs;
 public sealed class StaleProofException : ProtocolException
 {
     internal StaleProofException(AvailabilityStatement statement, string demand)
-        : base($"The proof is of height {statement.Height}, epoch {statement.Epoch}, time {statement.Time:yyyy-MM-dd'T'HH:mm:ss'Z'}; demanded is {demand}.") =>
+        : base($"The proof is of height {statement.Height}, epoch {statement.Epoch}, "
+            + $"time {statement.Time:yyyy-MM-dd'T'HH:mm:ss'Z'}; demanded is {demand}.") =>
         Statement = statement;
 
     /// <summary>The proof's statement, as of its height.</summary>

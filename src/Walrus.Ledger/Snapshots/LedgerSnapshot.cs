@@ -28,7 +28,8 @@ public sealed class LedgerSnapshot
     /// <param name="openTurns">Changes of epoch up to the head of which the hand-over is not kept yet.</param>
     public IEnumerable<ReadOnlyMemory<byte>> Write(ulong journalPosition, ulong clockOffsetMs, ImmutableArray<EpochTurn> openTurns)
     {
-        yield return BcsFormat.ToBytes(new SnapshotHeader(journalPosition, clockOffsetMs, Head.Header, openTurns) { HasChallenge = !_state.Challenge.Value.IsNone });
+        yield return BcsFormat.ToBytes(
+            new SnapshotHeader(journalPosition, clockOffsetMs, Head.Header, openTurns) { HasChallenge = !_state.Challenge.Value.IsNone });
         Blake2b256Hasher hasher = StateHasher.Begin();
         foreach (ReadOnlyMemory<byte> frame in StateFormat.Write(_state))
         {

@@ -15,7 +15,8 @@ internal sealed class RememberedEffects
     private readonly int _count;
     private readonly IEnumerable<ReadOnlyMemory<byte>> _effects;
 
-    private RememberedEffects(Epoch expiry, EffectsArchive archive) => (_expiry, _count, _effects) = (expiry, archive.Count, archive.View());
+    private RememberedEffects(Epoch expiry, EffectsArchive archive) =>
+        (_expiry, _count, _effects) = (expiry, archive.Count, archive.View());
 
     public static IReadOnlyList<RememberedEffects> Of(RecentTransactions recent) =>
         [.. recent.ByExpiry.Select(static entry => new RememberedEffects(entry.Key, entry.Value))];

@@ -11,7 +11,8 @@ namespace Walrus.Ledger.Snapshots;
 /// <param name="Head">Header of the last block.</param>
 /// <param name="OpenTurns">Changes of epoch of which the hand-over was not kept yet: who starts from the snapshot does not execute
 /// them.</param>
-public sealed record SnapshotHeader(ulong JournalPosition, ulong ClockOffsetMs, BlockHeader Head, ImmutableArray<EpochTurn> OpenTurns) : IBcs<SnapshotHeader>
+public sealed record SnapshotHeader(ulong JournalPosition, ulong ClockOffsetMs, BlockHeader Head, ImmutableArray<EpochTurn> OpenTurns)
+    : IBcs<SnapshotHeader>
 {
     /// <summary>Newest version of the layout of snapshots: it has the storage challenge behind the tables.</summary>
     public const byte FormatVersion = 3;
@@ -40,9 +41,11 @@ public sealed record SnapshotHeader(ulong JournalPosition, ulong ClockOffsetMs, 
     {
         byte version = reader.U8();
         if (version is not (PlainFormatVersion or FormatVersion))
-            throw new BcsException($"Snapshots of version {version} are not supported; this program reads versions {PlainFormatVersion} and {FormatVersion}.");
+            throw new BcsException(
+                $"Snapshots of version {version} are not supported; this program reads versions {PlainFormatVersion} and {FormatVersion}.");
         return new SnapshotHeader(
-            reader.U64(), reader.U64(), BlockHeader.Read(ref reader), [.. reader.Vector(static (ref BcsReader r) => EpochTurn.Read(ref r), TurnLengthMin)])
+            reader.U64(), reader.U64(), BlockHeader.Read(ref reader),
+            [.. reader.Vector(static (ref BcsReader r) => EpochTurn.Read(ref r), TurnLengthMin)])
         {
             HasChallenge = version == FormatVersion,
         };

@@ -32,7 +32,8 @@ internal static class PoolRules
     /// Takes the pools of the members that just stepped down or up into the current epoch: the former with what they earned,
     /// less what a storage challenge takes, in their order; then those that are new with nothing. All other pools stand still.
     /// </summary>
-    public static void AdvanceAll(LedgerState state, IReadOnlyList<NodeReward> rewards, ChallengeSettled? challenge, IEnumerable<ObjectId> newcomers)
+    public static void AdvanceAll(
+        LedgerState state, IReadOnlyList<NodeReward> rewards, ChallengeSettled? challenge, IEnumerable<ObjectId> newcomers)
     {
         for (int i = 0; i < rewards.Count; i++)
             Advance(state, rewards[i].Node, rewards[i].Amount, challenge?.Members[i].Penalty ?? 0);

@@ -28,7 +28,8 @@ internal sealed class ExpiryQueue(ExpiryQueue? parent = null) : ILayer
     /// <summary>Blobs with an object that ends at or before <paramref name="epoch"/>, in ascending order.</summary>
     public SortedSet<BlobId> Due(Epoch epoch)
     {
-        SortedSet<BlobId> due = parent?.Due(epoch) ?? [.. _byEnd.TakeWhile(entry => entry.Key <= epoch).SelectMany(static entry => entry.Value)];
+        SortedSet<BlobId> due = parent?.Due(epoch)
+            ?? [.. _byEnd.TakeWhile(entry => entry.Key <= epoch).SelectMany(static entry => entry.Value)];
         due.UnionWith(_added.Where(entry => entry.End <= epoch).Select(static entry => entry.Blob));
         return due;
     }

@@ -8,12 +8,14 @@ internal static class SortedEntries
 {
     /// <summary>The map of these entries.</summary>
     /// <exception cref="BcsException">They are in another order, or a key is there twice.</exception>
-    public static ImmutableSortedDictionary<TKey, TValue> ToMap<TKey, TValue>(this KeyValuePair<TKey, TValue>[] entries) where TKey : notnull =>
+    public static ImmutableSortedDictionary<TKey, TValue> ToMap<TKey, TValue>(this KeyValuePair<TKey, TValue>[] entries)
+        where TKey : notnull =>
         ImmutableSortedDictionary.CreateRange(entries.RequireAscending(static entry => entry.Key));
 
     /// <summary>The map of these values, each of which knows its key.</summary>
     /// <exception cref="BcsException">They are in another order, or a key is there twice.</exception>
-    public static ImmutableSortedDictionary<TKey, TValue> ToMap<TKey, TValue>(this TValue[] values, Func<TValue, TKey> key) where TKey : notnull =>
+    public static ImmutableSortedDictionary<TKey, TValue> ToMap<TKey, TValue>(this TValue[] values, Func<TValue, TKey> key)
+        where TKey : notnull =>
         values.RequireAscending(key).ToImmutableSortedDictionary(key, static value => value);
 
     /// <summary>The same items, found to be in ascending order of their keys.</summary>

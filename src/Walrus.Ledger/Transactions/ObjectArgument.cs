@@ -32,7 +32,8 @@ public readonly record struct ObjectArgument : IBcs<ObjectArgument>
     public ObjectId Resolve(TransactionDigest digest) => _counter is { } counter ? ObjectIds.Derive(digest.Bytes, counter) : _id;
 
     /// <summary>The id, or <c>created:</c> and the counter.</summary>
-    public override string ToString() => _counter is { } counter ? string.Create(CultureInfo.InvariantCulture, $"created:{counter}") : _id.ToString();
+    public override string ToString() =>
+        _counter is { } counter ? string.Create(CultureInfo.InvariantCulture, $"created:{counter}") : _id.ToString();
 
     /// <inheritdoc/>
     public void Write(BcsWriter writer)

@@ -12,7 +12,8 @@ namespace Walrus.Grains.Challenges;
 
 /// <summary>Compares the answers that other members committed to with the node's own.</summary>
 public sealed class AnswerComparison(
-    LocalNode node, LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, EpochAnswers answers, PairInquiry inquiry, NetworkClock clock)
+    LocalNode node, LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients,
+    EpochAnswers answers, PairInquiry inquiry, NetworkClock clock)
 {
     private const int MembersAtOnce = 4;
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(5);
@@ -70,7 +71,8 @@ public sealed class AnswerComparison(
     }
 
     /// <summary>The verdict on a shard; null when its node does not show its answers.</summary>
-    private async Task<PairVerdict?> JudgeAsync(CommitteeSnapshot committee, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, RoundAnswers own)
+    private async Task<PairVerdict?> JudgeAsync(
+        CommitteeSnapshot committee, CommitteeMember holder, ShardIndex shard, Bytes32 commitment, RoundAnswers own)
     {
         if (await FindAnswersAsync(committee.Epoch, holder, shard, commitment) is not { } theirs)
             return null;

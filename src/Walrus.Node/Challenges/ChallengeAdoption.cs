@@ -14,12 +14,14 @@ namespace Walrus.Node.Challenges;
 /// Has the nodes of a development network vote for storage challenges if it was founded before there were any, or if its
 /// epochs are too short for the usual ones. Other networks get them when their operators vote (docs/governance.md).
 /// </summary>
-internal sealed partial class ChallengeAdoption(LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, ILogger<ChallengeAdoption> logger) : BackgroundService
+internal sealed partial class ChallengeAdoption(
+    LocalNodes nodes, LedgerReplica replica, AccountSubmitters accounts, ILogger<ChallengeAdoption> logger) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await replica.WaitForPositionAsync(1, stoppingToken);
-        for (Task moved = replica.NextMove(); !replica.Read(static machine => machine.EpochStatus.StartMs is not null); moved = replica.NextMove())
+        for (Task moved = replica.NextMove(); !replica.Read(
+            static machine => machine.EpochStatus.StartMs is not null); moved = replica.NextMove())
             await moved.WaitAsync(stoppingToken);
         if (replica.Read(FindVoters) is not { Count: > 0 } voters)
             return;

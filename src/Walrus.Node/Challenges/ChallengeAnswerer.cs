@@ -50,7 +50,8 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
     internal SliverBlocks StartReading() => new(store, parameters, new ReadPace(_pace));
 
     internal async Task<NodeAnswers> AnswerAsync(
-        ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, SliverBlocks blocks, CancellationToken cancellationToken)
+        ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused,
+        SliverBlocks blocks, CancellationToken cancellationToken)
     {
         ConcurrentBag<SliverKey> lacking = [];
         ShardAnswers?[] answers = new ShardAnswers?[shards.Count];
@@ -58,12 +59,14 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
         await Parallel.ForAsync(0, shards.Count, options, async (i, stopping) =>
             answers[i] = await AnswerAsync(question, shards[i], isExcused, blocks, lacking, sink: null, stopping));
         return new NodeAnswers(
-            [.. answers.OfType<ShardAnswers>()], [.. lacking.OrderBy(static key => key.Shard).ThenBy(static key => key.Blob).ThenBy(static key => key.Axis)]);
+            [.. answers.OfType<ShardAnswers>()],
+            [.. lacking.OrderBy(static key => key.Shard).ThenBy(static key => key.Blob).ThenBy(static key => key.Axis)]);
     }
 
     /// <summary>Has the values of one shard with all shards written to <paramref name="sink"/>; null if it lacks a sliver.</summary>
     internal Task<ShardAnswers?> WriteValuesAsync(
-        ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused, IPairValuesSink sink, CancellationToken cancellationToken) =>
+        ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused,
+        IPairValuesSink sink, CancellationToken cancellationToken) =>
         AnswerAsync(question, shard, isExcused, StartReading(), [], sink, cancellationToken);
 
     private async Task<ShardAnswers?> AnswerAsync(
@@ -164,11 +167,13 @@ internal sealed class SliverBlocks(ISliverStore store, RedStuffParameters parame
     public int LengthOf(ChallengedBlob blob, Axis axis) => parameters.SymbolsPerSliver(axis) * blob.BlockLength;
 
     /// <summary>Reads the blocks of all symbols of a sliver; false when it is not held, or damaged.</summary>
-    public async ValueTask<bool> TryReadAsync(ChallengedBlob blob, ShardIndex shard, Axis axis, Memory<byte> target, CancellationToken cancellationToken)
+    public async ValueTask<bool> TryReadAsync(
+        ChallengedBlob blob, ShardIndex shard, Axis axis, Memory<byte> target, CancellationToken cancellationToken)
     {
         SliverKey key = new(blob.Id, shard, axis);
         int symbols = parameters.SymbolsPerSliver(axis), length = symbols * blob.SymbolSize;
-        SliverPieces pieces = new(Sliver.BcsLength(length), Sliver.DataOffset(length) + blob.BlockOffset, blob.BlockLength, blob.SymbolSize, symbols);
+        SliverPieces pieces =
+            new(Sliver.BcsLength(length), Sliver.DataOffset(length) + blob.BlockOffset, blob.BlockLength, blob.SymbolSize, symbols);
         try
         {
             bool isHeld = await store.ReadPiecesAsync(key, pieces, target, cancellationToken);

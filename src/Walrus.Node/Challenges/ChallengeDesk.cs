@@ -10,7 +10,8 @@ namespace Walrus.Node.Challenges;
 /// <summary>
 /// Shows what a node's shards answered in the current epoch, once no round runs any more: earlier it would help those who lack the data.
 /// </summary>
-public sealed class ChallengeDesk(LocalNode node, LedgerReplica replica, CommitteeDirectory committees, EpochAnswers answers, ReadPause pause)
+public sealed class ChallengeDesk(
+    LocalNode node, LedgerReplica replica, CommitteeDirectory committees, EpochAnswers answers, ReadPause pause)
 {
     /// <summary>The answers of a shard with all shards.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, SliverNotFound.</exception>
@@ -26,15 +27,19 @@ public sealed class ChallengeDesk(LocalNode node, LedgerReplica replica, Committ
     /// <summary>The values behind the answer for a pair of shards.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, IndexOutOfRange,
     /// SliverNotFound.</exception>
-    public async ValueTask<ReadOnlyMemory<byte>> ShowValuesAsync(Epoch epoch, ShardIndex shard, ShardIndex other, CancellationToken cancellation)
+    public async ValueTask<ReadOnlyMemory<byte>> ShowValuesAsync(
+        Epoch epoch, ShardIndex shard, ShardIndex other, CancellationToken cancellation)
     {
         if (other.Value >= committees.Current.Parameters.Shards)
-            throw Refuse(StorageNodeReason.IndexOutOfRange, $"shard {other} is out of range: the network has {committees.Current.Parameters.Shards} shards");
+            throw Refuse(
+                StorageNodeReason.IndexOutOfRange,
+                $"shard {other} is out of range: the network has {committees.Current.Parameters.Shards} shards");
         (RoundAnswers round, _) = await FindAsync(epoch, shard, cancellation);
         return await round.Values.FindAsync(shard, other, cancellation) is { } values ? values : throw Unanswered(shard);
     }
 
-    private async Task<(RoundAnswers Round, ShardAnswers Shard)> FindAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellationToken)
+    private async Task<(RoundAnswers Round, ShardAnswers Shard)> FindAsync(
+        Epoch epoch, ShardIndex shard, CancellationToken cancellationToken)
     {
         if (pause.IsOn)
             throw Refuse(StorageNodeReason.Unavailable, "answers are shown when the round is over");
@@ -43,7 +48,8 @@ public sealed class ChallengeDesk(LocalNode node, LedgerReplica replica, Committ
             throw Refuse(StorageNodeReason.InvalidEpoch, $"the request is for epoch {epoch}, this node is in epoch {now}");
         if (committees.Find(node.Name) is not { } me || !me.Shards.Contains(shard))
             throw Refuse(StorageNodeReason.ShardNotAssigned, $"shard {shard} is not assigned to this node");
-        byte? committed = replica.Read(machine => machine.Challenge.Answered.TryGetValue(me.NodeId, out byte round) ? round : default(byte?));
+        byte? committed =
+            replica.Read(machine => machine.Challenge.Answered.TryGetValue(me.NodeId, out byte round) ? round : default(byte?));
         if (committed is not { } number || await answers.FindAsync(number).WaitAsync(cancellationToken) is not { } found)
             throw Unanswered(shard);
         return found.Own.Shards.FirstOrDefault(own => own.Shard == shard) is { } shown ? (found, shown) : throw Unanswered(shard);

@@ -37,7 +37,8 @@ internal sealed record ChallengeDuty(ChallengeStep Step, Epoch Epoch, CommitteeM
     /// <summary>The duty of a node at a time; null when it has no part in the challenge, or there is none.</summary>
     public static ChallengeDuty? Of(LedgerMachine machine, string node, ulong nowMs)
     {
-        if (machine.ChallengeSchedule is not { } schedule || machine.CurrentCommittee.Members.FirstOrDefault(member => machine.FindNode(member.Node)?.Name == node) is not { } me)
+        if (machine.ChallengeSchedule is not { } schedule
+            || machine.CurrentCommittee.Members.FirstOrDefault(member => machine.FindNode(member.Node)?.Name == node) is not { } me)
             return null;
         ChallengeDuty wait = new(ChallengeStep.Wait, machine.Epoch, me, schedule);
         if (machine.RunningRound is { } round)
@@ -51,9 +52,13 @@ internal sealed record ChallengeDuty(ChallengeStep Step, Epoch Epoch, CommitteeM
         if (!round.Nonces.ContainsKey(Member.Node))
         {
             ulong due = Schedule.RevealMs(round.Number);
-            return round.Opening is null && nowMs < due ? this with { DueMs = due } : this with { Step = ChallengeStep.Reveal, Round = round };
+            return round.Opening is null && nowMs < due
+                ? this with { DueMs = due }
+                : this with { Step = ChallengeStep.Reveal, Round = round };
         }
 
-        return round.Opening is null || challenge.Answered.ContainsKey(Member.Node) ? this : this with { Step = ChallengeStep.Answer, Round = round };
+        return round.Opening is null || challenge.Answered.ContainsKey(Member.Node)
+            ? this
+            : this with { Step = ChallengeStep.Answer, Round = round };
     }
 }

@@ -19,7 +19,8 @@ namespace Walrus.Grains.Challenges;
 /// Its grain wakes it when the ledger moves; the work is done outside the grain's turns.
 /// </summary>
 public sealed partial class ChallengeMember(
-    LocalNode node, LedgerReplica replica, AccountSubmitters submitters, EpochAnswers answers, AnswerComparison comparison, NetworkClock clock,
+    LocalNode node, LedgerReplica replica, AccountSubmitters submitters,
+    EpochAnswers answers, AnswerComparison comparison, NetworkClock clock,
     ILogger<ChallengeMember> logger)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
@@ -144,7 +145,8 @@ public sealed partial class ChallengeMember(
             Log.Lacking(logger, node.Name, found.Own.Lacking.Length, found.Own.ShardsLeftOut.Count(), duty.Epoch);
         await SubmitAsync(new CommitAnswers(
             duty.Member.Node, duty.Epoch, round,
-            [.. found.Own.Shards.OrderBy(static shard => shard.Shard).Select(static shard => new ShardCommitment(shard.Shard, shard.ComputeCommitment()))]));
+            [.. found.Own.Shards.OrderBy(static shard => shard.Shard)
+                .Select(static shard => new ShardCommitment(shard.Shard, shard.ComputeCommitment()))]));
         return true;
     }
 
@@ -160,7 +162,8 @@ public sealed partial class ChallengeMember(
         return again;
     }
 
-    private Task<TransactionEffects> SubmitAsync(Command command) => submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(command));
+    private Task<TransactionEffects> SubmitAsync(Command command) =>
+        submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(command));
 
     private static class State
     {
@@ -171,13 +174,18 @@ public sealed partial class ChallengeMember(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Debug, "Node {Node}: the ledger refused the step {Step} of the storage challenge in epoch {Epoch} ({Reason}).")]
+        [LoggerMessage(
+            1, LogLevel.Debug, "Node {Node}: the ledger refused the step {Step} of the storage challenge in epoch {Epoch} ({Reason}).")]
         public static partial void Refused(ILogger logger, string node, ChallengeStep step, Epoch epoch, string reason);
 
-        [LoggerMessage(2, LogLevel.Warning, "Node {Node}: the step {Step} of the storage challenge in epoch {Epoch} failed; the node tries again.")]
+        [LoggerMessage(
+            2, LogLevel.Warning, "Node {Node}: the step {Step} of the storage challenge in epoch {Epoch} failed; the node tries again.")]
         public static partial void Failed(ILogger logger, string node, ChallengeStep step, Epoch epoch, Exception failure);
 
-        [LoggerMessage(3, LogLevel.Warning, "Node {Node} lacks {Slivers} of the challenged slivers, and cannot prove {Shards} of its shards in epoch {Epoch}. It recovers them.")]
+        [LoggerMessage(
+            3, LogLevel.Warning,
+            "Node {Node} lacks {Slivers} of the challenged slivers, and cannot prove {Shards} of its shards in epoch {Epoch}. "
+            + "It recovers them.")]
         public static partial void Lacking(ILogger logger, string node, int slivers, int shards, Epoch epoch);
 
         [LoggerMessage(4, LogLevel.Warning, "Node {Node} disputes the answers of {Shards} shards in epoch {Epoch}.")]
@@ -199,7 +207,8 @@ public sealed class ChallengeMembers(
     {
         NodeHealer healer = healers.For(node);
         EpochAnswers answers = new(node, replica, committees, healer, grains, work);
-        AnswerComparison comparison = new(node, replica, committees, clients, answers, new PairInquiry(node, replica, clients, healer), clock);
+        AnswerComparison comparison =
+            new(node, replica, committees, clients, answers, new PairInquiry(node, replica, clients, healer), clock);
         return new ChallengeMember(node, replica, submitters, answers, comparison, clock, logger);
     }
 }

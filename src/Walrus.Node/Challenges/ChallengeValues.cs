@@ -13,7 +13,8 @@ namespace Walrus.Grains.Challenges;
 /// <param name="question">What was asked.</param>
 /// <param name="isExcused">As the answers were computed.</param>
 /// <param name="files">Where the files are, and how their names begin.</param>
-public sealed class ChallengeValues(ChallengeAnswerer answerer, ChallengeQuestion question, Func<BlobId, bool> isExcused, string files) : IAsyncDisposable
+public sealed class ChallengeValues(
+    ChallengeAnswerer answerer, ChallengeQuestion question, Func<BlobId, bool> isExcused, string files) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ShardIndex, Lazy<Task<SafeFileHandle?>>> _files = new();
     private readonly CancellationTokenSource _disposing = new();
@@ -76,7 +77,8 @@ public sealed class ChallengeValues(ChallengeAnswerer answerer, ChallengeQuestio
         ShardAnswers? answers = null;
         try
         {
-            answers = await answerer.WriteValuesAsync(question, shard, isExcused, new ValuesFile(file, question.ValuesLength), _disposing.Token);
+            answers =
+                await answerer.WriteValuesAsync(question, shard, isExcused, new ValuesFile(file, question.ValuesLength), _disposing.Token);
             return answers is null ? null : file;
         }
         finally

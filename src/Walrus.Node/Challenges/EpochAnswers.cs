@@ -17,7 +17,8 @@ namespace Walrus.Grains.Challenges;
 /// A node's answers to the rounds of the current epoch, collected from its shards when they are first needed. They are not stored: after a
 /// restart the shards compute them again from the ledger and their slivers.
 /// </summary>
-public sealed class EpochAnswers(LocalNode node, LedgerReplica replica, CommitteeDirectory committees, NodeHealer healer, IGrainFactory grains, BoundedWork work)
+public sealed class EpochAnswers(
+    LocalNode node, LedgerReplica replica, CommitteeDirectory committees, NodeHealer healer, IGrainFactory grains, BoundedWork work)
 {
     private const int MaxReportedBlobs = 1000;
 
@@ -48,7 +49,8 @@ public sealed class EpochAnswers(LocalNode node, LedgerReplica replica, Committe
         ImmutableArray<ShardIndex> shards = committees.ShardsOf(node.Name);
         NodeAnswers found = await _answerer.AnswerAsync(Ask(seed.Bytes, blobs), shards, IsExcused, cancellation);
         return new RehearsalReport(
-            blobs.Count, shards.Length, [.. found.ShardsLeftOut], [.. found.Lacking.Select(static sliver => sliver.Blob).Distinct().Take(MaxReportedBlobs)]);
+            blobs.Count, shards.Length, [.. found.ShardsLeftOut],
+            [.. found.Lacking.Select(static sliver => sliver.Blob).Distinct().Take(MaxReportedBlobs)]);
     }
 
     /// <summary>Answers are of use for one epoch.</summary>
@@ -76,8 +78,12 @@ public sealed class EpochAnswers(LocalNode node, LedgerReplica replica, Committe
         if (_questions.TryGetValue((epoch, round), out RoundQuestion? known))
             return known;
         (Bytes32 Seed, IReadOnlyList<BlobId>? Blobs) asked = replica.Read(machine =>
-            machine.Epoch == epoch && machine.Challenge.FindRound(round)?.Opening is { } opening ? (opening.Seed.Bytes, machine.ChallengedBlobs(round)) : default);
-        return asked.Blobs is null ? null : _questions.GetOrAdd((epoch, round), new RoundQuestion(_answerer, Ask(asked.Seed, asked.Blobs), IsExcused));
+            machine.Epoch == epoch && machine.Challenge.FindRound(round)?.Opening is { } opening
+                ? (opening.Seed.Bytes, machine.ChallengedBlobs(round))
+                : default);
+        return asked.Blobs is null
+            ? null
+            : _questions.GetOrAdd((epoch, round), new RoundQuestion(_answerer, Ask(asked.Seed, asked.Blobs), IsExcused));
     }
 
     private async Task<RoundAnswers?> CollectAsync(Epoch epoch, byte round)
@@ -88,12 +94,14 @@ public sealed class EpochAnswers(LocalNode node, LedgerReplica replica, Committe
         ParallelOptions options = new() { MaxDegreeOfParallelism = ChallengeAnswerer.ShardsAtOnce };
         await Parallel.ForEachAsync(shards, options, async (shard, _) =>
             await grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard)).AnswerAsync(epoch, round));
-        ShardResponse[] responses = [.. shards.Order().Select(shard => node.Shards.Find(shard)?.FindResponse(epoch, round)).OfType<ShardResponse>()];
+        ShardResponse[] responses =
+            [.. shards.Order().Select(shard => node.Shards.Find(shard)?.FindResponse(epoch, round)).OfType<ShardResponse>()];
         // The epoch ended before all shards had answered.
         if (responses.Length < shards.Length)
             return null;
         NodeAnswers own = new(
-            [.. responses.Select(static response => response.Answers).OfType<ShardAnswers>()], [.. responses.SelectMany(static response => response.Lacking)]);
+            [.. responses.Select(static response => response.Answers).OfType<ShardAnswers>()],
+            [.. responses.SelectMany(static response => response.Lacking)]);
         // Shards recover their own slivers; metadata belong to the node.
         foreach (ChallengedBlob blob in question.Blobs.Where(blob => !node.Store.ContainsMetadata(blob.Id)))
             healer.Add(blob.Id);
@@ -115,7 +123,8 @@ internal sealed class RoundQuestion(ChallengeAnswerer answerer, ChallengeQuestio
 
     public ChallengeQuestion Question => question;
 
-    public Task<NodeAnswers> AnswerAsync(ShardIndex shard) => answerer.AnswerAsync(question, [shard], isExcused, _blocks, CancellationToken.None);
+    public Task<NodeAnswers> AnswerAsync(ShardIndex shard) =>
+        answerer.AnswerAsync(question, [shard], isExcused, _blocks, CancellationToken.None);
 }
 
 /// <summary>A node's answers to one round.</summary>

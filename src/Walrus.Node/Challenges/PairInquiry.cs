@@ -33,7 +33,8 @@ public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNo
         try
         {
             StorageNodeClient client = clients.For(holder);
-            byte[] values = await client.GetChallengeValuesAsync(Epoch, theirs.Shard, mine.Shard, own.Question.ValuesLength, CancellationToken.None);
+            byte[] values =
+                await client.GetChallengeValuesAsync(Epoch, theirs.Shard, mine.Shard, own.Question.ValuesLength, CancellationToken.None);
             if (!comparison.AreCommitted(theirs[mine.Shard], values))
                 return PairVerdict.Dispute;
             if (await own.Values.FindAsync(mine.Shard, theirs.Shard, CancellationToken.None) is not { } ownValues)
@@ -68,7 +69,8 @@ public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNo
 
     private bool IsExcused(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null);
 
-    private async Task<bool> IsProvenAsync(StorageNodeClient client, ChallengedCell cell, ShardIndex prover, byte[] values, RedStuffParameters parameters)
+    private async Task<bool> IsProvenAsync(
+        StorageNodeClient client, ChallengedCell cell, ShardIndex prover, byte[] values, RedStuffParameters parameters)
     {
         SymbolFilter.Cells filter = new([cell.SymbolIn(parameters)], cell.AxisOf(prover));
         using PooledBytes bytes = await client.GetRecoverySymbolsAsync(cell.Blob.Id, filter, cell.Blob.SymbolSize, CancellationToken.None);

@@ -11,35 +11,65 @@ internal static class BlobCalls
     private const string Sliver = "/v1/blobs/{blob_id}/slivers/{sliver_pair_index}/{sliver_type}";
     private const string Bundle = "/v1/blobs/{blob_id}/slivers/bundle";
 
-    private static readonly Schema SignedIfAsked = new("""{"type":"object","properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}""");
+    private static readonly Schema SignedIfAsked =
+        new("""{"type":"object","properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}""");
     private static readonly Schema StoredOrNot = new("""{"type":"string","enum":["stored","buffered","nonexistent"]}""");
-    private static readonly Parameter Pending = Parameter.Query("pending", "Keep it for a while if the blob is not registered yet, where the node does that.", Schema.Flag);
-    private static readonly Parameter[] SliverPath = [Blob, Parameter.InPath("sliver_pair_index", "Index of the sliver pair.", 7, Schema.Number), Axis];
+    private static readonly Parameter Pending =
+        Parameter.Query("pending", "Keep it for a while if the blob is not registered yet, where the node does that.", Schema.Flag);
+    private static readonly Parameter[] SliverPath =
+        [Blob, Parameter.InPath("sliver_pair_index", "Index of the sliver pair.", 7, Schema.Number), Axis];
     private static readonly Parameter[] Waiting =
     [
         Parameter.Query("wait_for_registration", "Wait until the node has seen the registration.", Schema.Flag),
         Parameter.Query("wait_millis", "For how many milliseconds; the node has a limit of its own.", Schema.Number, 1000),
     ];
 
-    private static readonly Answer[] Stored = [Success(200, "It was here.", Schema.Text), Success(201, "It is stored.", Schema.Text), Success(202, "It waits for the registration.", Schema.Text)];
+    private static readonly Answer[] Stored =
+    [
+        Success(200, "It was here.", Schema.Text), Success(201, "It is stored.", Schema.Text),
+        Success(202, "It waits for the registration.", Schema.Text),
+    ];
 
     private static readonly Answer[] Confirmation =
     [
-        Success(200, "The node has all slivers of its shards, and signs for it.", new("""{"type":"object","required":["signed"],"properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}""")),
-        Refused(400, "The blob is not registered so (NOT_REGISTERED), or slivers are missing (MISSING_SLIVERS); plain text when path or query do not parse."),
+        Success(
+            200, "The node has all slivers of its shards, and signs for it.",
+            new("""{"type":"object","required":["signed"],"properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}""")),
+        Refused(
+            400,
+            "The blob is not registered so (NOT_REGISTERED), or slivers are missing (MISSING_SLIVERS); "
+                + "plain text when path or query do not parse."),
     ];
 
     public static ImmutableArray<Operation> All { get; } =
     [
-        .. Read(Metadata, "getMetadata", "Get the metadata of a blob", [Blob], Bytes("Blob id and metadata."), Refused(404, "They are not here (METADATA_NOT_FOUND)."), Blocked),
+        .. Read(
+            Metadata, "getMetadata", "Get the metadata of a blob", [Blob], Bytes("Blob id and metadata."),
+            Refused(404, "They are not here (METADATA_NOT_FOUND)."), Blocked),
         Send("PUT", Metadata, "putMetadata", "Store the metadata of a registered blob", [Blob, Pending],
-            [.. Stored, Refused(400, "NOT_REGISTERED, INVALID_METADATA, INVALID_BLOB, UNSUPPORTED_ENCODING_TYPE, INVALID_CONTENT_TYPE or CACHE_SATURATED; plain text when path or query do not parse.")]),
-        .. Read($"{Metadata}/status", "getMetadataStatus", "Ask whether the metadata are here", [Blob], Success(200, "Whether they are.", StoredOrNot)),
+            [
+                .. Stored,
+                Refused(
+                    400,
+                    "NOT_REGISTERED, INVALID_METADATA, INVALID_BLOB, UNSUPPORTED_ENCODING_TYPE, "
+                        + "INVALID_CONTENT_TYPE or CACHE_SATURATED; plain text when path or query do not parse."),
+            ]),
+        .. Read(
+            $"{Metadata}/status", "getMetadataStatus", "Ask whether the metadata are here",
+            [Blob], Success(200, "Whether they are.", StoredOrNot)),
         .. Read(Sliver, "getSliver", "Get a sliver", SliverPath, Bytes("The sliver."),
-            Refused(400, "INDEX_OUT_OF_RANGE or SHARD_NOT_ASSIGNED; plain text when the path does not parse."), Refused(404, "It is not here (SLIVER_NOT_FOUND)."), Blocked),
+            Refused(400, "INDEX_OUT_OF_RANGE or SHARD_NOT_ASSIGNED; plain text when the path does not parse."),
+            Refused(404, "It is not here (SLIVER_NOT_FOUND)."), Blocked),
         Send("PUT", Sliver, "putSliver", "Store a sliver, once the metadata are here", [.. SliverPath, Pending],
-            [.. Stored, Refused(400, "NOT_REGISTERED, METADATA_NOT_FOUND, INVALID_SLIVER, SLIVER_INDEX_MISMATCH, SHARD_NOT_ASSIGNED, INDEX_OUT_OF_RANGE, INVALID_BLOB, CACHE_SATURATED or SLIVER_TOO_LARGE; plain text when path or query do not parse.")]),
-        .. Read($"{Sliver}/status", "getSliverStatus", "Ask whether a sliver is here", SliverPath, Success(200, "Whether it is.", StoredOrNot),
+            [
+                .. Stored,
+                Refused(
+                    400,
+                    "NOT_REGISTERED, METADATA_NOT_FOUND, INVALID_SLIVER, SLIVER_INDEX_MISMATCH, SHARD_NOT_ASSIGNED, INDEX_OUT_OF_RANGE, "
+                        + "INVALID_BLOB, CACHE_SATURATED or SLIVER_TOO_LARGE; plain text when path or query do not parse."),
+            ]),
+        .. Read(
+            $"{Sliver}/status", "getSliverStatus", "Ask whether a sliver is here", SliverPath, Success(200, "Whether it is.", StoredOrNot),
             Refused(400, "INDEX_OUT_OF_RANGE or SHARD_NOT_ASSIGNED; plain text when the path does not parse.")),
         .. Read(Bundle, "getSliverBundle", "Get several slivers (not in the official API)",
             [
@@ -47,16 +77,38 @@ internal static class BlobCalls
                 Parameter.Query("pairs", "Up to 512 indices of sliver pairs, separated by commas.", Schema.Text, "7,8,9").Required(),
             ],
             Bytes("Those that are here, in the order asked for: each is a byte for its type (0 primary, 1 secondary) and the sliver."),
-            Refused(400, "INDEX_OUT_OF_RANGE, or SLIVER_COUNT_EXCEEDS_LIMIT beyond 512 slivers or 4 MiB; plain text when path or query do not parse."),
+            Refused(
+                400,
+                "INDEX_OUT_OF_RANGE, or SLIVER_COUNT_EXCEEDS_LIMIT beyond 512 slivers or 4 MiB; "
+                    + "plain text when path or query do not parse."),
             Refused(404, "None of them is here (SLIVER_NOT_FOUND)."), Blocked),
         Send("PUT", Bundle, "putSliverBundle", "Store metadata and several slivers, and get the confirmation (not in the official API)",
-            [Blob, Parameter.Query("confirm", "Also sign for the blob: `permanent`, or the id of the deletable blob object.", Schema.Text, "permanent")],
+            [
+                Blob,
+                Parameter.Query(
+                    "confirm", "Also sign for the blob: `permanent`, or the id of the deletable blob object.", Schema.Text, "permanent"),
+            ],
             Success(200, "Every entry was here already.", SignedIfAsked), Success(201, "The entries are stored.", SignedIfAsked),
-            Refused(400, "The reasons for refusing metadata, a sliver or a confirmation. INVALID_SLIVER also when the body is not a bundle: optionally a byte 2 and the "
-                + "metadata as a byte vector, then slivers as GET returns them, 4 MiB at most. Plain text when path or query do not parse.")),
-        .. Read("/v1/blobs/{blob_id}/confirmation/permanent", "getPermanentBlobConfirmation", "Get the node's signature for a permanent blob", [Blob, .. Waiting], Confirmation),
-        .. Read("/v1/blobs/{blob_id}/confirmation/deletable/{object_id}", "getDeletableBlobConfirmation", "Get the node's signature for a deletable blob",
-            [Blob, Parameter.InPath("object_id", "The blob object.", "0x7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a"), .. Waiting], Confirmation),
-        .. Read("/v1/blobs/{blob_id}/status", "getBlobStatus", "Ask what the node's ledger says of a blob", [Blob], Success(200, "Its status.", Schema.Of("BlobStatus"))),
+            Refused(
+                400,
+                "The reasons for refusing metadata, a sliver or a confirmation. "
+                    + "INVALID_SLIVER also when the body is not a bundle: optionally a byte 2 and the "
+                    + "metadata as a byte vector, then slivers as GET returns them, 4 MiB at most. "
+                    + "Plain text when path or query do not parse.")),
+        .. Read(
+            "/v1/blobs/{blob_id}/confirmation/permanent", "getPermanentBlobConfirmation",
+            "Get the node's signature for a permanent blob", [Blob, .. Waiting], Confirmation),
+        .. Read(
+            "/v1/blobs/{blob_id}/confirmation/deletable/{object_id}", "getDeletableBlobConfirmation",
+            "Get the node's signature for a deletable blob",
+            [
+                Blob,
+                Parameter.InPath("object_id", "The blob object.", "0x7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a7f3a"),
+                .. Waiting,
+            ],
+            Confirmation),
+        .. Read(
+            "/v1/blobs/{blob_id}/status", "getBlobStatus", "Ask what the node's ledger says of a blob",
+            [Blob], Success(200, "Its status.", Schema.Of("BlobStatus"))),
     ];
 }

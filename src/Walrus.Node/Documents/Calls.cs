@@ -5,7 +5,9 @@ namespace Walrus.Node.Documents;
 /// <summary>Parts that the calls of a storage node share.</summary>
 internal static class Calls
 {
-    private const string Envelope = """{"type":"object","required":["success"],"properties":{"success":{"type":"object","required":["code","data"],"properties":{"code":{"type":"integer"},"data":DATA}}}}""";
+    private const string Envelope =
+        """{"type":"object","required":["success"],"properties":{"success":"""
+        + """{"type":"object","required":["code","data"],"properties":{"code":{"type":"integer"},"data":DATA}}}}""";
 
     // Whatever is asked, it may fail so.
     private static readonly Answer[] Common =
@@ -15,7 +17,8 @@ internal static class Calls
         new(503, "The store, the ledger or a part of the node does not answer at the moment.", Content.Error),
     ];
 
-    public static Parameter Blob { get; } = Parameter.InPath("blob_id", "Blob id: 43 characters of URL-safe base64.", "M4hsZGQ1oCktdzegB6HnI6Mi28S2nqOPHxK-W7_4BUk", Schema.Of("BlobId"));
+    public static Parameter Blob { get; } = Parameter.InPath(
+        "blob_id", "Blob id: 43 characters of URL-safe base64.", "M4hsZGQ1oCktdzegB6HnI6Mi28S2nqOPHxK-W7_4BUk", Schema.Of("BlobId"));
 
     public static Parameter Axis { get; } = Parameter.InPath("sliver_type", "Which of a pair's two slivers.", "primary", Schema.Of("Axis"));
 
@@ -26,7 +29,8 @@ internal static class Calls
     public static Answer TooManyBodies { get; } = new(429, "There is no memory for the body at the moment.", Content.Text);
 
     /// <summary>A call with <c>GET</c>.</summary>
-    public static Operation Get(string path, string id, string summary, Parameter[] parameters, params Answer[] own) => Call("GET", path, id, summary, parameters, own);
+    public static Operation Get(string path, string id, string summary, Parameter[] parameters, params Answer[] own) =>
+        Call("GET", path, id, summary, parameters, own);
 
     /// <summary>A call with <c>GET</c>, and the same with <c>HEAD</c>.</summary>
     public static Operation[] Read(string path, string id, string summary, Parameter[] parameters, params Answer[] own)
@@ -43,10 +47,12 @@ internal static class Calls
     public static Answer Bytes(string description) => new(200, description, Content.Bytes);
 
     /// <summary>JSON in the envelope of successes (HTTP API 7).</summary>
-    public static Answer Success(int status, string description, Schema data) => new(status, description, Content.Json(new Schema(Envelope.Replace("DATA", data.Json, StringComparison.Ordinal))));
+    public static Answer Success(int status, string description, Schema data) =>
+        new(status, description, Content.Json(new Schema(Envelope.Replace("DATA", data.Json, StringComparison.Ordinal))));
 
     /// <summary>A refusal with these reasons.</summary>
-    public static Answer Refused(int status, string description) => new(status, description, status == 400 ? [Content.Text, Content.Error] : [Content.Error]);
+    public static Answer Refused(int status, string description) =>
+        new(status, description, status == 400 ? [Content.Text, Content.Error] : [Content.Error]);
 
     private static Operation Call(string method, string path, string id, string summary, Parameter[] parameters, Answer[] own) =>
         new(method, path, id, summary) { Parameters = [.. parameters], Answers = Answer.Join(Common, own) };

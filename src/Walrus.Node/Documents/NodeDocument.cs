@@ -19,11 +19,16 @@ public static class NodeDocument
         Description,
         [
             new ApiSection("blobs", "Storing, confirming and reading what belongs to a blob.", BlobCalls.All),
-            new ApiSection("recovery", "What other nodes need to restore their slivers, and to show that a blob was encoded wrongly.", RecoveryCalls.All),
+            new ApiSection(
+                "recovery",
+                "What other nodes need to restore their slivers, and to show that a blob was encoded wrongly.", RecoveryCalls.All),
             new ApiSection("ledger", "Blocks, checkpoints and proofs, for other operators and verifying clients.", LedgerCalls.All),
-            new ApiSection("service", "The node itself, and what it says in storage challenges and about the ledger.", [.. ServiceCalls.All, ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body")]),
+            new ApiSection(
+                "service", "The node itself, and what it says in storage challenges and about the ledger.",
+                [.. ServiceCalls.All, ApiPage.Operation, ApiPage.Operation.AsHead("The same without a body")]),
         ],
-        new BodySchemas(ApiJson.Writing, typeof(BlobStatusBody), typeof(HealthInfoBody)).AddTo(ApiDocument.ReadSchemas(typeof(NodeDocument).Assembly)));
+        new BodySchemas(ApiJson.Writing, typeof(BlobStatusBody), typeof(HealthInfoBody))
+            .AddTo(ApiDocument.ReadSchemas(typeof(NodeDocument).Assembly)));
 }
 
 /// <summary>Recovery, proofs of inconsistency and shard synchronisation (HTTP API 7.5, 7.6, 7.8).</summary>
@@ -34,30 +39,48 @@ internal static class RecoveryCalls
 
     public static ImmutableArray<Operation> All { get; } =
     [
-        .. Read("/v1/blobs/{blob_id}/recoverySymbols", "listRecoverySymbols", "Get symbols with their proofs: by id, or all for a target sliver",
+        .. Read(
+            "/v1/blobs/{blob_id}/recoverySymbols", "listRecoverySymbols",
+            "Get symbols with their proofs: by id, or all for a target sliver",
             [
                 Blob,
-                Parameter.Query("id", "Primary and secondary index with a hyphen between; may be repeated.", new("""{"type":"array","items":{"type":"string","pattern":"^[0-9]+-[0-9]+$"}}"""), new JsonArray("3-5")).Usual(),
+                Parameter.Query(
+                    "id", "Primary and secondary index with a hyphen between; may be repeated.",
+                    new("""{"type":"array","items":{"type":"string","pattern":"^[0-9]+-[0-9]+$"}}"""), new JsonArray("3-5")).Usual(),
                 Parameter.Query("targetSliver", "Index of the sliver to be restored.", Schema.Number, 3),
                 Parameter.Query("targetType", "Its type.", AxisSchema, "primary"),
                 Parameter.Query("proofAxis", "Along which sliver the proofs go; only proofs of inconsistency need it.", AxisSchema),
             ],
             Bytes("The symbols."),
-            Refused(400, "INVALID_FILTER, RECOVERY_SYMBOL_OUT_OF_RANGE or SYMBOL_NOT_PRESENT_AT_SHARDS; plain text when path or query do not parse."), Missing, Blocked),
+            Refused(
+                400,
+                "INVALID_FILTER, RECOVERY_SYMBOL_OUT_OF_RANGE or SYMBOL_NOT_PRESENT_AT_SHARDS; "
+                    + "plain text when path or query do not parse."),
+            Missing, Blocked),
         .. Read("/v1/blobs/{blob_id}/decodingSymbols", "listDecodingSymbols", "Get symbols without proofs for slivers to be restored",
             [
                 Blob,
-                Parameter.Query("targetSlivers", "Index of a sliver to be restored; may be repeated.", new("""{"type":"array","items":{"type":"integer","minimum":0}}"""), new JsonArray(3)).Usual(),
+                Parameter.Query(
+                    "targetSlivers", "Index of a sliver to be restored; may be repeated.",
+                    new("""{"type":"array","items":{"type":"integer","minimum":0}}"""), new JsonArray(3)).Usual(),
                 Parameter.Query("targetType", "Type of these slivers.", AxisSchema, "primary").Required(),
             ],
             Bytes("The symbols, by sliver."),
-            Refused(400, "NO_TARGET_SLIVERS_SPECIFIED or RECOVERY_SYMBOL_OUT_OF_RANGE; plain text when path or query do not parse."), Missing, Blocked),
-        Send("POST", "/v1/blobs/{blob_id}/inconsistencyProof/{sliver_type}", "inconsistencyProof", "Show that a blob was encoded wrongly", [Blob, Axis],
+            Refused(400, "NO_TARGET_SLIVERS_SPECIFIED or RECOVERY_SYMBOL_OUT_OF_RANGE; plain text when path or query do not parse."),
+            Missing, Blocked),
+        Send(
+            "POST", "/v1/blobs/{blob_id}/inconsistencyProof/{sliver_type}", "inconsistencyProof",
+            "Show that a blob was encoded wrongly", [Blob, Axis],
             Success(200, "The node has checked it, and signs that the blob id is invalid.", Schema.Of("SignedMessage")),
             Refused(400, "METADATA_NOT_FOUND or INVALID_PROOF; plain text when the path does not parse.")),
-        Send("POST", "/v1/migrate/sync_shard", "syncShard", "Get slivers of a shard, for its new owner", [Parameter.Header("Authorization", "Public key of the node that asks, in base64.").Required()],
+        Send(
+            "POST", "/v1/migrate/sync_shard", "syncShard", "Get slivers of a shard, for its new owner",
+            [Parameter.Header("Authorization", "Public key of the node that asks, in base64.").Required()],
             Bytes("Blob ids, each with its sliver."),
-            Refused(400, "INVALID_EPOCH, MESSAGE_VERIFICATION_FAILED, SHARD_NOT_ASSIGNED or SLIVER_COUNT_EXCEEDS_LIMIT; plain text when header or body do not parse."),
+            Refused(
+                400,
+                "INVALID_EPOCH, MESSAGE_VERIFICATION_FAILED, SHARD_NOT_ASSIGNED or SLIVER_COUNT_EXCEEDS_LIMIT; "
+                    + "plain text when header or body do not parse."),
             new Answer(401, "There is no key.", Content.Text),
             Refused(403, "The shard is not the sender's (REQUEST_UNAUTHORIZED).")),
     ];
@@ -66,16 +89,23 @@ internal static class RecoveryCalls
 /// <summary>Health (HTTP API 7.7), and what nodes of Walrus.Cloud ask each other beside the protocol of Walrus.</summary>
 internal static class ServiceCalls
 {
-    private static readonly Parameter Epoch = Parameter.InPath("epoch", "The epoch.", 5, Schema.Number), Shard = Parameter.InPath("shard", "A shard of the node.", 7, Schema.Number);
+    private static readonly Parameter Epoch = Parameter.InPath("epoch", "The epoch.", 5, Schema.Number),
+        Shard = Parameter.InPath("shard", "A shard of the node.", 7, Schema.Number);
     private static readonly Answer Taken = new(204, "Taken."), Malformed = Refused(400, "The path or the body does not parse.");
     private static readonly Answer Busy = Refused(429, "Too many such requests are running.");
     private static readonly Answer NoAnswers = Refused(404, "The node has none of this shard.");
 
     public static ImmutableArray<Operation> All { get; } =
     [
-        .. Read("/v1/health", "healthInfo", "Ask how the node is", [Parameter.Query("detailed", "With the state of every shard.", Schema.Flag)], Success(200, "How it is.", Schema.Of("HealthInfo"))),
-        Get("/v1/challenges/{epoch}/answers/{shard}", "getChallengeAnswers", "Get what a shard answered in an epoch's storage challenge", [Epoch, Shard], Bytes("32 bytes for each shard of the network."), NoAnswers),
-        Get("/v1/challenges/{epoch}/answers/{shard}/{other}", "getChallengeValues", "Get what a shard's answer with one other was computed from",
+        .. Read(
+            "/v1/health", "healthInfo", "Ask how the node is", [Parameter.Query("detailed", "With the state of every shard.", Schema.Flag)],
+            Success(200, "How it is.", Schema.Of("HealthInfo"))),
+        Get(
+            "/v1/challenges/{epoch}/answers/{shard}", "getChallengeAnswers", "Get what a shard answered in an epoch's storage challenge",
+            [Epoch, Shard], Bytes("32 bytes for each shard of the network."), NoAnswers),
+        Get(
+            "/v1/challenges/{epoch}/answers/{shard}/{other}", "getChallengeValues",
+            "Get what a shard's answer with one other was computed from",
             [Epoch, Shard, Parameter.InPath("other", "The other shard.", 8, Schema.Number)], Bytes("The values."), NoAnswers),
         Send("POST", "/v1/consensus/messages", "sendConsensusMessages", "Send proposals and votes, as a member of the committee",
             [Parameter.Header("Walrus-Peer", "The sender, and its signature over the body.").Required()],
@@ -87,7 +117,11 @@ internal static class ServiceCalls
             [Parameter.InPath("height", "The first height.", 1, Schema.Number), Parameter.Query(
                 "wait", "Wait up to 2 s for it.", Schema.Flag)],
             Bytes("Up to 64 decisions."), Malformed, Busy),
-        Get("/v1/checkpoints/{height}/signature", "signCheckpoint", "Get the node's signature under a block", [Parameter.InPath("height", "Height of the block.", 1, Schema.Number)],
-            Success(200, "The signature.", new("""{"type":"object","required":["signed"],"properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}"""))),
+        Get(
+            "/v1/checkpoints/{height}/signature", "signCheckpoint", "Get the node's signature under a block",
+            [Parameter.InPath("height", "Height of the block.", 1, Schema.Number)],
+            Success(
+                200, "The signature.",
+                new("""{"type":"object","required":["signed"],"properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}"""))),
     ];
 }

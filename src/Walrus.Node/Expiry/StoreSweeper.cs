@@ -41,12 +41,15 @@ internal sealed class StoreSweeper(LocalNode node, LedgerReplica replica)
         return unknown;
     }
 
-    private List<(BlobId Blob, Verdict Verdict)> Judge(IReadOnlyList<BlobId> blobs, bool restored) => replica.Read(machine => blobs.Select(blob =>
-    {
-        if (machine.FindEnd(blob) is { } end)
-            return (blob, new Verdict(end, IsUnknown: false));
-        return (blob, machine.FindBlob(blob)?.IsClosed == true ? default : JudgeForgotten(node.Store.FindEnd(blob), machine.Epoch, restored));
-    }).ToList());
+    private List<(BlobId Blob, Verdict Verdict)> Judge(IReadOnlyList<BlobId> blobs, bool restored) =>
+        replica.Read(machine => blobs.Select(blob =>
+        {
+            if (machine.FindEnd(blob) is { } end)
+                return (blob, new Verdict(end, IsUnknown: false));
+            return (
+                blob,
+                machine.FindBlob(blob)?.IsClosed == true ? default : JudgeForgotten(node.Store.FindEnd(blob), machine.Epoch, restored));
+        }).ToList());
 
     /// <summary>
     /// The end that the store noted is the ledger's own word, or that of an earlier sweep that did not find the blob on it.

@@ -108,7 +108,8 @@ public sealed partial class BlobRebuilder(
     }
 
     /// <summary>False when the blob is inconsistent: then only symbols give what there is, or the proof.</summary>
-    private async Task<bool> TryWholeAsync(LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellationToken)
+    private async Task<bool> TryWholeAsync(
+        LocalNode node, VerifiedBlobMetadata metadata, SliverKey[] lost, CancellationToken cancellationToken)
     {
         try
         {

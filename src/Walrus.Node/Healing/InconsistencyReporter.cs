@@ -50,7 +50,8 @@ public sealed partial class InconsistencyReporter(
         List<Task<SignedMessage?>> asked = [.. committee.Members.Select(member => member.Name == node.Name
             ? SignAsync(node, committee.Epoch, statement, stop.Token)
             : AskAsync(member, blob, proof, stop.Token))];
-        Dictionary<Task, ushort> indices = asked.Select((task, index) => (task, index)).ToDictionary(static entry => (Task)entry.task, static entry => (ushort)entry.index);
+        Dictionary<Task, ushort> indices = asked.Select((task, index) => (task, index))
+            .ToDictionary(static entry => (Task)entry.task, static entry => (ushort)entry.index);
         try
         {
             while (asked.Count > 0)
@@ -72,10 +73,12 @@ public sealed partial class InconsistencyReporter(
         return IsInvalid(blob) ? null : throw new InconsistencyNotCertifiedException(blob, collected.Weight, committee.Parameters.Shards);
     }
 
-    private Task<SignedMessage?> SignAsync(LocalNode node, Epoch epoch, InvalidBlobIdMessage statement, CancellationToken cancellationToken) =>
+    private Task<SignedMessage?> SignAsync(
+        LocalNode node, Epoch epoch, InvalidBlobIdMessage statement, CancellationToken cancellationToken) =>
         work.RunAsync<SignedMessage?>(() => SignedMessage.Sign(node.ProtocolKey, epoch, statement), cancellationToken);
 
-    private async Task<SignedMessage?> AskAsync(CommitteeMember member, BlobId blob, InconsistencyProof proof, CancellationToken cancellationToken)
+    private async Task<SignedMessage?> AskAsync(
+        CommitteeMember member, BlobId blob, InconsistencyProof proof, CancellationToken cancellationToken)
     {
         try
         {

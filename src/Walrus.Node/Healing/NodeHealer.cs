@@ -10,7 +10,9 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes;
 
 /// <summary>One healer per storage node of this process.</summary>
-public sealed class NodeHealers(IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees, BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
+public sealed class NodeHealers(
+    IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees,
+    BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
 {
     private readonly ConcurrentDictionary<string, NodeHealer> _healers = new(StringComparer.Ordinal);
 
@@ -24,7 +26,8 @@ public sealed class NodeHealers(IGrainFactory grains, LedgerReplica replica, Com
 /// serve all of the node's shards. A blob that cannot be rebuilt while too many peers are away is retried with growing pauses.
 /// </summary>
 public sealed partial class NodeHealer(
-    LocalNode node, IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees, BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
+    LocalNode node, IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees,
+    BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
@@ -68,7 +71,8 @@ public sealed partial class NodeHealer(
     {
         lock (_lock)
         {
-            if (_backlog.TryGetValue(blob, out long due) && due != InProgress && due > clock.GetTimestamp() && node.Shards.Lacking(blob).Length == 0)
+            if (_backlog.TryGetValue(blob, out long due) && due != InProgress
+                && due > clock.GetTimestamp() && node.Shards.Lacking(blob).Length == 0)
                 _backlog.Remove(blob);
         }
     }
@@ -184,7 +188,9 @@ public sealed partial class NodeHealer(
         {
             // Shards hear of the outcome only where the table and the store disagree.
             ShardIndex[] listed = node.Shards.Lacking(blob);
-            ShardIndex[] lacking = replica.Read(machine => machine.IsCertified(blob)) ? node.Store.WithoutPair(blob, committees.ShardsOf(node.Name)) : [];
+            ShardIndex[] lacking = replica.Read(machine => machine.IsCertified(blob))
+                ? node.Store.WithoutPair(blob, committees.ShardsOf(node.Name))
+                : [];
             foreach (ShardIndex shard in listed.Except(lacking))
                 await Shard(shard).MarkHeldAsync(blob);
             foreach (ShardIndex shard in lacking.Except(listed))

@@ -18,13 +18,15 @@ namespace Walrus.Hosting.Nodes;
 
 /// <summary>Reads over everything that one storage node holds, walk by walk; what is damaged goes to the node's healer.</summary>
 internal sealed partial class NodeScrub(
-    LocalNode node, ScrubPlan plan, Counter<long> read, NodeHealer healer, LedgerReplica replica, CommitteeDirectory committees, IGrainFactory grains, TimeProvider time,
+    LocalNode node, ScrubPlan plan, Counter<long> read, NodeHealer healer, LedgerReplica replica,
+    CommitteeDirectory committees, IGrainFactory grains, TimeProvider time,
     ILogger<NodeScrub> logger)
 {
     private const int BlobsAtATime = 256;
 
     private readonly SliverScrub _scrub = new(node.Store, new ScrubOptions { BytesPerSecond = plan.BytesPerSecond, Time = time });
-    private readonly Channel<bool> _request = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Channel<bool> _request =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private long _indexRebuilds = node.Store.GetStatistics().IndexRebuilds;
 
     /// <summary>How far it is.</summary>
@@ -108,7 +110,9 @@ internal sealed partial class NodeScrub(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "Node {Node} found {Damaged} of {Entries} entries of its store damaged, and has them rebuilt from its peers.")]
+        [LoggerMessage(
+            1, LogLevel.Warning,
+            "Node {Node} found {Damaged} of {Entries} entries of its store damaged, and has them rebuilt from its peers.")]
         public static partial void Damaged(ILogger logger, string node, long damaged, long entries);
 
         [LoggerMessage(2, LogLevel.Warning, "The walk over the store of node {Node} broke off.")]
@@ -133,8 +137,10 @@ internal sealed class NodeScrubs(ScrubPlan? plan, IServiceProvider services) : B
     private static Dictionary<string, NodeScrub> Create(ScrubPlan plan, IServiceProvider services)
     {
         Counter<long> read = services.GetRequiredService<IMeterFactory>().Create(WalrusTelemetry.Name).CreateCounter<long>(
-            "walrus.node.scrubbed", "By", "Bytes that were read over to find damage, counted when the walk over the node's store has ended.");
-        return services.GetRequiredService<LocalNodes>().All.ToDictionary(static node => node.Name, node => Create(node, plan, read, services));
+            "walrus.node.scrubbed", "By",
+            "Bytes that were read over to find damage, counted when the walk over the node's store has ended.");
+        return services.GetRequiredService<LocalNodes>().All.ToDictionary(static node => node.Name, node =>
+            Create(node, plan, read, services));
     }
 
     private static NodeScrub Create(LocalNode node, ScrubPlan plan, Counter<long> read, IServiceProvider services) => new(

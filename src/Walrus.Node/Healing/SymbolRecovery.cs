@@ -23,7 +23,8 @@ public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory
     /// <exception cref="Client.Reading.BlobUnavailableException">Too few other nodes give symbols.</exception>
     /// <exception cref="InconsistentSliverException">The blob was written incorrectly; the exception has the proof.</exception>
     public async Task RecoverAsync(
-        LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<SliverKey> lost, CommitteeSnapshot committee, CancellationToken cancellation)
+        LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<SliverKey> lost,
+        CommitteeSnapshot committee, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(metadata);

@@ -24,19 +24,22 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
     /// <exception cref="BlobUnavailableException">Too few other nodes answer.</exception>
     /// <exception cref="InconsistentBlobException">The blob was written incorrectly.</exception>
     /// <exception cref="InvalidSliverException">The same, but it only shows in a sliver of this node.</exception>
-    public async Task RebuildAsync(LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<ShardIndex> lacking, CancellationToken cancellation)
+    public async Task RebuildAsync(
+        LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<ShardIndex> lacking, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(metadata);
         await using BlobSpool spool = new(spoolFolder);
         await using SpoolStream writing = new(spool);
-        await using (BlobRead read = await reader.OpenAsync(metadata, reading.For(metadata.BlobId), null, ConsistencyCheck.Default, cancellation))
+        await using (BlobRead read =
+            await reader.OpenAsync(metadata, reading.For(metadata.BlobId), null, ConsistencyCheck.Default, cancellation))
             await read.CopyToAsync(writing, cancellation);
         foreach (ShardIndex[] group in lacking.Chunk(PairsIn(GroupBytes, metadata)))
             await EncodeAsync(node, metadata, group, spool, cancellation);
     }
 
-    private async Task EncodeAsync(LocalNode node, VerifiedBlobMetadata metadata, ShardIndex[] shards, BlobSpool spool, CancellationToken cancellationToken)
+    private async Task EncodeAsync(
+        LocalNode node, VerifiedBlobMetadata metadata, ShardIndex[] shards, BlobSpool spool, CancellationToken cancellationToken)
     {
         RedStuffParameters parameters = metadata.Parameters;
         BlobId blob = metadata.BlobId;
@@ -45,7 +48,8 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
         await work.RunAsync(
             () =>
             {
-                new BlobEncoder(parameters).EncodeSlivers(spool, pairs, slivers, new EncodingOptions { CancellationToken = cancellationToken });
+                new BlobEncoder(parameters)
+                    .EncodeSlivers(spool, pairs, slivers, new EncodingOptions { CancellationToken = cancellationToken });
                 foreach (SliverPairIndex pair in pairs)
                 {
                     SliverVerifier.Verify(slivers[pair, Axis.Primary], metadata);

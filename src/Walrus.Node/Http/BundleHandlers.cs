@@ -21,7 +21,8 @@ internal interface IBundleNode : IStorageNode
     /// <summary>A bundle with those of the slivers that the node holds, in the order of the pairs.</summary>
     /// <exception cref="StorageNodeRefusalException">SliverNotFound when it holds none; ForbiddenBlob, IndexOutOfRange,
     /// SliverCountExceedsLimit.</exception>
-    ValueTask<IMemoryOwner<byte>> GetBundleAsync(BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken);
+    ValueTask<IMemoryOwner<byte>> GetBundleAsync(
+        BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken);
 }
 
 /// <summary>A feature of connections that start in this process. Only a transport can set it; a client cannot.</summary>
@@ -44,8 +45,11 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
         bool isOwn = context.Features.Get<IInProcessConnection>() is not null;
         StoreOutcome outcome = await bodies.UseAsync(
             context, SliverBundle.MaxBytes, body => node.PutBundleAsync(blob, body, isOwn, context.RequestAborted));
-        SignedMessage? signed = confirm is { } persistence ? await node.ConfirmAsync(blob, persistence, TimeSpan.Zero, context.RequestAborted) : null;
-        await ConfirmationHandlers.WriteAsync(context, outcome == StoreOutcome.Stored ? StatusCodes.Status201Created : StatusCodes.Status200OK, signed);
+        SignedMessage? signed = confirm is { } persistence
+            ? await node.ConfirmAsync(blob, persistence, TimeSpan.Zero, context.RequestAborted)
+            : null;
+        await ConfirmationHandlers.WriteAsync(
+            context, outcome == StoreOutcome.Stored ? StatusCodes.Status201Created : StatusCodes.Status200OK, signed);
     }
 
     private static BlobPersistence? Persistence(HttpContext context) => context.Request.Query["confirm"] switch
@@ -62,15 +66,17 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
         if (texts.Length > SliverBundle.MaxSliversPerRead)
         {
             throw new StorageNodeRefusalException(
-                StorageNodeReason.SliverCountExceedsLimit, $"{texts.Length} slivers exceed the limit of {SliverBundle.MaxSliversPerRead} for one request");
+                StorageNodeReason.SliverCountExceedsLimit,
+                $"{texts.Length} slivers exceed the limit of {SliverBundle.MaxSliversPerRead} for one request");
         }
 
         return [.. texts.Select(Pair).Distinct()];
     }
 
-    private static SliverPairIndex Pair(string text) => ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort pair)
-        ? new SliverPairIndex(pair)
-        : throw Malformed("pairs is not a comma-separated list of 16-bit numbers");
+    private static SliverPairIndex Pair(string text) =>
+        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort pair)
+            ? new SliverPairIndex(pair)
+            : throw Malformed("pairs is not a comma-separated list of 16-bit numbers");
 
     private static RefusalException Malformed(string cause) => RefusalException.Malformed($"Failed to deserialize query string: {cause}");
 }

@@ -26,7 +26,8 @@ public static class ChallengeEndpoints
 
         void Map(string pattern, Func<HttpContext, ValueTask<ReadOnlyMemory<byte>>> find) => routes.MapMethods(
             pattern, Methods, guard.Around(context => slots.UseAsync(async () => await context.OctetsAsync(await find(context)))));
-        Map("/v1/challenges/{epoch}/answers/{shard}", context => desk.ShowAnswersAsync(EpochOf(context), ShardOf(context, "shard"), context.RequestAborted));
+        Map("/v1/challenges/{epoch}/answers/{shard}", context =>
+            desk.ShowAnswersAsync(EpochOf(context), ShardOf(context, "shard"), context.RequestAborted));
         Map("/v1/challenges/{epoch}/answers/{shard}/{other}", context =>
             desk.ShowValuesAsync(EpochOf(context), ShardOf(context, "shard"), ShardOf(context, "other"), context.RequestAborted));
         return routes;

@@ -28,7 +28,8 @@ public static class CheckpointEndpoints
         ArgumentNullException.ThrowIfNull(node);
         RefusalGuard guard = new(routes.ServiceProvider.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(CheckpointEndpoints)));
         RequestSlots slots = new(SignedAtOnce);
-        routes.MapMethods("/v1/checkpoints/{height}/signature", Methods, guard.Around(context => slots.UseAsync(() => SignAsync(context, node))));
+        routes.MapMethods(
+            "/v1/checkpoints/{height}/signature", Methods, guard.Around(context => slots.UseAsync(() => SignAsync(context, node))));
         return routes;
     }
 

@@ -23,7 +23,9 @@ internal sealed class MetadataHandlers(IStorageNode node, RequestBodies bodies)
         StoreOutcome outcome = await bodies.UseAsync(
             context,
             StorageNodeLimits.OtherBody,
-            body => mayWait ? node.PutPendingMetadataAsync(blob, body, context.RequestAborted) : node.PutMetadataAsync(blob, body, context.RequestAborted));
+            body => mayWait
+                ? node.PutPendingMetadataAsync(blob, body, context.RequestAborted)
+                : node.PutMetadataAsync(blob, body, context.RequestAborted));
         await PutAnswers.WriteAsync(context, outcome);
     }
 
@@ -39,6 +41,7 @@ internal sealed class MetadataHandlers(IStorageNode node, RequestBodies bodies)
             return;
         if (!MediaTypeHeaderValue.TryParse(contentType, out MediaTypeHeaderValue? type)
             || !type.MediaType.Equals(WalrusJson.BcsMediaType, StringComparison.OrdinalIgnoreCase))
-            throw new StorageNodeRefusalException(StorageNodeReason.InvalidContentType, $"the content type of metadata must be {WalrusJson.BcsMediaType}");
+            throw new StorageNodeRefusalException(
+                StorageNodeReason.InvalidContentType, $"the content type of metadata must be {WalrusJson.BcsMediaType}");
     }
 }

@@ -25,9 +25,11 @@ internal sealed class SymbolHandlers(IStorageNode node, RequestSlots slots)
     public Task DecodingAsync(HttpContext context)
     {
         BlobId blob = context.Blob();
-        Axis axis = context.AxisOf("targetType") ?? throw RefusalException.Malformed("Failed to deserialize query string: missing field targetType");
+        Axis axis = context.AxisOf("targetType")
+            ?? throw RefusalException.Malformed("Failed to deserialize query string: missing field targetType");
         SliverIndex[] targets = [.. context.Indices("targetSlivers")];
-        return slots.UseAsync(async () => await context.BcsAsync(await node.GetDecodingSymbolsAsync(blob, axis, targets, context.RequestAborted)));
+        return slots.UseAsync(
+            async () => await context.BcsAsync(await node.GetDecodingSymbolsAsync(blob, axis, targets, context.RequestAborted)));
     }
 
     private static SymbolFilter FilterOf(HttpContext context)
@@ -36,7 +38,9 @@ internal sealed class SymbolHandlers(IStorageNode node, RequestSlots slots)
         SliverIndex[] target = [.. context.Indices("targetSliver")];
         Axis? targetType = context.AxisOf("targetType"), proofAxis = context.AxisOf("proofAxis");
         if (cells.Length > 0 && (target.Length > 0 || targetType is not null))
-            throw new StorageNodeRefusalException(StorageNodeReason.InvalidFilter, "the request may name symbols (id) or a target sliver (targetSliver and targetType), not both");
+            throw new StorageNodeRefusalException(
+                StorageNodeReason.InvalidFilter,
+                "the request may name symbols (id) or a target sliver (targetSliver and targetType), not both");
         if (cells.Length > 0)
             return new SymbolFilter.Cells(cells, proofAxis);
         if (target.Length != 1 || targetType is not { } axis)
@@ -59,7 +63,8 @@ internal sealed class InconsistencyHandlers(IStorageNode node, RequestBodies bod
         return slots.UseAsync(async () =>
         {
             SignedMessage signed = await bodies.UseAsync(
-                context, StorageNodeLimits.ProofBody(node.Parameters), proof => node.JudgeProofAsync(blob, axis, proof, context.RequestAborted));
+                context, StorageNodeLimits.ProofBody(node.Parameters),
+                proof => node.JudgeProofAsync(blob, axis, proof, context.RequestAborted));
             await context.SuccessAsync(StatusCodes.Status200OK, writer => JsonSerializer.Serialize(writer, signed));
         });
     }
@@ -73,7 +78,8 @@ internal sealed class MigrationHandlers(IStorageNode node, RequestBodies bodies,
         BlsPublicKey sender = SenderOf(context);
         return slots.UseAsync(async () =>
         {
-            SignedMessage request = await bodies.UseAsync(context, StorageNodeLimits.OtherBody, body => ValueTask.FromResult(Parse(body.Span)));
+            SignedMessage request =
+                await bodies.UseAsync(context, StorageNodeLimits.OtherBody, body => ValueTask.FromResult(Parse(body.Span)));
             ShardAnswer answer = await node.SyncShardAsync(request, sender, context.RequestAborted);
             context.Response.ContentType = WalrusJson.BcsMediaType;
             context.Response.ContentLength = answer.Length;
@@ -85,7 +91,8 @@ internal sealed class MigrationHandlers(IStorageNode node, RequestBodies bodies,
     {
         string? header = context.Request.Headers.Authorization;
         if (string.IsNullOrEmpty(header))
-            throw new RefusalException(StatusCodes.Status401Unauthorized, "the Authorization header with the sender's public key is missing");
+            throw new RefusalException(
+                StatusCodes.Status401Unauthorized, "the Authorization header with the sender's public key is missing");
         byte[] key = new byte[BlsPublicKey.Length];
         try
         {

@@ -23,7 +23,8 @@ internal sealed partial class RefusalGuard(ILogger logger)
         {
             await handler(context);
         }
-        catch (Exception e) when (e is OperationCanceledException or ConnectionAbortedException && context.RequestAborted.IsCancellationRequested)
+        catch (Exception e)
+            when (e is OperationCanceledException or ConnectionAbortedException && context.RequestAborted.IsCancellationRequested)
         {
             // The client is gone, so no answer is sent.
             context.Abort();
@@ -33,7 +34,9 @@ internal sealed partial class RefusalGuard(ILogger logger)
             RefusalException refusal = RefusalFor(context, e);
             if (refusal.StatusCode is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
                 context.Response.Headers.RetryAfter = "1";
-            await (refusal.Envelope is { } envelope ? context.ErrorAsync(envelope) : context.TextAsync(refusal.StatusCode, refusal.Message));
+            await (refusal.Envelope is { } envelope
+                ? context.ErrorAsync(envelope)
+                : context.TextAsync(refusal.StatusCode, refusal.Message));
         }
         catch (Exception e)
         {
@@ -75,7 +78,8 @@ internal sealed partial class RefusalGuard(ILogger logger)
     private static ErrorEnvelope EnvelopeOf(StorageNodeRefusalException refusal, string method)
     {
         // Where something is to be stored or judged, metadata that are missing should have come first.
-        bool mustComeFirst = refusal.Reason == StorageNodeReason.MetadataNotFound && !HttpMethods.IsGet(method) && !HttpMethods.IsHead(method);
+        bool mustComeFirst = refusal.Reason == StorageNodeReason.MetadataNotFound
+            && !HttpMethods.IsGet(method) && !HttpMethods.IsHead(method);
         ErrorStatus status = mustComeFirst ? ErrorStatus.FailedPrecondition : refusal.Reason.UsualStatus();
         return new ErrorEnvelope(status, refusal.Reason.WireName(), ErrorDomains.Storage, refusal.Message) { Metadata = refusal.Metadata };
     }

@@ -31,7 +31,8 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         return await CopyAndUseAsync(context, first, PooledBytes.Rent(declared ?? Math.Min(FirstBuffer, limit)), limit, use);
     }
 
-    private static async Task<T> UseInPlaceAsync<T>(PipeReader reader, ReadOnlySequence<byte> body, Func<ReadOnlyMemory<byte>, ValueTask<T>> use)
+    private static async Task<T> UseInPlaceAsync<T>(
+        PipeReader reader, ReadOnlySequence<byte> body, Func<ReadOnlyMemory<byte>, ValueTask<T>> use)
     {
         try
         {

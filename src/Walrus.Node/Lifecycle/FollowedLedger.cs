@@ -11,7 +11,8 @@ namespace Walrus.Node.Lifecycle;
 /// Makes sure that a node follows the ledger of its slivers and no other, before it deletes anything by it, and moves the bookmark that
 /// says how far it followed. A server compares both before it starts; this is for a ledger that could not be read then.
 /// </summary>
-internal sealed partial class FollowedLedger(LocalNode node, LedgerReplica replica, LedgerArchive archive, TimeProvider time, ILogger logger)
+internal sealed partial class FollowedLedger(
+    LocalNode node, LedgerReplica replica, LedgerArchive archive, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -29,7 +30,9 @@ internal sealed partial class FollowedLedger(LocalNode node, LedgerReplica repli
         if (_isOurs is { } known)
             return known;
         await replica.CatchUpAsync();
-        BlockHeader? last = await node.Bookmark.ReadAsync() is { IsEmpty: false } place ? BcsFormat.FromBytes<BlockHeader>(place.Span) : null;
+        BlockHeader? last = await node.Bookmark.ReadAsync() is { IsEmpty: false } place
+            ? BcsFormat.FromBytes<BlockHeader>(place.Span)
+            : null;
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
         // A follower's journal may still be filling.
         if (replica.IsRefilled && last?.Network == head.Network && head.Height < last.Height)
@@ -68,7 +71,10 @@ internal sealed partial class FollowedLedger(LocalNode node, LedgerReplica repli
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Critical, "The slivers of node {Node} belong to another ledger, which had another block {Height} in network {Network}. The node deletes nothing and takes no part until it is started with the right one.")]
+        [LoggerMessage(
+            1, LogLevel.Critical,
+            "The slivers of node {Node} belong to another ledger, which had another block {Height} in network {Network}. "
+            + "The node deletes nothing and takes no part until it is started with the right one.")]
         public static partial void Foreign(ILogger logger, string node, ulong height, Walrus.Ledger.Networks.NetworkId network);
 
         [LoggerMessage(2, LogLevel.Warning, "Node {Node} cannot note how far it followed the ledger: {Why}")]

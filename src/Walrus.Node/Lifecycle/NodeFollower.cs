@@ -101,7 +101,8 @@ internal sealed partial class NodeFollower(
         if (isRestored)
             memory.State.Restored = replica.Read(static machine => machine.Epoch);
         await SweepAsync(isRestored);
-        ShardIndex[] held = [.. Enumerable.Range(0, committees.Current.Parameters.Shards).Select(static index => new ShardIndex(index)).Where(node.Store.HoldsAnyOf)];
+        ShardIndex[] held = [.. Enumerable.Range(0, committees.Current.Parameters.Shards)
+            .Select(static index => new ShardIndex(index)).Where(node.Store.HoldsAnyOf)];
         _syncsFormer = !isFirst && (_isEntering || !IsHere());
         _isEntering = true;
         _epoch = replica.Read(machine => NodeEpoch.Of(machine, node.Name, held));
@@ -211,7 +212,8 @@ internal sealed partial class NodeFollower(
             List<(ShardIndex Shard, BlobId Blob)> missing = [];
             foreach (CertifiedBlob certified in page)
                 missing.AddRange(Inspect(certified).Select(shard => (shard, certified.BlobId)));
-            foreach (IGrouping<ShardIndex, BlobId>[] shards in missing.GroupBy(static pair => pair.Shard, static pair => pair.Blob).Chunk(ConcurrentCalls))
+            foreach (IGrouping<ShardIndex, BlobId>[] shards in missing.GroupBy(static pair => pair.Shard, static pair => pair.Blob)
+                .Chunk(ConcurrentCalls))
                 await Task.WhenAll(shards.Select(blobs => Shard(blobs.Key).RecoverAsync([.. blobs])));
             Cursor = page[^1].Position + 1;
         }
@@ -256,10 +258,14 @@ internal sealed partial class NodeFollower(
 
     private static partial class Log
     {
-        [LoggerMessage(2, LogLevel.Warning, "Node {Node} holds slivers that belong to no blob of the ledger (blobs: {Count}). It keeps them for two epochs, in case a newer ledger comes back.")]
+        [LoggerMessage(
+            2, LogLevel.Warning,
+            "Node {Node} holds slivers that belong to no blob of the ledger (blobs: {Count}). "
+            + "It keeps them for two epochs, in case a newer ledger comes back.")]
         public static partial void Unknown(ILogger logger, string node, int count);
 
-        [LoggerMessage(1, LogLevel.Warning, "Node {Node} finds another store than it knows ({Known}, now {Found}): it rebuilds what it owes.")]
+        [LoggerMessage(
+            1, LogLevel.Warning, "Node {Node} finds another store than it knows ({Known}, now {Found}): it rebuilds what it owes.")]
         public static partial void ForeignStore(ILogger logger, string node, Guid known, Guid found);
     }
 }
@@ -282,7 +288,8 @@ internal sealed class OwedBlobs(LocalNode node, LedgerReplica replica, Committee
     public bool AreHere()
     {
         ImmutableArray<ShardIndex> shards = committees.ShardsOf(node.Name);
-        _blobs.RemoveWhere(blob => !replica.Read(machine => machine.IsCertified(blob)) || shards.All(shard => node.Store.HoldsPair(blob, shard)));
+        _blobs.RemoveWhere(
+            blob => !replica.Read(machine => machine.IsCertified(blob)) || shards.All(shard => node.Store.HoldsPair(blob, shard)));
         return _blobs.Count == 0;
     }
 }

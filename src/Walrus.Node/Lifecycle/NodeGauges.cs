@@ -15,15 +15,20 @@ internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerRe
     {
         Meter meter = meters.Create(WalrusTelemetry.Name);
         meter.CreateObservableGauge(
-            "walrus.node.stored", () => Measure(static node => node.Store.GetStatistics().StoredBytes), "By", "Bytes that the node's store takes on its disk.");
+            "walrus.node.stored", () => Measure(static node => node.Store.GetStatistics().StoredBytes),
+            "By", "Bytes that the node's store takes on its disk.");
         meter.CreateObservableCounter(
-            "walrus.node.rewritten", () => Measure(static node => node.Store.GetStatistics().RewrittenBytes), "By", "Bytes that the node's store copied to free the space around them.");
+            "walrus.node.rewritten", () => Measure(static node => node.Store.GetStatistics().RewrittenBytes),
+            "By", "Bytes that the node's store copied to free the space around them.");
         meter.CreateObservableGauge(
-            "walrus.node.repairs", () => Measure(node => healers.For(node).Backlog), "{blob}", "Certified blobs that the node lacks something of.");
+            "walrus.node.repairs", () => Measure(node => healers.For(node).Backlog), "{blob}",
+            "Certified blobs that the node lacks something of.");
         meter.CreateObservableCounter(
-            "walrus.node.damage", () => Measure(static node => node.Store.GetStatistics().DamagedRecords), "{record}", "Damaged records that were found in the node's store since it was opened.");
+            "walrus.node.damage", () => Measure(static node => node.Store.GetStatistics().DamagedRecords), "{record}",
+            "Damaged records that were found in the node's store since it was opened.");
         meter.CreateObservableGauge(
-            "walrus.node.unproven", () => Measure(CountUnproven), "{shard}", "Shards that the node has not proven in this epoch, once a round of the storage challenge is over.");
+            "walrus.node.unproven", () => Measure(CountUnproven), "{shard}",
+            "Shards that the node has not proven in this epoch, once a round of the storage challenge is over.");
         return Task.CompletedTask;
     }
 

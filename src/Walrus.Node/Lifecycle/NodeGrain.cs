@@ -40,14 +40,16 @@ internal sealed class NodeGrain : Grain, INodeGrain
     public NodeGrain(
         [PersistentState("node")] IPersistentState<NodeMemory> memory,
         LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, NodeHealers healers,
-        ShardIntakes intakes, CheckpointSigner checkpoints, ChallengeMembers challenges, LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
+        ShardIntakes intakes, CheckpointSigner checkpoints, ChallengeMembers challenges,
+        LedgerArchive archive, NetworkClock clock, ILogger<NodeFollower> logger)
     {
         _node = nodes.Get(this.GetPrimaryKeyString());
         (_replica, _committees, _checkpoints, _logger) = (replica, committees, checkpoints, logger);
         _healer = healers.For(_node);
         _challenge = challenges.For(_node);
         _ledger = new FollowedLedger(_node, replica, archive, clock.Underlying, logger);
-        _follower = new NodeFollower(_node, memory, replica, committees, GrainFactory, _healer, intakes.For(_node), submitters, _ledger, logger);
+        _follower =
+            new NodeFollower(_node, memory, replica, committees, GrainFactory, _healer, intakes.For(_node), submitters, _ledger, logger);
     }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken) => _follower.RecognizeStoreAsync();
@@ -63,7 +65,8 @@ internal sealed class NodeGrain : Grain, INodeGrain
         {
             if (_node.Stopped)
                 throw new NodeUnavailableException(_node.Name);
-            (epoch, ConfirmationRefusal refusal) = _replica.Read(machine => (machine.Epoch, Registration(machine.FindBlob(blob), deletableObject, machine.Epoch)));
+            (epoch, ConfirmationRefusal refusal) =
+                _replica.Read(machine => (machine.Epoch, Registration(machine.FindBlob(blob), deletableObject, machine.Epoch)));
             if (refusal != ConfirmationRefusal.None)
                 return new ConfirmationReply(refusal, null, null);
             if (!_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob))
@@ -131,10 +134,11 @@ internal sealed class NodeGrain : Grain, INodeGrain
     {
         ShardReport[] shards = [.. _committees.ShardsOf(_node.Name).Select(_node.ReportOf)];
         Epoch epoch = _replica.Read(static machine => machine.Epoch);
-        return Task.FromResult(new NodeReport(_follower.Status, epoch, shards, _follower.Backlog, _follower.Cursor, [.. _follower.ReadOnlyShards])
-        {
-            StoredBytes = _node.Store.GetStatistics().StoredBytes,
-        });
+        return Task.FromResult(
+            new NodeReport(_follower.Status, epoch, shards, _follower.Backlog, _follower.Cursor, [.. _follower.ReadOnlyShards])
+            {
+                StoredBytes = _node.Store.GetStatistics().StoredBytes,
+            });
     }
 
     /// <summary>Queues behind other work, so that the syncs start first.</summary>
@@ -172,7 +176,8 @@ internal sealed partial class NodeDriver(
     }
 
     /// <summary>Has the node follow the ledger. A failure goes to the health board, and is returned as false.</summary>
-    public static Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger) => TryWakeAsync(() => grains.GetGrain<INodeGrain>(node.Name), node, logger);
+    public static Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger) =>
+        TryWakeAsync(() => grains.GetGrain<INodeGrain>(node.Name), node, logger);
 
     private static async Task<bool> TryWakeAsync(Func<INodeGrain> find, LocalNode node, ILogger logger)
     {

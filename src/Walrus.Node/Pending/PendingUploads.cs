@@ -68,7 +68,8 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
     {
         if (sliver > options.LongestSliver)
             throw new StorageNodeRefusalException(
-                StorageNodeReason.SliverTooLarge, $"a sliver of {sliver} bytes is not kept before the registration: at most {options.LongestSliver} are");
+                StorageNodeReason.SliverTooLarge,
+                $"a sliver of {sliver} bytes is not kept before the registration: at most {options.LongestSliver} are");
     }
 
     /// <summary>
@@ -118,7 +119,8 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
     {
         if (!isPlaceFree || _bytes + bytes > options.Bytes)
             throw new StorageNodeRefusalException(
-                StorageNodeReason.CacheSaturated, "this node keeps no more uploads of blobs that are not registered; register the blob first");
+                StorageNodeReason.CacheSaturated,
+                "this node keeps no more uploads of blobs that are not registered; register the blob first");
         _bytes += bytes;
     }
 

@@ -32,6 +32,7 @@ internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, BoundedW
         if (node.Stopped)
             throw new NodeUnavailableException(node.Name);
         Epoch epoch = replica.Read(static machine => machine.Epoch);
-        return await work.RunAsync(() => SignedMessage.Sign(node.ProtocolKey, epoch, new InvalidBlobIdMessage(metadata.BlobId)), cancellationToken);
+        return await work.RunAsync(
+            () => SignedMessage.Sign(node.ProtocolKey, epoch, new InvalidBlobIdMessage(metadata.BlobId)), cancellationToken);
     }
 }

@@ -19,7 +19,8 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
     /// <summary>Symbols with proofs.</summary>
     /// <exception cref="StorageNodeRefusalException">InvalidFilter, NoSymbolsSpecified, RecoverySymbolOutOfRange, SymbolNotPresentAtShards,
     /// SliverNotFound.</exception>
-    public async ValueTask<IMemoryOwner<byte>> ProveAsync(VerifiedBlobMetadata metadata, SymbolFilter filter, CancellationToken cancellationToken)
+    public async ValueTask<IMemoryOwner<byte>> ProveAsync(
+        VerifiedBlobMetadata metadata, SymbolFilter filter, CancellationToken cancellationToken)
     {
         IReadOnlyList<SymbolId> cells = filter switch
         {
@@ -29,7 +30,8 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         };
         Axis preferred = filter is SymbolFilter.Target { Axis: var axis } ? axis.Orthogonal() : Axis.Primary;
         Axis[] sources = filter.ProofAxis is { } wanted ? [wanted] : [preferred, preferred.Orthogonal()];
-        return await held.AnswerAsync(RequireSize(cells.Count, metadata), () => ProveAsync(cells, sources, metadata, cancellationToken), cancellationToken);
+        return await held.AnswerAsync(
+            RequireSize(cells.Count, metadata), () => ProveAsync(cells, sources, metadata, cancellationToken), cancellationToken);
     }
 
     private async ValueTask<byte[]> ProveAsync(
@@ -60,7 +62,9 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
             throw Refuse(StorageNodeReason.NoTargetSliversSpecified, "the request names no target slivers");
         int systematic = metadata.Parameters.SymbolsPerSliver(axis.Orthogonal());
         if (wanted.Max.Value >= systematic)
-            throw Refuse(StorageNodeReason.RecoverySymbolOutOfRange, $"there are no decoding symbols for {axis.WireName()} sliver {wanted.Max}: only slivers 0 to {systematic - 1} have them");
+            throw Refuse(
+                StorageNodeReason.RecoverySymbolOutOfRange,
+                $"there are no decoding symbols for {axis.WireName()} sliver {wanted.Max}: only slivers 0 to {systematic - 1} have them");
         SliverKey[] sources = [.. held.Of(metadata.BlobId).Where(key => key.Axis == axis.Orthogonal())];
         long bytes = RequireSize((long)wanted.Count * sources.Length, metadata);
         return await held.AnswerAsync(bytes, () => ListAsync(metadata, axis, wanted, sources, cancellationToken), cancellationToken);
@@ -75,7 +79,8 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         foreach (SliverKey key in sources)
             await AddSymbolsAsync(key, metadata.SymbolSize, listing, cancellationToken);
         if (listing[wanted.Min].Count == 0)
-            throw Refuse(StorageNodeReason.SliverNotFound, $"this node has no {axis.Orthogonal().WireName()} slivers of blob {metadata.BlobId}");
+            throw Refuse(
+                StorageNodeReason.SliverNotFound, $"this node has no {axis.Orthogonal().WireName()} slivers of blob {metadata.BlobId}");
         return DecodingSymbolListing.ToBytes(listing);
     }
 
@@ -98,7 +103,9 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
     private List<SymbolId> CellsOf(SymbolFilter.Target target, VerifiedBlobMetadata metadata)
     {
         if (target.Sliver.Value >= metadata.Parameters.Shards)
-            throw Refuse(StorageNodeReason.RecoverySymbolOutOfRange, $"sliver {target.Sliver} is out of range: the network has {metadata.Parameters.Shards} shards");
+            throw Refuse(
+                StorageNodeReason.RecoverySymbolOutOfRange,
+                $"sliver {target.Sliver} is out of range: the network has {metadata.Parameters.Shards} shards");
         Axis axis = target.Axis.Orthogonal();
         List<SymbolId> cells =
         [
@@ -132,12 +139,15 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
 
     private StorageNodeRefusalException NonePresent(IReadOnlyList<SymbolId> cells, Axis[] sources, VerifiedBlobMetadata metadata) =>
         cells.Any(cell => sources.Any(axis => owes(SourceOf(cell, axis, metadata).Shard)))
-            ? Refuse(StorageNodeReason.SliverNotFound, $"this node does not have the slivers of blob {metadata.BlobId} that provide these symbols")
+            ? Refuse(
+                StorageNodeReason.SliverNotFound,
+                $"this node does not have the slivers of blob {metadata.BlobId} that provide these symbols")
             : Refuse(StorageNodeReason.SymbolNotPresentAtShards, $"no shard of this node provides these symbols of blob {metadata.BlobId}");
 
     /// <summary>Symbols of systematic slivers stand in the source's own data: nothing has to be expanded.</summary>
     private async ValueTask AddSymbolsAsync(
-        SliverKey key, int symbolSize, Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing, CancellationToken cancellationToken)
+        SliverKey key, int symbolSize, Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing,
+        CancellationToken cancellationToken)
     {
         using IMemoryOwner<byte>? bytes = await held.ReadAsync(key, cancellationToken);
         if (bytes is null)
@@ -146,7 +156,8 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         foreach ((SliverIndex target, IReadOnlyList<TaggedDecodingSymbol> symbols) in listing)
         {
             byte[] symbol = source.Data.Slice(target.Value * symbolSize, symbolSize).ToArray();
-            ((List<TaggedDecodingSymbol>)symbols).Add(new TaggedDecodingSymbol(key.Axis.Orthogonal(), new DecodingSymbol(source.Index, symbol)));
+            ((List<TaggedDecodingSymbol>)symbols)
+                .Add(new TaggedDecodingSymbol(key.Axis.Orthogonal(), new DecodingSymbol(source.Index, symbol)));
         }
     }
 
@@ -156,7 +167,8 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
         long bytes = symbols * (metadata.SymbolSize + StorageNodeLimits.SymbolOverhead);
         return bytes <= StorageNodeLimits.MaxSymbolsBody
             ? bytes
-            : throw Refuse(StorageNodeReason.InvalidFilter, $"{symbols} symbols of {metadata.SymbolSize} bytes are too many for one answer");
+            : throw Refuse(
+                StorageNodeReason.InvalidFilter, $"{symbols} symbols of {metadata.SymbolSize} bytes are too many for one answer");
     }
 
     private static StorageNodeRefusalException Refuse(StorageNodeReason reason, string message) => new(reason, message);

@@ -77,7 +77,9 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
         }
 
         if (length > SliverBundle.MaxBytes)
-            throw new StorageNodeRefusalException(StorageNodeReason.SliverCountExceedsLimit, $"these slivers take {length} bytes; a bundle has at most {SliverBundle.MaxBytes}");
+            throw new StorageNodeRefusalException(
+                StorageNodeReason.SliverCountExceedsLimit,
+                $"these slivers take {length} bytes; a bundle has at most {SliverBundle.MaxBytes}");
         // The store's buffers and the answer exist side by side.
         MemoryLease lease = await LeaseAsync(2 * length, cancellationToken);
         PooledBytes? bundle = null;
@@ -130,7 +132,8 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
 
     /// <summary>Builds an answer of at most so many bytes; they count until it is disposed.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: too many answers are on their way.</exception>
-    public async ValueTask<IMemoryOwner<byte>> AnswerAsync(long bytesMax, Func<ValueTask<byte[]>> build, CancellationToken cancellationToken)
+    public async ValueTask<IMemoryOwner<byte>> AnswerAsync(
+        long bytesMax, Func<ValueTask<byte[]>> build, CancellationToken cancellationToken)
     {
         MemoryLease lease = await LeaseAsync(bytesMax, cancellationToken);
         byte[]? bytes = null;

@@ -109,16 +109,19 @@ internal sealed partial class SliverIntake
         }
     }
 
-    public async ValueTask<StoreOutcome> PutPendingMetadataAsync(BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
+    public async ValueTask<StoreOutcome> PutPendingMetadataAsync(
+        BlobId blob, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
     {
         if (!await MayWaitAsync(blob, cancellationToken))
             return await PutMetadataAsync(blob, metadata, cancellationToken);
-        if (Pending.Find(blob) is null && Pending.TryAdd(await _work.RunAsync(() => VerifyMetadata(blob, metadata), cancellationToken), metadata.Span))
+        if (Pending.Find(blob) is null
+            && Pending.TryAdd(await _work.RunAsync(() => VerifyMetadata(blob, metadata), cancellationToken), metadata.Span))
             FollowAsync(blob).Ignore();
         return StoreOutcome.Buffered;
     }
 
-    public async ValueTask<StoreOutcome> PutPendingSliverAsync(SliverKey key, ReadOnlyMemory<byte> sliver, CancellationToken cancellationToken)
+    public async ValueTask<StoreOutcome> PutPendingSliverAsync(
+        SliverKey key, ReadOnlyMemory<byte> sliver, CancellationToken cancellationToken)
     {
         RequireWritable(key.Shard, _committees.Current);
         PendingBlob? pending = Pending.Find(key.Blob);
@@ -131,7 +134,8 @@ internal sealed partial class SliverIntake
         return Pending.TryAdd(key, sliver.Span) ? StoreOutcome.Buffered : await PutSliverAsync(key, sliver, cancellationToken);
     }
 
-    public static StorageNodeRefusalException NotAssigned(ShardIndex shard) => Refuse(StorageNodeReason.ShardNotAssigned, $"shard {shard} is not assigned to this node");
+    public static StorageNodeRefusalException NotAssigned(ShardIndex shard) =>
+        Refuse(StorageNodeReason.ShardNotAssigned, $"shard {shard} is not assigned to this node");
 
     private void RequireWritable(ShardIndex shard, CommitteeSnapshot committee)
     {
@@ -153,7 +157,10 @@ internal sealed partial class SliverIntake
             if (held.Contains(new SliverKey(blob, shard, sliver.Axis)))
                 continue;
             slivers.Add(sliver);
-            payloads.Add(new SliverPayload(shard, sliver.Axis, bcs) { IsRarelyRead = sliver.Axis != Axis.Primary || sliver.Index.Value >= _parameters.PrimarySymbols });
+            payloads.Add(new SliverPayload(shard, sliver.Axis, bcs)
+            {
+                IsRarelyRead = sliver.Axis != Axis.Primary || sliver.Index.Value >= _parameters.PrimarySymbols,
+            });
         }
 
         return (slivers, payloads);
@@ -221,7 +228,9 @@ internal sealed partial class SliverIntake
             ? [.. slivers.Select(sliver => SliverVerifier.CheckShape(sliver, metadata))]
             : SliverVerifier.Check(slivers, metadata, new EncodingOptions { MaxDegreeOfParallelism = _work.AvailableThreads });
         if (Array.FindIndex(faults, static fault => fault != SliverFault.None) is var wrong and >= 0)
-            throw Refuse(StorageNodeReason.InvalidSliver, new InvalidSliverException(faults[wrong], slivers[wrong].Axis, slivers[wrong].Index, metadata.BlobId).Message);
+            throw Refuse(
+                StorageNodeReason.InvalidSliver,
+                new InvalidSliverException(faults[wrong], slivers[wrong].Axis, slivers[wrong].Index, metadata.BlobId).Message);
     }
 
     private static BlobMetadata ParseMetadata(ReadOnlySpan<byte> metadata)
@@ -233,7 +242,9 @@ internal sealed partial class SliverIntake
         catch (BcsException malformed)
         {
             throw IsOtherEncoding(metadata)
-                ? Refuse(StorageNodeReason.UnsupportedEncodingType, $"encoding type {metadata[1]} is not supported: the network uses RS2 ({(byte)EncodingType.RS2})")
+                ? Refuse(
+                    StorageNodeReason.UnsupportedEncodingType,
+                    $"encoding type {metadata[1]} is not supported: the network uses RS2 ({(byte)EncodingType.RS2})")
                 : Refuse(StorageNodeReason.InvalidContentType, $"the body is not blob metadata in BCS: {malformed.Message}");
         }
     }
@@ -250,7 +261,8 @@ internal sealed partial class SliverIntake
             SliverPairIndex pair = _parameters.PairOf(key.Shard, key.Blob);
             SliverIndex expected = _parameters.SliverOf(pair, key.Axis);
             return sliver.Index == expected ? sliver : throw Refuse(
-                StorageNodeReason.SliverIndexMismatch, $"the sliver has index {sliver.Index}; the {key.Axis.WireName()} sliver of pair {pair} has index {expected}");
+                StorageNodeReason.SliverIndexMismatch,
+                $"the sliver has index {sliver.Index}; the {key.Axis.WireName()} sliver of pair {pair} has index {expected}");
         }
         catch (BcsException malformed)
         {
@@ -277,7 +289,10 @@ internal sealed partial class SliverIntake
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "What came of blob {Blob} before its registration could not be stored. It is recovered from other nodes once the blob is certified.")]
+        [LoggerMessage(
+            1, LogLevel.Warning,
+            "What came of blob {Blob} before its registration could not be stored. "
+            + "It is recovered from other nodes once the blob is certified.")]
         public static partial void PendingLost(ILogger logger, BlobId blob, Exception failure);
     }
 }

@@ -51,7 +51,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
 
     /// <summary>The service of a node that this process hosts.</summary>
     public StorageNodeService(
-        LocalNode node, LedgerReplica replica, CommitteeDirectory committees, IGrainFactory grains, NodeHealer healer, BoundedWork work, TimeProvider time,
+        LocalNode node, LedgerReplica replica, CommitteeDirectory committees, IGrainFactory grains,
+        NodeHealer healer, BoundedWork work, TimeProvider time,
         ReadPause? pause = null, PendingUploadOptions? pending = null, ILogger<StorageNodeService>? logger = null)
     {
         _pause = pause ?? new ReadPause(replica, new NetworkClock(time));
@@ -59,12 +60,14 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         Parameters = committees.Current.Parameters;
         _held = new HeldSlivers(node, healer, grains, time);
         _metadata = new MetadataCache(_held, Parameters);
-        _symbols = new SymbolLibrary(_held, new SliverExpansions(_held, work, ExpansionBytes), shard => committees.Current.HolderOf(shard).Name == node.Name);
+        _symbols = new SymbolLibrary(
+            _held, new SliverExpansions(_held, work, ExpansionBytes), shard => committees.Current.HolderOf(shard).Name == node.Name);
         _judge = new ProofJudge(node, replica, work);
         _shards = new ShardSource(node, _held, replica, committees, work);
         _health = new NodeHealthReporter(node, replica, grains, time);
         _intake = new SliverIntake(
-            node, replica, committees, _metadata, work, pending ?? new PendingUploadOptions(), time, logger ?? NullLogger<StorageNodeService>.Instance);
+            node, replica, committees, _metadata, work, pending ?? new PendingUploadOptions(),
+            time, logger ?? NullLogger<StorageNodeService>.Instance);
         _registrations = _intake.Registrations;
     }
 
@@ -126,7 +129,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     {
         SliverKey[] keys = [.. pairs.Select(pair => KeyOf(blob, pair, axis))];
         await HoldAsync(blob, cancellationToken);
-        if (await _registrations.IsServedAsync(blob, cancellationToken) && await _held.ReadBundleAsync(keys, cancellationToken) is { } bytes)
+        if (await _registrations.IsServedAsync(blob, cancellationToken)
+            && await _held.ReadBundleAsync(keys, cancellationToken) is { } bytes)
             return bytes;
         throw Refuse(StorageNodeReason.SliverNotFound, $"this node has none of these {axis.WireName()} slivers of blob {blob}");
     }
@@ -172,7 +176,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     }
 
     /// <inheritdoc/>
-    public async ValueTask<SignedMessage> ConfirmAsync(BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation)
+    public async ValueTask<SignedMessage> ConfirmAsync(
+        BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation)
     {
         ObjectId? deletable = persistence.DeletableObject;
         ConfirmationReply reply = await AskToConfirmAsync(blob, deletable);
@@ -187,7 +192,9 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
             ConfirmationRefusal.None => new SignedMessage(reply.Message, reply.Signature),
             ConfirmationRefusal.NotRegistered => throw Refuse(
                 StorageNodeReason.NotRegistered,
-                deletable is null ? $"blob {blob} is not registered as permanent" : $"blob {blob} is not registered as the deletable object {deletable}"),
+                deletable is null
+                    ? $"blob {blob} is not registered as permanent"
+                    : $"blob {blob} is not registered as the deletable object {deletable}"),
             ConfirmationRefusal.Invalid => throw Refuse(StorageNodeReason.InvalidBlob, $"blob {blob} was found to be inconsistent"),
             _ => throw Refuse(StorageNodeReason.MissingSlivers, $"this node does not have all of its slivers of blob {blob} yet"),
         };
@@ -221,7 +228,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     }
 
     /// <inheritdoc/>
-    public async ValueTask<SignedMessage> JudgeProofAsync(BlobId blob, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellation) =>
+    public async ValueTask<SignedMessage> JudgeProofAsync(
+        BlobId blob, Axis axis, ReadOnlyMemory<byte> proof, CancellationToken cancellation) =>
         await _judge.JudgeAsync(await RequireMetadataAsync(blob, cancellation), axis, proof, cancellation);
 
     /// <inheritdoc/>
@@ -247,7 +255,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
 
     private async ValueTask<VerifiedBlobMetadata> RequireMetadataAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        if (await _registrations.IsServedAsync(blob, cancellationToken) && await _metadata.FindAsync(blob, cancellationToken) is { } metadata)
+        if (await _registrations.IsServedAsync(blob, cancellationToken)
+            && await _metadata.FindAsync(blob, cancellationToken) is { } metadata)
             return metadata;
         throw Refuse(StorageNodeReason.MetadataNotFound, $"this node has no metadata of blob {blob}");
     }
@@ -265,7 +274,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     private SliverKey KeyOf(BlobId blob, SliverPairIndex pair, Axis axis)
     {
         if (pair.Value >= Parameters.Shards)
-            throw Refuse(StorageNodeReason.IndexOutOfRange, $"sliver pair {pair} is out of range: the network has {Parameters.Shards} shards");
+            throw Refuse(
+                StorageNodeReason.IndexOutOfRange, $"sliver pair {pair} is out of range: the network has {Parameters.Shards} shards");
         return new SliverKey(blob, Parameters.ShardOf(pair, blob), axis);
     }
 
@@ -305,7 +315,8 @@ internal static class BlobStatusView
             (uint)(info.DeletableTotal + info.PooledTotal), (uint)(info.DeletableCertified + info.PooledCertified));
         // A certified permanent object says more than one that is only registered, even if that ends later.
         if ((info.PermanentCertified ?? info.PermanentTotal) is { } permanent && permanent.End > machine.Epoch)
-            return new BlobStatus.Permanent(permanent.End, info.PermanentCertified is not null, Id(permanent.Event), deletable, info.InitialCertifiedEpoch);
+            return new BlobStatus.Permanent(
+                permanent.End, info.PermanentCertified is not null, Id(permanent.Event), deletable, info.InitialCertifiedEpoch);
         return new BlobStatus.Deletable(info.InitialCertifiedEpoch, deletable);
     }
 

@@ -17,7 +17,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>One intake per storage node of this process.</summary>
-internal sealed class ShardIntakes(LocalNodes nodes, LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ILogger<ShardIntake> logger)
+internal sealed class ShardIntakes(
+    LocalNodes nodes, LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ILogger<ShardIntake> logger)
     : IDisposable
 {
     private readonly Dictionary<string, ShardIntake> _intakes =
@@ -35,14 +36,16 @@ internal sealed class ShardIntakes(LocalNodes nodes, LedgerReplica replica, Read
 /// <summary>
 /// The part of shard transfers that a node's shards share: the metadata that verify slivers, the store, and a limit on concurrency.
 /// </summary>
-internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ILogger logger)
+internal sealed partial class ShardIntake(
+    LocalNode node, LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ILogger logger)
     : IShardReceiver, IDisposable
 {
     private const int PageSize = 256;
     private const int ConcurrentBlobs = 8;
     private const int ConcurrentShards = 10;
 
-    private readonly ConcurrencyLimiter _slots = new(new ConcurrencyLimiterOptions { PermitLimit = ConcurrentShards, QueueLimit = int.MaxValue });
+    private readonly ConcurrencyLimiter _slots =
+        new(new ConcurrencyLimiterOptions { PermitLimit = ConcurrentShards, QueueLimit = int.MaxValue });
     // Has no timer and is never disposed: transfers still read its token after the stop.
     private readonly CancellationTokenSource _stopping = new();
     private volatile Task _metadata = Task.CompletedTask;
@@ -166,7 +169,9 @@ internal sealed partial class ShardIntake(LocalNode node, LedgerReplica replica,
         try
         {
             using IMemoryOwner<byte>? bytes = await node.Store.ReadMetadataAsync(blob, cancellationToken);
-            return bytes is null ? null : VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadata>(bytes.Memory.Span), committee.Parameters);
+            return bytes is null
+                ? null
+                : VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadata>(bytes.Memory.Span), committee.Parameters);
         }
         catch (SliverCorruptedException)
         {

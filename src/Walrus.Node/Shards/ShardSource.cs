@@ -33,18 +33,24 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
     {
         SyncShardRequest request = Parse(signed);
         if (request.SliverCount > ShardSyncFormat.MaxSlivers)
-            throw Refuse(StorageNodeReason.SliverCountExceedsLimit, $"the request asks for {request.SliverCount} slivers; at most {ShardSyncFormat.MaxSlivers} are allowed");
+            throw Refuse(
+                StorageNodeReason.SliverCountExceedsLimit,
+                $"the request asks for {request.SliverCount} slivers; at most {ShardSyncFormat.MaxSlivers} are allowed");
         if (request.Epoch > committees.Current.Epoch)
             await BlobRegistrations.CatchUpAsync(replica, cancellationToken);
         CommitteeSnapshot committee = committees.Current;
         if (request.Epoch != committee.Epoch)
             throw WrongEpoch(request.Epoch, committee.Epoch);
-        if (request.Shard.Value >= committee.Parameters.Shards || !committee.HolderOf(request.Shard).PublicKey.Span.SequenceEqual(sender.Bytes.Span))
-            throw Refuse(StorageNodeReason.RequestUnauthorized, $"the sender does not own shard {request.Shard} in epoch {committee.Epoch}");
+        if (request.Shard.Value >= committee.Parameters.Shards
+            || !committee.HolderOf(request.Shard).PublicKey.Span.SequenceEqual(sender.Bytes.Span))
+            throw Refuse(
+                StorageNodeReason.RequestUnauthorized, $"the sender does not own shard {request.Shard} in epoch {committee.Epoch}");
         await VerifyAsync(signed, sender, cancellationToken);
         List<(SliverKey, int)> slivers = List(request);
         if (slivers.Count == 0 && !HasHad(request.Shard))
-            throw Refuse(StorageNodeReason.ShardNotAssigned, $"shard {request.Shard} is not assigned to this node, and was not in the previous epoch");
+            throw Refuse(
+                StorageNodeReason.ShardNotAssigned,
+                $"shard {request.Shard} is not assigned to this node, and was not in the previous epoch");
         return new ShardAnswer(held.ReadAsync, slivers);
     }
 
@@ -53,7 +59,9 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
         try
         {
             (Epoch epoch, SyncShardRequest request) = ProtocolMessage.Parse<SyncShardRequest>(signed.SerializedMessage.Span);
-            return epoch == request.Epoch ? request : throw new InvalidMessageException($"The message is for epoch {epoch}, the request in it for epoch {request.Epoch}.");
+            return epoch == request.Epoch
+                ? request
+                : throw new InvalidMessageException($"The message is for epoch {epoch}, the request in it for epoch {request.Epoch}.");
         }
         catch (ProtocolException invalid)
         {
@@ -80,7 +88,8 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
         BlobId? after = Before(request.StartingBlobId);
         while (node.Store.ListSlivers(request.Shard, request.Axis, after, PageSize) is { Count: > 0 } page)
         {
-            HashSet<BlobId> inScope = replica.Read(machine => page.Select(static key => key.Blob).Where(machine.MovesWithShards).ToHashSet());
+            HashSet<BlobId> inScope =
+                replica.Read(machine => page.Select(static key => key.Blob).Where(machine.MovesWithShards).ToHashSet());
             foreach (SliverKey key in page)
             {
                 if ((ulong)chosen.Count == request.SliverCount)
@@ -136,7 +145,8 @@ public sealed class ShardAnswer
     /// <summary>An answer with these slivers, each with its length.</summary>
     /// <param name="read">Reads a sliver; null when it is not held, or no longer.</param>
     /// <param name="slivers">Which, in the order of the answer.</param>
-    public ShardAnswer(Func<SliverKey, CancellationToken, ValueTask<IMemoryOwner<byte>?>> read, IReadOnlyList<(SliverKey Key, int Length)> slivers)
+    public ShardAnswer(
+        Func<SliverKey, CancellationToken, ValueTask<IMemoryOwner<byte>?>> read, IReadOnlyList<(SliverKey Key, int Length)> slivers)
     {
         ArgumentNullException.ThrowIfNull(slivers);
         _read = read;

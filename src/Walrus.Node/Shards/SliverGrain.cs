@@ -53,7 +53,8 @@ internal interface IOwnShard : IGrainWithStringKey
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
 internal sealed partial class SliverGrain(
-    LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, NodeHealers healers, ShardIntakes intakes, ShardTransfer transfer,
+    LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees,
+    NodeHealers healers, ShardIntakes intakes, ShardTransfer transfer,
     ChallengeMembers challenges, IGrainFactory grains, NetworkClock clock, ILogger<SliverGrain> logger) : Grain, ISliverGrain, IOwnShard
 {
     private static readonly TimeSpan PauseWhileStopped = TimeSpan.FromMilliseconds(500);
@@ -188,7 +189,10 @@ internal sealed partial class SliverGrain(
         NodeAnswers found = await Task.Run(() => question.AnswerAsync(_shard));
         ShardResponse response = new(epoch, round, found.Shards.SingleOrDefault(), found.Lacking);
         if (_node.Conduct == ChallengeConduct.AnswersWrongly && response.Answers is { } right)
-            response = response with { Answers = right with { Answers = [.. right.Answers.Select(static answer => Blake2b256.Hash(answer.ToArray()))] } };
+            response = response with
+            {
+                Answers = right with { Answers = [.. right.Answers.Select(static answer => Blake2b256.Hash(answer.ToArray()))] },
+            };
         _row.AddResponse(response);
         foreach (BlobId blob in found.Lacking.Select(static sliver => sliver.Blob).Distinct())
             await MarkMissingAsync(blob);
@@ -223,7 +227,8 @@ internal sealed partial class SliverGrain(
         // An owner that attested may have passed the shard on in an epoch that the restored ledger has lost.
         if (restored.Value > 0 && current.Epoch < restored.Plus(keptEpochs))
             return false;
-        return current.Epoch >= lostSince.Plus(keptEpochs) || HasAttested(current) || (current.Previous is { } previous && HasAttested(previous));
+        return current.Epoch >= lostSince.Plus(keptEpochs) || HasAttested(current)
+            || (current.Previous is { } previous && HasAttested(previous));
     }
 
     private bool HasAttested(CommitteeSnapshot committee) =>
@@ -231,7 +236,8 @@ internal sealed partial class SliverGrain(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Information, "Node {Node} could not fetch shard {Shard} from {Source}, and recovers it from other nodes.")]
+        [LoggerMessage(
+            1, LogLevel.Information, "Node {Node} could not fetch shard {Shard} from {Source}, and recovers it from other nodes.")]
         public static partial void NotTransferred(ILogger logger, string node, ShardIndex shard, string source, Exception failure);
     }
 }

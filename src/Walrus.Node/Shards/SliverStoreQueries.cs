@@ -30,7 +30,8 @@ public static class SliverStoreQueries
     {
         // A write can bring a missing sliver, and writes do not call the grain.
         int missing = node.Shards.Find(shard)?.ListMissing().Count(blob => !node.Store.HoldsPair(blob, shard)) ?? 0;
-        ShardStatus status = node.Incoming.Contains(shard) ? ShardStatus.InTransfer : missing == 0 ? ShardStatus.Ready : ShardStatus.InRecovery;
+        ShardStatus status = node.Incoming.Contains(shard) ? ShardStatus.InTransfer
+            : missing == 0 ? ShardStatus.Ready : ShardStatus.InRecovery;
         return new ShardReport(shard, status, missing);
     }
 }

@@ -13,10 +13,12 @@ internal sealed class BlobStream : SeekableReadStream
     private Download? _download;
     private long _downloadPosition;
 
-    private BlobStream(GatewayConnection gateway, Func<long, CancellationToken, Task<Download>> start, Download first) : base(first.TotalLength) =>
+    private BlobStream(GatewayConnection gateway, Func<long, CancellationToken, Task<Download>> start, Download first)
+        : base(first.TotalLength) =>
         (_gateway, _start, _download) = (gateway, start, first);
 
-    public static async Task<Stream> OpenAsync(GatewayConnection gateway, Func<long, CancellationToken, Task<Download>> start, CancellationToken cancellationToken) =>
+    public static async Task<Stream> OpenAsync(
+        GatewayConnection gateway, Func<long, CancellationToken, Task<Download>> start, CancellationToken cancellationToken) =>
         new BlobStream(gateway, start, await gateway.RequestAsync(limit => start(0, limit), cancellationToken).ConfigureAwait(false));
 
     protected override async ValueTask<int> ReadAtPositionAsync(Memory<byte> buffer, CancellationToken cancellationToken)
@@ -47,7 +49,8 @@ internal sealed class BlobStream : SeekableReadStream
         }
         catch (IOException broken)
         {
-            throw new WalrusException(WalrusError.Unavailable, $"The read broke off at byte {Position} of {Length}: {broken.Message}", broken);
+            throw new WalrusException(
+                WalrusError.Unavailable, $"The read broke off at byte {Position} of {Length}: {broken.Message}", broken);
         }
     }
 
@@ -65,14 +68,18 @@ internal sealed class Download(Stream body, long totalLength, Action stop) : IDi
 
     public long TotalLength => totalLength;
 
-    public static async Task<Download> RequestAsync(GatewayConnection gateway, string path, long offset, CancellationToken cancellationToken)
+    public static async Task<Download> RequestAsync(
+        GatewayConnection gateway, string path, long offset, CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, path) { Headers = { Range = offset == 0 ? null : new RangeHeaderValue(offset, null) } };
+        using HttpRequestMessage request =
+            new(HttpMethod.Get, path) { Headers = { Range = offset == 0 ? null : new RangeHeaderValue(offset, null) } };
         HttpResponseMessage answer = await gateway.SendAsync(request, cancellationToken).ConfigureAwait(false);
         if (answer.Content.Headers is { ContentLength: { } length } headers && (headers.ContentRange?.From ?? 0) == offset)
-            return new Download(await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false), offset + length, answer.Dispose);
+            return new Download(
+                await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false), offset + length, answer.Dispose);
         answer.Dispose();
-        throw new WalrusException(WalrusError.VerificationFailed, $"The gateway's answer has no length, or does not start at byte {offset}.");
+        throw new WalrusException(
+            WalrusError.VerificationFailed, $"The gateway's answer has no length, or does not start at byte {offset}.");
     }
 
     public static Download Produce(BlobRead read) => Produce(read.Metadata.UnencodedLength, async (destination, stop) =>
@@ -102,7 +109,8 @@ internal sealed class Download(Stream body, long totalLength, Action stop) : IDi
         Pipe pipe = new(new PipeOptions(minimumSegmentSize: 64 << 10, useSynchronizationContext: false));
         CancellationTokenSource stop = new();
         // The reader receives the failure of the copy through the pipe.
-        _ = copy(pipe.Writer.AsStream(), stop.Token).ContinueWith(done => pipe.Writer.Complete(done.Exception?.InnerException), TaskScheduler.Default);
+        _ = copy(pipe.Writer.AsStream(), stop.Token)
+            .ContinueWith(done => pipe.Writer.Complete(done.Exception?.InnerException), TaskScheduler.Default);
         return new Download(pipe.Reader.AsStream(), totalLength, stop.Cancel);
     }
 }

@@ -28,7 +28,8 @@ internal abstract class SeekableReadStream(long length) : Stream
         ObjectDisposedException.ThrowIf(_disposed, this);
         if (buffer.IsEmpty || Position >= length)
             return 0;
-        int count = await ReadAtPositionAsync(buffer[..(int)Math.Min(buffer.Length, length - Position)], cancellationToken).ConfigureAwait(false);
+        int count =
+            await ReadAtPositionAsync(buffer[..(int)Math.Min(buffer.Length, length - Position)], cancellationToken).ConfigureAwait(false);
         Position += count;
         return count;
     }

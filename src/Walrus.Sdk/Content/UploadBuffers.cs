@@ -25,7 +25,8 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
         if (encryption is null)
             return source;
         Stream encrypted = length <= MaxMemoryBytes ? new MemoryStream((int)length) : AddFile();
-        await Task.Run(() => encryption.Encrypt(source, idempotencyKey, encrypted, cancellationToken), cancellationToken).ConfigureAwait(false);
+        await Task.Run(
+            () => encryption.Encrypt(source, idempotencyKey, encrypted, cancellationToken), cancellationToken).ConfigureAwait(false);
         encrypted.Position = 0;
         return new StreamSource(encrypted);
     }
@@ -40,7 +41,8 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
     private async Task<Stream> CopyAsync(Stream content, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[MaxMemoryBytes];
-        int count = await content.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
+        int count =
+            await content.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
         if (count < buffer.Length)
             return new MemoryStream(buffer, 0, count);
         FileStream file = AddFile();

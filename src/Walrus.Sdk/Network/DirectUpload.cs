@@ -17,15 +17,18 @@ namespace Walrus.Sdk;
 /// <summary>
 /// A store without a publisher: the account registers the blob, the client sends the slivers and certifies with the nodes' confirmations.
 /// </summary>
-internal sealed class DirectUpload(GatewayConnection gateway, VerifiedNetwork network, WalrusAccountClient account, PreparedBlob blob, StoreOrder order, string key)
+internal sealed class DirectUpload(
+    GatewayConnection gateway, VerifiedNetwork network, WalrusAccountClient account, PreparedBlob blob, StoreOrder order, string key)
 {
     // A gateway marks its stores in the same way.
-    private readonly KeyValuePair<string, string> _mark = new("_walrusIdempotencyKey", Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(key))));
+    private readonly KeyValuePair<string, string> _mark =
+        new("_walrusIdempotencyKey", Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(key))));
 
     /// <summary>The object that an earlier call with the same key paid for.</summary>
     public Task<LedgerBlob?> FindRegistrationAsync(Epoch now, CancellationToken cancellationToken) => gateway.RequestAsync(
         limit => new OwnedObjects(gateway.Ledger, account.Address).GetBlobsAsync(blob.Metadata.BlobId, limit)
-            .FirstOrDefaultAsync(found => found.Storage.End > now && found.Deletable != order.Permanent && found.Attributes.Contains(_mark), limit).AsTask(),
+            .FirstOrDefaultAsync(
+                found => found.Storage.End > now && found.Deletable != order.Permanent && found.Attributes.Contains(_mark), limit).AsTask(),
         cancellationToken);
 
     public async Task<WalrusBlob> RunAsync(LedgerBlob? registered, CancellationToken cancellationToken)
@@ -46,8 +49,14 @@ internal sealed class DirectUpload(GatewayConnection gateway, VerifiedNetwork ne
     {
         VerifiedBlobMetadata metadata = blob.Metadata;
         TransactionBuilder commands = new TransactionBuilder()
-            .Add(new ReserveSpace((ulong)metadata.Parameters.EncodedLength(metadata.UnencodedLength), order.Epochs), out ObjectArgument space)
-            .Add(new RegisterBlob(space, metadata.BlobId, metadata.Metadata.ComputeRoot(), (ulong)metadata.UnencodedLength, (byte)EncodingType.RS2, !order.Permanent), out ObjectArgument created)
+            .Add(
+                new ReserveSpace((ulong)metadata.Parameters.EncodedLength(metadata.UnencodedLength), order.Epochs),
+                out ObjectArgument space)
+            .Add(
+                new RegisterBlob(
+                    space, metadata.BlobId, metadata.Metadata.ComputeRoot(), (ulong)metadata.UnencodedLength,
+                    (byte)EncodingType.RS2, !order.Permanent),
+                out ObjectArgument created)
             .Add(new SetAttribute(created, _mark.Key, _mark.Value));
         foreach ((string name, string value) in order.File.Pairs)
             commands.Add(new SetAttribute(created, name, value));
@@ -63,7 +72,8 @@ internal sealed class DirectUpload(GatewayConnection gateway, VerifiedNetwork ne
         await ProveAsync(cancellationToken).ConfigureAwait(false);
         CommitteeSnapshot committee = await gateway.RequestAsync(network.GetCommitteeAsync, cancellationToken).ConfigureAwait(false);
         BlobPersistence persistence = new(order.Permanent ? null : id);
-        UploadResult upload = await network.Uploader.UploadAsync(blob, committee, persistence, network.Uploader.Deadline, cancellationToken).ConfigureAwait(false);
+        UploadResult upload = await network.Uploader.UploadAsync(
+            blob, committee, persistence, network.Uploader.Deadline, cancellationToken).ConfigureAwait(false);
         gateway.Options.Progress?.Report(new TransferProgress(IsUpload: true, stored.Size, stored.Size));
         try
         {

@@ -70,14 +70,17 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
     /// <summary>Sends a request and returns a successful answer, whose body has not been read.</summary>
     public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        HttpResponseMessage answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+        HttpResponseMessage answer =
+            await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
         if (answer.IsSuccessStatusCode)
             return answer;
         using (answer)
         {
             await answer.Content.LoadIntoBufferAsync(MaxErrorBytes, cancellationToken).ConfigureAwait(false);
             byte[] body = await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
-            string reason = ErrorEnvelope.TryParse(body, (int)answer.StatusCode, out ErrorEnvelope? envelope) ? $": {envelope.Message} ({envelope.Reason})" : "";
+            string reason = ErrorEnvelope.TryParse(body, (int)answer.StatusCode, out ErrorEnvelope? envelope)
+                ? $": {envelope.Message} ({envelope.Reason})"
+                : "";
             if (envelope is null && answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
                 await RequireGatewayAsync(cancellationToken).ConfigureAwait(false);
             throw new WalrusException(ErrorOf(answer.StatusCode), $"The gateway answered {(int)answer.StatusCode}{reason}.");
@@ -133,7 +136,8 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         Core.Quilts.InvalidQuiltException => WalrusError.NotFound,
         StaleProofException => WalrusError.StaleState,
         ProtocolException or JsonException => WalrusError.VerificationFailed,
-        LedgerApiException or ReadPaymentException or StoreInterruptedException or HttpRequestException or SocketException => WalrusError.Unavailable,
+        LedgerApiException or ReadPaymentException or StoreInterruptedException or HttpRequestException or SocketException =>
+            WalrusError.Unavailable,
         BlobUnavailableException or InsufficientConfirmationsException or MemoryBudgetException => WalrusError.Unavailable,
         _ => null,
     };

@@ -41,7 +41,8 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     public VerifiedNetwork(GatewayConnection gateway, Genesis genesis)
     {
         (_gateway, _light, Id) = (gateway, LightClient.FromGenesis(genesis), NetworkId.Of(genesis));
-        Limits = new NetworkLimits(new RedStuffParameters(genesis.Shards), TimeSpan.FromMilliseconds(genesis.EpochDurationMs), genesis.MaxEpochsAhead);
+        Limits = new NetworkLimits(
+            new RedStuffParameters(genesis.Shards), TimeSpan.FromMilliseconds(genesis.EpochDurationMs), genesis.MaxEpochsAhead);
         _relays = new LedgerRelays(gateway, this, genesis);
         TimeProvider time = TimeProvider.System;
         StorageNodeClients nodes = new(this, Limits.Encoding, time);
@@ -69,7 +70,8 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         AvailabilityProof proof = await relay.Ledger.GetProofAsync(blob, epoch, height, cancellationToken).ConfigureAwait(false);
         AvailabilityStatement claim = proof.Statement;
         if (claim.Height < height)
-            throw new WalrusException(WalrusError.StaleState, $"The gateway shows the ledger at height {claim.Height}, but it has reached {height}.");
+            throw new WalrusException(
+                WalrusError.StaleState, $"The gateway shows the ledger at height {claim.Height}, but it has reached {height}.");
         try
         {
             _light.Verify(proof, blob);
@@ -83,7 +85,8 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         TimeSpan maxAge = _gateway.Options.MaxProofAge ?? Limits.EpochDuration + ClockTolerance;
         return _gateway.Options.Clock.GetUtcNow() - claim.Time <= maxAge
             ? proof
-            : throw new WalrusException(WalrusError.StaleState, $"The gateway shows the ledger as of {claim.Time:u}, more than {maxAge} ago (MaxProofAge).");
+            : throw new WalrusException(
+                WalrusError.StaleState, $"The gateway shows the ledger as of {claim.Time:u}, more than {maxAge} ago (MaxProofAge).");
     }
 
     /// <summary>Requires that the ledger proves what the gateway reported of a blob.</summary>
@@ -92,7 +95,9 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         try
         {
             if (!holds(await _gateway.RequestAsync(limit => ProveAsync(blob, limit), cancellationToken).ConfigureAwait(false)))
-                throw new WalrusException(WalrusError.VerificationFailed, $"The gateway reports that blob {blob} was {report}, but the ledger's proof does not show it.");
+                throw new WalrusException(
+                    WalrusError.VerificationFailed,
+                    $"The gateway reports that blob {blob} was {report}, but the ledger's proof does not show it.");
         }
         catch (WalrusException failure)
         {
@@ -105,7 +110,9 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     /// Whether a proof shows this copy of a blob. A proof lists deletable objects, and of permanent ones only the latest end.
     /// </summary>
     public static bool Shows(AvailabilityProof proof, WalrusBlob blob, bool permanent) => proof.Evidence.Value is { Invalid: false } value
-        && (permanent ? value.PermanentEnd >= blob.EndEpoch : value.Deletable.Any(copy => copy.Object == blob.ObjectId && copy.End >= blob.EndEpoch));
+        && (permanent
+            ? value.PermanentEnd >= blob.EndEpoch
+            : value.Deletable.Any(copy => copy.Object == blob.ObjectId && copy.End >= blob.EndEpoch));
 
     /// <summary>The committee of the latest proof. Its keys and weights are proven; addresses and shard numbers are hints.</summary>
     public async Task<CommitteeSnapshot> GetCommitteeAsync(CancellationToken cancellationToken)
@@ -125,9 +132,11 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         {
             return ReadCommittee(info.RootElement, _light.Trusted);
         }
-        catch (Exception malformed) when (malformed is ArgumentException or FormatException or InvalidOperationException or KeyNotFoundException or OverflowException)
+        catch (Exception malformed) when (malformed is ArgumentException or FormatException
+            or InvalidOperationException or KeyNotFoundException or OverflowException)
         {
-            throw new WalrusException(WalrusError.VerificationFailed, $"The gateway's list of storage nodes is invalid: {malformed.Message}", malformed);
+            throw new WalrusException(
+                WalrusError.VerificationFailed, $"The gateway's list of storage nodes is invalid: {malformed.Message}", malformed);
         }
     }
 
@@ -140,9 +149,11 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         CommitteeSnapshot committee = await GetCommitteeAsync(cancellationToken).ConfigureAwait(false);
         VerifiedBlobMetadata metadata = await _reader.ReadMetadataAsync(blob, committee, cancellationToken).ConfigureAwait(false);
         if (file is { } columns)
-            return Download.Produce(await _quilts.OpenPartAsync(metadata, committee, columns, cancellationToken).ConfigureAwait(false), offset);
+            return Download.Produce(
+                await _quilts.OpenPartAsync(metadata, committee, columns, cancellationToken).ConfigureAwait(false), offset);
         ByteRange? rest = offset == 0 ? null : new ByteRange(offset, metadata.UnencodedLength - offset);
-        return Download.Produce(await _reader.OpenAsync(metadata, committee, rest, ConsistencyCheck.Default, cancellationToken).ConfigureAwait(false));
+        return Download.Produce(
+            await _reader.OpenAsync(metadata, committee, rest, ConsistencyCheck.Default, cancellationToken).ConfigureAwait(false));
     }
 
     public void Dispose()
@@ -162,14 +173,20 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
     private CommitteeSnapshot ReadCommittee(JsonElement info, CommitteeRoster proven)
     {
         if (info.GetProperty("epoch").GetUInt32() != proven.Epoch.Value)
-            throw new WalrusException(WalrusError.StaleState, $"The gateway lists the storage nodes of another epoch than the proven epoch {proven.Epoch}.");
+            throw new WalrusException(
+                WalrusError.StaleState, $"The gateway lists the storage nodes of another epoch than the proven epoch {proven.Epoch}.");
         CommitteeMember[] members = ReadMembers(info.GetProperty("committee"));
         CommitteeRoster claimed = new(
-            proven.Epoch, [.. members.Select(static member => new RosterMember(member.NodeId, Core.Signatures.BlsPublicKey.Parse(member.PublicKey.Span), (ushort)member.Weight))]);
+            proven.Epoch,
+            [.. members.Select(static member =>
+                new RosterMember(member.NodeId, Core.Signatures.BlsPublicKey.Parse(member.PublicKey.Span), (ushort)member.Weight))]);
         if (claimed.Hash != proven.Hash)
             throw new FormatException($"it is not the committee that the ledger proves for epoch {proven.Epoch}.");
         // Shards may still be on their way from the previous committee. It only serves slivers, which are verified.
-        CommitteeMember[] previous = info.TryGetProperty("previousCommittee", out JsonElement json) && json.ValueKind == JsonValueKind.Object ? ReadMembers(json) : [];
+        CommitteeMember[] previous = info.TryGetProperty("previousCommittee", out JsonElement json)
+            && json.ValueKind == JsonValueKind.Object
+            ? ReadMembers(json)
+            : [];
         return new CommitteeSnapshot(proven.Epoch, Limits.Encoding, members)
         {
             Previous = previous.Length == 0 ? null : new CommitteeSnapshot(new Epoch(proven.Epoch.Value - 1), Limits.Encoding, previous),

@@ -78,7 +78,8 @@ internal sealed class AzureJournalWalk : IDisposable
     {
         if (Point.Offset < next.PreviousLength)
             throw _segments.Corrupted(Point.Segment, Point.Offset, _walk.Flaw ?? "acknowledged records are missing");
-        if (Point.Offset > next.PreviousLength || next.Header.First != Point.Position || next.Header.Chain != Point.Chain || next.Header.Journal != Head.Header.Journal)
+        if (Point.Offset > next.PreviousLength || next.Header.First != Point.Position
+            || next.Header.Chain != Point.Chain || next.Header.Journal != Head.Header.Journal)
             throw _segments.Corrupted(number, 0, "the segment does not continue the one before it");
         if (Hash is { } hash && !hash.GetHashAndReset().AsSpan().SequenceEqual(next.PreviousHash))
             throw _segments.Corrupted(number, 0, "the segment before it does not match the hash given here");

@@ -162,7 +162,8 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     /// <inheritdoc/>
     public async ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default)
     {
-        for (TimeSpan pause = _options.PollInterval; ; pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, _options.MaxPollInterval.Ticks)))
+        for (TimeSpan pause = _options.PollInterval; ; pause =
+            TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, _options.MaxPollInterval.Ticks)))
         {
             Task appended = _appended.Next;
             if (await GetHeadAsync(cancellationToken) > position)
@@ -189,7 +190,8 @@ public sealed class AzureLedgerJournal : ILedgerJournal
         {
             (byte[] bytes, JournalPoint end) = tail.Lay(records);
             int blocks = (bytes.Length + _options.BlockBytes - 1) / _options.BlockBytes;
-            if (tail.End.Offset >= _options.SegmentBytes || tail.Blocks + blocks > _options.SegmentBlocks && tail.End.Offset > AzureSegmentHead.Length)
+            if (tail.End.Offset >= _options.SegmentBytes
+                || tail.Blocks + blocks > _options.SegmentBlocks && tail.End.Offset > AzureSegmentHead.Length)
             {
                 AzureTail next = await tail.RollAsync(_segments) ?? throw await LostAsync(head);
                 tail.Dispose();
@@ -262,7 +264,8 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     private async ValueTask StepAsync(AzureJournalWalk walk, long end, CancellationToken cancellationToken)
     {
         if (!await walk.NextAsync(cancellationToken))
-            throw _segments.Corrupted(walk.Point.Segment, walk.Point.Offset, walk.Flaw ?? $"records {walk.Point.Position} to {end - 1} are missing");
+            throw _segments.Corrupted(
+                walk.Point.Segment, walk.Point.Offset, walk.Flaw ?? $"records {walk.Point.Position} to {end - 1} are missing");
         _index.Add(walk.Point);
     }
 

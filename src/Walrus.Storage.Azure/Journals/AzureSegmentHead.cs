@@ -63,8 +63,10 @@ internal sealed record AzureSegmentHead(JournalSegmentHeader Header, long Previo
         if (bytes.Length < Length || !JournalSegmentHeader.TryRead(bytes, name, out JournalSegmentHeader header))
             return null;
         ReadOnlySpan<byte> previous = bytes[PreviousOffset..];
-        if (!previous.StartsWith(Magic) || BinaryPrimitives.ReadUInt32LittleEndian(previous[60..]) != Checksum.Of(bytes[..(Length - sizeof(uint))]))
+        if (!previous.StartsWith(Magic)
+            || BinaryPrimitives.ReadUInt32LittleEndian(previous[60..]) != Checksum.Of(bytes[..(Length - sizeof(uint))]))
             return null;
-        return new AzureSegmentHead(header, BinaryPrimitives.ReadInt64LittleEndian(previous[8..]), previous.Slice(16, HashLength).ToArray());
+        return new AzureSegmentHead(
+            header, BinaryPrimitives.ReadInt64LittleEndian(previous[8..]), previous.Slice(16, HashLength).ToArray());
     }
 }

@@ -16,7 +16,8 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
     {
         using var bytes = new PooledPayload(LogRecordHeader.Length, payload.Length);
         payload.CopyTo(bytes.Memory);
-        new LogRecordHeader(LogRecordKind.Put, key, payload.Length, Checksum.Of(payload.Span), default, default).Write(bytes.Whole.Span, _seed);
+        new LogRecordHeader(LogRecordKind.Put, key, payload.Length, Checksum.Of(payload.Span), default, default)
+            .Write(bytes.Whole.Span, _seed);
         try
         {
             return await UploadAsync(key, bytes.Whole, new BlobRequestConditions { IfNoneMatch = ETag.All }, cancellationToken);
@@ -63,7 +64,8 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
     {
         try
         {
-            await Blob(key).DeleteIfExistsAsync(conditions: new BlobRequestConditions { IfMatch = tag }, cancellationToken: cancellationToken);
+            await Blob(key)
+                .DeleteIfExistsAsync(conditions: new BlobRequestConditions { IfMatch = tag }, cancellationToken: cancellationToken);
         }
         catch (RequestFailedException error) when (error.Status == 412)
         {
@@ -81,13 +83,17 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
 
     private BlobClient Blob(EntryKey key) => container.GetBlobClient(names.Entry(key));
 
-    private async Task<ETag> UploadAsync(EntryKey key, ReadOnlyMemory<byte> bytes, BlobRequestConditions conditions, CancellationToken cancellationToken)
+    private async Task<ETag> UploadAsync(
+        EntryKey key, ReadOnlyMemory<byte> bytes, BlobRequestConditions conditions, CancellationToken cancellationToken)
     {
         // In one request: it is there as a whole or not at all.
         var options = new BlobUploadOptions
         {
             Conditions = conditions,
-            TransferOptions = new Azure.Storage.StorageTransferOptions { InitialTransferSize = SliverStoreLimits.PayloadBytesMax + LogRecordHeader.Length },
+            TransferOptions = new Azure.Storage.StorageTransferOptions
+            {
+                InitialTransferSize = SliverStoreLimits.PayloadBytesMax + LogRecordHeader.Length,
+            },
         };
         using Stream stream = BinaryData.FromBytes(bytes).ToStream();
         return (await Blob(key).UploadAsync(stream, options, cancellationToken)).Value.ETag;

@@ -12,7 +12,8 @@ namespace Walrus.Storage.Slivers;
 internal sealed record AzureHeld(int Length, ETag Tag)
 {
     /// <summary>From what the service says of the blob.</summary>
-    public static AzureHeld Of(long blobLength, ETag tag) => new((int)Math.Clamp(blobLength - LogRecordHeader.Length, 0, SliverStoreLimits.PayloadBytesMax), tag);
+    public static AzureHeld Of(long blobLength, ETag tag) =>
+        new((int)Math.Clamp(blobLength - LogRecordHeader.Length, 0, SliverStoreLimits.PayloadBytesMax), tag);
 }
 
 /// <summary>The contents of one store: its identity, its blobs, and the index of them in memory.</summary>

@@ -20,10 +20,12 @@ internal sealed class AzureNames(string prefix, Guid storeId)
     public string Everything => _store;
 
     /// <summary>The blob of an entry.</summary>
-    public string Entry(EntryKey key) => string.Create(CultureInfo.InvariantCulture, $"{_store}entry/{Convert.ToHexStringLower(key.Blob.Bytes.ToArray())}/{key.Slot:x8}");
+    public string Entry(EntryKey key) =>
+        string.Create(CultureInfo.InvariantCulture, $"{_store}entry/{Convert.ToHexStringLower(key.Blob.Bytes.ToArray())}/{key.Slot:x8}");
 
     /// <summary>The empty blob whose name says when a blob ends; in the order of epochs.</summary>
-    public string End(Epoch end, BlobId blob) => string.Create(CultureInfo.InvariantCulture, $"{_store}end/{end.Value:D10}/{Convert.ToHexStringLower(blob.Bytes.ToArray())}");
+    public string End(Epoch end, BlobId blob) =>
+        string.Create(CultureInfo.InvariantCulture, $"{_store}end/{end.Value:D10}/{Convert.ToHexStringLower(blob.Bytes.ToArray())}");
 
     /// <summary>Reads the name of an entry.</summary>
     public bool TryParseEntry(string name, out EntryKey key)
@@ -52,7 +54,8 @@ internal sealed class AzureNames(string prefix, Guid storeId)
     private static bool TryParseBlob(string hex, out BlobId blob)
     {
         byte[] bytes = new byte[Bytes32.Length];
-        bool isHex = Convert.FromHexString(hex, bytes, out _, out int written) == System.Buffers.OperationStatus.Done && written == bytes.Length;
+        bool isHex = Convert.FromHexString(hex, bytes, out _, out int written) == System.Buffers.OperationStatus.Done
+            && written == bytes.Length;
         blob = isHex ? new BlobId(bytes) : default;
         return isHex;
     }

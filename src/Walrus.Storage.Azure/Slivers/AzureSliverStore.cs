@@ -129,7 +129,8 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot
         await GuardAsync(async () =>
         {
             Epoch? before = held.FindEnd(blob);
-            await _container.GetBlobClient(held.Names.End(end, blob)).UploadAsync(BinaryData.FromBytes(ReadOnlyMemory<byte>.Empty), overwrite: true, cancellationToken);
+            await _container.GetBlobClient(held.Names.End(end, blob))
+                .UploadAsync(BinaryData.FromBytes(ReadOnlyMemory<byte>.Empty), overwrite: true, cancellationToken);
             held.SetEnd(blob, end);
             if (before is { } old && old != end)
                 await _container.GetBlobClient(held.Names.End(old, blob)).DeleteIfExistsAsync(cancellationToken: cancellationToken);
@@ -155,7 +156,8 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot
             // From here on the store is empty, whatever becomes of the rest.
             await new AzureIdentity(_container.GetBlobClient(AzureNames.Identity(_prefix))).ReplaceAsync(storeId, cancellationToken);
             _held = new AzureHoldings(_container, _prefix, storeId);
-            await foreach (BlobItem item in _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, old.Names.Everything, cancellationToken))
+            await foreach (BlobItem item in _container.GetBlobsAsync(
+                BlobTraits.None, BlobStates.None, old.Names.Everything, cancellationToken))
                 await _container.DeleteBlobIfExistsAsync(item.Name, cancellationToken: cancellationToken);
             return true;
         });

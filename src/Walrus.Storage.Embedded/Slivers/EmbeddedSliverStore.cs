@@ -90,14 +90,18 @@ public sealed class EmbeddedSliverStore : ISliverStore, IBitRot, ISharedHeaders
             foreach (SliverPayload sliver in slivers)
             {
                 if (primary == (sliver.Axis is Axis.Primary))
-                    puts[next++] = LogEntry.Put(new EntryKey(blob, EntryKey.SlotOf(sliver.Shard, sliver.Axis)), sliver.Bcs) with { IsRarelyRead = sliver.IsRarelyRead };
+                    puts[next++] = LogEntry.Put(new EntryKey(blob, EntryKey.SlotOf(sliver.Shard, sliver.Axis)), sliver.Bcs) with
+                    {
+                        IsRarelyRead = sliver.IsRarelyRead,
+                    };
             }
         }
         return Writer.Queue.PutAsync(puts, cancellationToken);
     }
 
     /// <inheritdoc/>
-    public async ValueTask FlushAsync(CancellationToken cancellationToken = default) => await Writer.FlushAsync().WaitAsync(cancellationToken);
+    public async ValueTask FlushAsync(CancellationToken cancellationToken = default) =>
+        await Writer.FlushAsync().WaitAsync(cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IMemoryOwner<byte>?> ReadMetadataAsync(BlobId blob, CancellationToken cancellationToken = default) =>
@@ -164,7 +168,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IBitRot, ISharedHeaders
 
     /// <inheritdoc/>
     public async ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) => await NoteIfAsync(
-        catalog => catalog.FindBlob(blob) is { Entries: > 0 } or { HasEnd: true }, LogRecordKind.DeleteBlob, new(blob, 0), cancellationToken) > 0;
+        catalog => catalog.FindBlob(blob) is { Entries: > 0 } or { HasEnd: true },
+        LogRecordKind.DeleteBlob, new(blob, 0), cancellationToken) > 0;
 
     /// <inheritdoc/>
     public async ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) => await NoteIfAsync(
@@ -245,12 +250,14 @@ public sealed class EmbeddedSliverStore : ISliverStore, IBitRot, ISharedHeaders
         _lock?.Dispose();
     }
 
-    ValueTask<List<EntryKey>> ISharedHeaders.DropHeadlessAsync(BlobId blob, CancellationToken cancellationToken) => _reader.DropHeadlessAsync(blob, cancellationToken);
+    ValueTask<List<EntryKey>> ISharedHeaders.DropHeadlessAsync(BlobId blob, CancellationToken cancellationToken) =>
+        _reader.DropHeadlessAsync(blob, cancellationToken);
 
     /// <summary>Runs a pass of the rewriter now.</summary>
     internal Task RewriteAsync(CancellationToken cancellationToken) => _rewriter.RewriteAsync(cancellationToken);
 
-    private ValueTask<int> NoteIfAsync(Func<SliverCatalog, bool> isNeeded, LogRecordKind kind, EntryKey key, CancellationToken cancellationToken) =>
+    private ValueTask<int> NoteIfAsync(
+        Func<SliverCatalog, bool> isNeeded, LogRecordKind kind, EntryKey key, CancellationToken cancellationToken) =>
         Writer.NoteAsync(catalog => isNeeded(catalog) ? [LogEntry.Note(kind, key)] : [], cancellationToken);
 
     private static async ValueTask FlipAsync(IStorageFile file, long offset, byte mask, CancellationToken cancellationToken)

@@ -85,7 +85,8 @@ internal sealed class StoreReader(StoreWriter writer)
     }
 
     /// <summary>Reads pieces that lie far apart, unverified. After false the sliver has to be read whole.</summary>
-    public async ValueTask<bool> TryReadPiecesAsync(EntryKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken)
+    public async ValueTask<bool> TryReadPiecesAsync(
+        EntryKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken)
     {
         if (pieces.Distance < MinSeekBytes || writer.Index.Find(key) is not { } location || location.Length != pieces.SliverLength)
             return false;

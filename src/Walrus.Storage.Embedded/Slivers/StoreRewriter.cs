@@ -17,7 +17,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
     // A record to look up is work too, however short it is.
     private const int BytesPerRecord = 1 << 10;
 
-    private readonly Channel<bool> _erased = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Channel<bool> _erased =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly SemaphoreSlim _onePass = new(1, 1);
     private readonly CancellationTokenSource _closing = new();
     private readonly StoreWriter _writer;
@@ -49,7 +50,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
         await _onePass.WaitAsync(cancellationToken);
         try
         {
-            var pace = new ReadPace(new ScrubOptions { BytesPerSecond = _options.RewriteBytesPerSecond, BytesPerEntry = BytesPerRecord, Time = _options.Time });
+            var pace = new ReadPace(
+                new ScrubOptions { BytesPerSecond = _options.RewriteBytesPerSecond, BytesPerEntry = BytesPerRecord, Time = _options.Time });
             HashSet<LogSegment> rewritten = [];
             while (await ChooseAsync(rewritten) is { } segment)
             {
@@ -104,7 +106,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
             SliverLog log = _writer.Log;
             uint open = log.DurablePoint.Segment;
             costs = await _writer.Index.AskInTurnAsync(books => log.Snapshot().Select(segment => new SegmentCost(
-                segment, books.UseOf(segment.Number).LiveBytes, segment.AllocatedBytes, segment.Number < open && !except.Contains(segment))).ToList());
+                segment, books.UseOf(segment.Number).LiveBytes, segment.AllocatedBytes, segment.Number < open && !except.Contains(segment)))
+                    .ToList());
         });
         return SegmentChoice.FindNext(costs, _options.SegmentBytes);
     }
@@ -186,8 +189,9 @@ internal sealed class StoreRewriter : IAsyncDisposable
     {
         SliverLog log = _writer.Log;
         List<(LogSegment Segment, bool HasUnerased)> blocking = [];
-        await _writer.Queue.RunAsync(async () => blocking = await _writer.Index.AskInTurnAsync(books => new LogReclaim(log, books).FindBlocking(log.DurablePoint)
-            .ConvertAll(segment => (segment, books.UseOf(segment.Number).HasUnerased))), cancellationToken);
+        await _writer.Queue.RunAsync(
+            async () => blocking = await _writer.Index.AskInTurnAsync(books => new LogReclaim(log, books).FindBlocking(log.DurablePoint)
+                .ConvertAll(segment => (segment, books.UseOf(segment.Number).HasUnerased))), cancellationToken);
         if (blocking.Count == 0)
             return;
         foreach ((LogSegment segment, bool hasUnerased) in blocking)
@@ -197,7 +201,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
             await segment.SyncHolesAsync();
         }
         await _writer.Queue.RunAsync(
-            async () => await _writer.Index.ChangeAsync(books => new LogReclaim(log, books).RemoveDead(log.DurablePoint)), cancellationToken);
+            async () => await _writer.Index.ChangeAsync(books => new LogReclaim(log, books).RemoveDead(log.DurablePoint)),
+            cancellationToken);
     }
 
     /// <summary>Erases deleted records of which only the payload is gone: programs that did not erase them left their headers.</summary>
@@ -271,7 +276,8 @@ internal static class SegmentChoice
     /// </summary>
     public static LogSegment? FindNext(IReadOnlyList<SegmentCost> segments, long segmentBytes)
     {
-        bool isOver = segments.Sum(static cost => cost.AllocatedBytes) > segments.Sum(static cost => cost.LiveBytes) * SpaceMax + segmentBytes / 2;
+        bool isOver =
+            segments.Sum(static cost => cost.AllocatedBytes) > segments.Sum(static cost => cost.LiveBytes) * SpaceMax + segmentBytes / 2;
         return segments
             .Where(cost => cost is { MayGo: true, LiveBytes: > 0 } && cost.AllocatedBytes > cost.LiveBytes * SpaceMax + WasteMin)
             .Where(cost => isOver || cost.LiveBytes <= cost.Segment.End / CheapShare)

@@ -243,7 +243,8 @@ internal sealed class StoreWriter : IAsyncDisposable
             return false;
         long freed = 0;
         // Neighbours together: short slivers free no block one by one.
-        foreach (LogRange range in LogRange.Merge(payloads.Select(static payload => payload.Range)).TakeWhile(_ => freed < RoomForDeletions))
+        foreach (LogRange range in LogRange.Merge(payloads.Select(static payload => payload.Range))
+            .TakeWhile(_ => freed < RoomForDeletions))
             freed += _log.Find(range.Segment)?.File.TryPunch(range.Start.Offset, range.Length) == true ? range.Length : 0;
         return freed > 0;
     }

@@ -266,7 +266,8 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
                 await ConfirmAsync(session, _schema.Create, cancellationToken);
             object? version = await ConfirmAsync(session, _schema.Confirm, cancellationToken);
             if (version is not PostgresSchema.Version)
-                throw new StorageFormatException($"The ledger journal in {_location} has version {version}; this program reads version {PostgresSchema.Version}.");
+                throw new StorageFormatException(
+                    $"The ledger journal in {_location} has version {version}; this program reads version {PostgresSchema.Version}.");
             return session;
         }
         catch
@@ -286,7 +287,8 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new NpgsqlException($"it confirmed no write within {_options.LockPatience.TotalSeconds:F0} s; a synchronous standby may be away");
+            throw new NpgsqlException(
+                $"it confirmed no write within {_options.LockPatience.TotalSeconds:F0} s; a synchronous standby may be away");
         }
     }
 

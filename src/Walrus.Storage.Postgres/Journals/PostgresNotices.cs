@@ -86,7 +86,8 @@ internal sealed class PostgresNotices : IAsyncDisposable
                 Records.Clear();
                 (_sender, _checked) = (0, default);
                 // Waiting readers poll until then, and report the error if that fails too.
-                await Task.Delay(_options.PollInterval, _options.Time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(
+                    _options.PollInterval, _options.Time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
             {

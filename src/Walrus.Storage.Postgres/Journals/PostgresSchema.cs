@@ -35,11 +35,13 @@ internal sealed class PostgresSchema
     /// it did. A writer that lives sends something more often; one that works on a statement or waits for a standby waits for no client.
     /// </summary>
     public string EndSilentHolder =>
-        $"SELECT coalesce(bool_or(pg_terminate_backend(pid)), false) {Holders} AND wait_event = 'ClientRead' AND state_change < clock_timestamp() - $1 * interval '1 second'";
+        $"SELECT coalesce(bool_or(pg_terminate_backend(pid)), false) {Holders} "
+        + "AND wait_event = 'ClientRead' AND state_change < clock_timestamp() - $1 * interval '1 second'";
 
     /// <summary>Whether this session is still that of process $1, has the lock, and waits for commits to be durable.</summary>
     public string IsWriter =>
-        $"SELECT pg_backend_pid() = $1 AND current_setting('synchronous_commit') = 'on' AND EXISTS (SELECT {Holders} AND pid = pg_backend_pid())";
+        "SELECT pg_backend_pid() = $1 AND current_setting('synchronous_commit') = 'on' "
+        + $"AND EXISTS (SELECT {Holders} AND pid = pg_backend_pid())";
 
     /// <summary>The process that serves the session.</summary>
     public const string Process = "SELECT pg_backend_pid()";

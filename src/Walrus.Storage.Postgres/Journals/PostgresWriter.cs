@@ -167,4 +167,5 @@ internal sealed class PostgresWriter : IAsyncDisposable
 /// </summary>
 /// <param name="location">Which journal.</param>
 public sealed class SharedSessionException(string location)
-    : StorageException($"The ledger needs a direct connection or session mode: a pooler shares the sessions of {location} among its clients.");
+    : StorageException(
+        $"The ledger needs a direct connection or session mode: a pooler shares the sessions of {location} among its clients.");

@@ -29,7 +29,8 @@ internal static class EvidenceFile
 
     /// <summary>The number and the bytes; null when the file is not whole.</summary>
     /// <exception cref="StorageFormatException">Another version wrote it.</exception>
-    public static async ValueTask<(ulong Number, byte[] Bytes)?> ReadAsync(IStorageDevice device, string name, CancellationToken cancellationToken)
+    public static async ValueTask<(ulong Number, byte[] Bytes)?> ReadAsync(
+        IStorageDevice device, string name, CancellationToken cancellationToken)
     {
         if (!device.List().Contains(name))
             return null;
@@ -39,7 +40,8 @@ internal static class EvidenceFile
             return null;
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(8));
         if (version != FormatVersion)
-            throw new StorageFormatException($"{device.Location}: {name} has format version {version}; this program reads version {FormatVersion}.");
+            throw new StorageFormatException(
+                $"{device.Location}: {name} has format version {version}; this program reads version {FormatVersion}.");
         uint length = BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(12));
         if (length > LengthMax)
             return null;

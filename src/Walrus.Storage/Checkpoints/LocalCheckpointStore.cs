@@ -39,7 +39,9 @@ public sealed class LocalCheckpointStore : ICheckpointStore
 
     /// <inheritdoc/>
     public async ValueTask<byte[]?> FindHandoverAsync(Epoch epoch, CancellationToken cancellationToken = default) =>
-        await EvidenceFile.ReadAsync(_device, NameOf(epoch), cancellationToken) is { } found && found.Number == epoch.Value ? found.Bytes : null;
+        await EvidenceFile.ReadAsync(_device, NameOf(epoch), cancellationToken) is { } found && found.Number == epoch.Value
+            ? found.Bytes
+            : null;
 
     /// <inheritdoc/>
     public IReadOnlyCollection<Epoch> ListHandovers()

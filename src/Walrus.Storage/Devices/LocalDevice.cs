@@ -32,7 +32,8 @@ public sealed class LocalDevice : IStorageDevice
 
     /// <inheritdoc/>
     public IStorageFile Create(string name) =>
-        new LocalFile(name, File.OpenHandle(PathOf(name), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete));
+        new LocalFile(
+            name, File.OpenHandle(PathOf(name), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete));
 
     /// <inheritdoc/>
     public IStorageFile Open(string name, FileAccess access) =>
@@ -101,4 +102,6 @@ public sealed class LocalDevice : IStorageDevice
 /// <param name="location">Which device.</param>
 /// <param name="reason">What the lock did instead.</param>
 public sealed class DeviceLockMissingException(string location, string reason)
-    : StorageException($"{location} is on a file system without file locks ({reason}), so a second server could write there at the same time. Choose a folder on another file system.");
+    : StorageException(
+        $"{location} is on a file system without file locks ({reason}), so a second server could write there at the same time. "
+            + "Choose a folder on another file system.");

@@ -11,7 +11,8 @@ public sealed record LockHolder(int Process, bool IsFrozen)
     private const char Traced = 't';
 
     /// <inheritdoc/>
-    public override string ToString() => IsFrozen ? $"process {Process}, which is frozen (continue it with `kill -CONT {Process}`, or end it)" : $"process {Process}";
+    public override string ToString() =>
+        IsFrozen ? $"process {Process}, which is frozen (continue it with `kill -CONT {Process}`, or end it)" : $"process {Process}";
 
     /// <summary>Finds the process that has a lock file open. Only Linux tells, and only of processes of the same user.</summary>
     internal static LockHolder? Find(string file)

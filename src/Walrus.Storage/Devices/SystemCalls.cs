@@ -101,7 +101,8 @@ internal static partial class SystemCalls
     }
 
     /// <summary>One write to a handle from <see cref="TryOpenDirect"/>. Returns the bytes written: none after an error.</summary>
-    public static int TryWrite(SafeFileHandle handle, ReadOnlySpan<byte> bytes, long offset) => (int)Math.Max(WriteAt(handle, bytes, bytes.Length, offset), 0);
+    public static int TryWrite(SafeFileHandle handle, ReadOnlySpan<byte> bytes, long offset) =>
+        (int)Math.Max(WriteAt(handle, bytes, bytes.Length, offset), 0);
 
     [LibraryImport("libc", EntryPoint = "pwrite")]
     private static partial nint WriteAt(SafeFileHandle handle, ReadOnlySpan<byte> bytes, nint length, long offset);

@@ -38,7 +38,9 @@ internal sealed class EventIndex
     {
         lock (_gate)
         {
-            int known = _segments.TryGetValue(segment.Start.Position, out List<EventPoint>? points) ? points.FindLastIndex(point => isBefore(point)) : -1;
+            int known = _segments.TryGetValue(segment.Start.Position, out List<EventPoint>? points)
+                ? points.FindLastIndex(point => isBefore(point))
+                : -1;
             return known < 0 ? EventPoint.StartOf(segment) : points![known];
         }
     }

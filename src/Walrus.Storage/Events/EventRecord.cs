@@ -41,7 +41,8 @@ internal readonly record struct EventRecord(int Length, ulong First, ulong Heigh
         if (length > EventRun.BytesMax || count == 0 || first > ulong.MaxValue - count)
             return null;
         return new EventRecord(
-            (int)length, first, BinaryPrimitives.ReadUInt64LittleEndian(header[16..]), count, BinaryPrimitives.ReadUInt32LittleEndian(header[SumOffset..]));
+            (int)length, first, BinaryPrimitives.ReadUInt64LittleEndian(header[16..]), count,
+            BinaryPrimitives.ReadUInt32LittleEndian(header[SumOffset..]));
     }
 
     /// <summary>Checksum over everything else of the header, and the bytes.</summary>

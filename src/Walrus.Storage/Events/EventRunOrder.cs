@@ -10,7 +10,8 @@ internal static class EventRunOrder
         foreach (EventRun run in runs)
         {
             if (run.First != next || run.Height < height)
-                throw new ArgumentException($"Events from {run.First} on, of block {run.Height}, do not follow position {next} and block {height}.", nameof(runs));
+                throw new ArgumentException(
+                    $"Events from {run.First} on, of block {run.Height}, do not follow position {next} and block {height}.", nameof(runs));
             if (run.Count == 0 || run.Bytes.Length > EventRun.BytesMax)
                 throw new ArgumentException($"A run of {run.Count} events in {run.Bytes.Length} bytes cannot be kept.", nameof(runs));
             (next, height) = (run.End, run.Height);

@@ -52,7 +52,8 @@ internal readonly record struct EventSegment(Bytes32 Ledger, EventLogStart Start
             throw new StorageFormatException($"{file} is not a segment of a log of events.");
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
         if (version != Version)
-            throw new StorageFormatException($"{file} has format version {version} of logs of events; this program reads version {Version}.");
+            throw new StorageFormatException(
+                $"{file} has format version {version} of logs of events; this program reads version {Version}.");
         return new EventSegment(
             new Bytes32(bytes.Slice(28, Bytes32.Length)),
             new EventLogStart(BinaryPrimitives.ReadUInt64LittleEndian(bytes[12..]), BinaryPrimitives.ReadUInt64LittleEndian(bytes[20..])));

@@ -296,7 +296,9 @@ public sealed class LocalEventLog : ILedgerEventLog
             while (walk.Point.Position < end)
             {
                 if (!await walk.NextAsync(cancellationToken))
-                    throw new EventLogDamagedException(Path.Combine(_device.Location, file.Name), $"event {walk.Point.Position}, at byte {walk.Point.Offset}, is not as it was written");
+                    throw new EventLogDamagedException(
+                        Path.Combine(_device.Location, file.Name),
+                        $"event {walk.Point.Position}, at byte {walk.Point.Offset}, is not as it was written");
                 _index.Add(segments[i], walk.Point);
                 if (isWanted(walk.Run))
                     yield return walk.Run with { Bytes = walk.Run.Bytes.ToArray() };
@@ -312,7 +314,8 @@ public sealed class LocalEventLog : ILedgerEventLog
 /// A log of events is not as it was written. Without its folder and that of the snapshots, the next start makes it again from the journal.
 /// </summary>
 public sealed class EventLogDamagedException(string file, string what)
-    : StorageException($"The log of events is damaged: {file}: {what}. Delete its folder and that of the snapshots: the next start makes it again from the journal.")
+    : StorageException($"The log of events is damaged: {file}: {what}. "
+        + "Delete its folder and that of the snapshots: the next start makes it again from the journal.")
 {
     /// <summary>The file.</summary>
     public string File { get; } = file;
@@ -337,7 +340,8 @@ internal sealed class EventWalk(IStorageFile file, uint seed, EventPoint start) 
             return false;
         int length = EventRecord.HeaderLength + record.Length;
         bytes = await _window.ReadAsync(Point.Offset, length, cancellationToken);
-        if (bytes.Length < length || EventRecord.SumOf(bytes.Span[..EventRecord.HeaderLength], bytes.Span[EventRecord.HeaderLength..], seed) != record.Sum)
+        if (bytes.Length < length
+            || EventRecord.SumOf(bytes.Span[..EventRecord.HeaderLength], bytes.Span[EventRecord.HeaderLength..], seed) != record.Sum)
             return false;
         Run = new EventRun(record.First, record.Count, record.Height, bytes[EventRecord.HeaderLength..]);
         Point = new EventPoint(Point.Offset + length, record.End, record.Height);

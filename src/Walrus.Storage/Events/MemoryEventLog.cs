@@ -103,7 +103,8 @@ public sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private async IAsyncEnumerable<EventRun> ReadAsync(Predicate<EventRun> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<EventRun> ReadAsync(
+        Predicate<EventRun> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         EventRun? found = Find(isWanted);
         while (found is { } run)

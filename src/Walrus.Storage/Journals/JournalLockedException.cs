@@ -6,7 +6,10 @@ namespace Walrus.Storage.Journals;
 /// <param name="location">Which journal: a folder or a database.</param>
 /// <param name="inner">What the lock reported.</param>
 public sealed class JournalLockedException(string location, Exception? inner = null)
-    : StorageException($"The ledger journal in {location} is in use by {(inner as DeviceLockedException)?.Holder?.ToString() ?? "another process"}; only one may write it.", inner)
+    : StorageException(
+        $"The ledger journal in {location} is in use by {(inner as DeviceLockedException)?.Holder?.ToString() ?? "another process"}; "
+            + "only one may write it.",
+        inner)
 {
     /// <summary>Which journal: a folder or a database.</summary>
     public string Location { get; } = location;

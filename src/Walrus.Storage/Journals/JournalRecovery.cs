@@ -43,7 +43,8 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
             return;
         using (IStorageFile file = Open(last, FileAccess.Read))
         {
-            if (file.Length > JournalSegmentHeader.Length || await JournalFiles.ReadHeaderAsync(device, file, cancellationToken) is not null)
+            if (file.Length > JournalSegmentHeader.Length
+                || await JournalFiles.ReadHeaderAsync(device, file, cancellationToken) is not null)
                 return;
         }
         device.Delete(JournalSegmentHeader.FileName(last));
@@ -79,7 +80,8 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
         if (walk.Point.Position < durable?.Position)
         {
             throw JournalFiles.Corrupted(
-                device, file, walk.Point.Offset, $"records {walk.Point.Position} to {durable.Value.Position - 1} had been acknowledged and are missing");
+                device, file, walk.Point.Offset,
+                $"records {walk.Point.Position} to {durable.Value.Position - 1} had been acknowledged and are missing");
         }
         if (walk.Flaw is not null)
             file.Truncate(walk.Point.Offset);
@@ -97,7 +99,9 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
         if (header.First != segment)
             throw JournalFiles.Corrupted(device, file, 0, $"the segment begins with position {header.First}, which its name denies");
         if (_previous is not { } previous)
-            return header.First == 0 ? header : throw JournalFiles.Corrupted(device, file, 0, $"the segment with record {header.Before} is missing before it");
+            return header.First == 0
+                ? header
+                : throw JournalFiles.Corrupted(device, file, 0, $"the segment with record {header.Before} is missing before it");
         if (previous.Journal != header.Journal)
             throw JournalFiles.Corrupted(device, file, 0, "the segment belongs to another journal");
         if (header.Before != previous.First)
@@ -105,7 +109,8 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
         if (header.BeforeLength != _previousLength)
         {
             using IStorageFile before = Open(previous.First, FileAccess.Read);
-            throw JournalFiles.Corrupted(device, before, _previousLength, $"the segment had {header.BeforeLength} bytes when the next was started");
+            throw JournalFiles.Corrupted(
+                device, before, _previousLength, $"the segment had {header.BeforeLength} bytes when the next was started");
         }
         return header;
     }

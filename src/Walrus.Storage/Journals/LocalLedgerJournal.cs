@@ -230,7 +230,9 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw DiskFull.Is(error) && await TryCutAsync(head) ? new JournalFullException(_device.Location, error) : new JournalUnknownOutcomeException(head, error);
+            throw DiskFull.Is(error) && await TryCutAsync(head)
+                ? new JournalFullException(_device.Location, error)
+                : new JournalUnknownOutcomeException(head, error);
         }
         _isOutcomeUnknown = false;
         Publish(head + records.Count);
@@ -297,7 +299,8 @@ public sealed class LocalLedgerJournal : ILedgerJournal
             throw JournalFiles.Corrupted(_device, file, 0, "the segment's header is incomplete or damaged");
         (JournalPoint? before, JournalPoint? behind) = _index.Find(segment, from);
         JournalPoint start = await JournalSearch.ApproachAsync(
-            file, header.Seed, before ?? JournalPoint.StartOf(header), behind ?? new JournalPoint(segment, file.Length, end, Chain: 0), from, cancellationToken);
+            file, header.Seed, before ?? JournalPoint.StartOf(header),
+            behind ?? new JournalPoint(segment, file.Length, end, Chain: 0), from, cancellationToken);
         using var walk = new JournalWalk(file, header.Seed, start);
         while (walk.Point.Position < end)
         {

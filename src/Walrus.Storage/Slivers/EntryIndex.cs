@@ -134,7 +134,8 @@ internal sealed class EntryIndex<T> where T : notnull
         List<SliverKey> found = [];
         for (List<BlobId> blobs; found.Count < limit && (blobs = ListBlobs(after, blobsAtATime)).Count > 0; after = blobs[^1])
         {
-            IEnumerable<SliverKey> held = blobs.Select(blob => new SliverKey(blob, shard, axis)).Where(key => Contains(EntryKey.Sliver(key)));
+            IEnumerable<SliverKey> held =
+                blobs.Select(blob => new SliverKey(blob, shard, axis)).Where(key => Contains(EntryKey.Sliver(key)));
             found.AddRange(held.Take(limit - found.Count));
         }
         return found;

@@ -101,7 +101,8 @@ public interface ISliverStore : IAsyncDisposable
         var slivers = new StoredSlivers(keys.Count);
         try
         {
-            await Parallel.ForAsync(0, keys.Count, Overlapping(cancellationToken), (i, token) => slivers.ReadOneAsync(this, i, keys[i], token));
+            await Parallel.ForAsync(
+                0, keys.Count, Overlapping(cancellationToken), (i, token) => slivers.ReadOneAsync(this, i, keys[i], token));
             return slivers;
         }
         catch
@@ -121,7 +122,8 @@ public interface ISliverStore : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False when the sliver is not held, or has another length.</returns>
     /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
-    ValueTask<bool> ReadPiecesAsync(SliverKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken = default) =>
+    ValueTask<bool> ReadPiecesAsync(
+        SliverKey key, SliverPieces pieces, Memory<byte> target, CancellationToken cancellationToken = default) =>
         pieces.ReadFromWholeAsync(this, key, target, cancellationToken);
 
     /// <summary>Forgets the blob's metadata and all its slivers. The bytes leave the disk after the next flush.</summary>

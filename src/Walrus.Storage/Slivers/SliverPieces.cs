@@ -16,7 +16,8 @@ public readonly record struct SliverPieces(int SliverLength, int Offset, int Len
     /// <summary>Copies them, one after another, out of a sliver that is read whole, and so verified.</summary>
     /// <returns>False when the sliver is not held, or has another length.</returns>
     /// <exception cref="SliverCorruptedException">It was held, but is damaged; it has been dropped.</exception>
-    internal async ValueTask<bool> ReadFromWholeAsync(ISliverStore store, SliverKey key, Memory<byte> target, CancellationToken cancellationToken)
+    internal async ValueTask<bool> ReadFromWholeAsync(
+        ISliverStore store, SliverKey key, Memory<byte> target, CancellationToken cancellationToken)
     {
         using IMemoryOwner<byte>? sliver = await store.ReadSliverAsync(key, cancellationToken);
         if (sliver?.Memory.Length != SliverLength)

@@ -57,7 +57,8 @@ public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null
         store.ListSlivers(blob).Select(EntryKey.Sliver).Append(EntryKey.Metadata(blob));
 
     private async Task<ScrubReport> CheckHeadersAsync(
-        BlobId blob, ScrubReport report, Func<SliverCorruptedException, CancellationToken, ValueTask> onDamaged, CancellationToken cancellationToken)
+        BlobId blob, ScrubReport report, Func<SliverCorruptedException, CancellationToken, ValueTask> onDamaged,
+        CancellationToken cancellationToken)
     {
         List<EntryKey> dropped = store is ISharedHeaders headers ? await headers.DropHeadlessAsync(blob, cancellationToken) : [];
         foreach (EntryKey key in dropped)
@@ -66,7 +67,8 @@ public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null
     }
 
     private async Task<ScrubReport> ReadAsync(
-        EntryKey key, ScrubReport report, Func<SliverCorruptedException, CancellationToken, ValueTask> onDamaged, CancellationToken cancellationToken)
+        EntryKey key, ScrubReport report, Func<SliverCorruptedException, CancellationToken, ValueTask> onDamaged,
+        CancellationToken cancellationToken)
     {
         try
         {

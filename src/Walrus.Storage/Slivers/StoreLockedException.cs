@@ -6,7 +6,8 @@ namespace Walrus.Storage.Slivers;
 /// <param name="location">Which store.</param>
 /// <param name="inner">What the lock reported.</param>
 public sealed class StoreLockedException(string location, Exception? inner = null)
-    : StorageException($"The sliver store in {location} is in use by {(inner as DeviceLockedException)?.Holder?.ToString() ?? "another process"}.", inner)
+    : StorageException(
+        $"The sliver store in {location} is in use by {(inner as DeviceLockedException)?.Holder?.ToString() ?? "another process"}.", inner)
 {
     /// <summary>Which store.</summary>
     public string Location { get; } = location;

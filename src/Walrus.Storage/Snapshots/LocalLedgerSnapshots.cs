@@ -63,7 +63,8 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
         if (!magic.AsSpan(0, magic.Length - 1).SequenceEqual(SnapshotFile.Magic[..^1]))
             throw Damaged(file, "it does not begin as a snapshot does");
         if (!magic.AsSpan().SequenceEqual(SnapshotFile.Magic))
-            throw new StorageFormatException($"{PathOf(file)} is of format version {(char)magic[^1]}; this program reads version {(char)SnapshotFile.Magic[^1]}.");
+            throw new StorageFormatException(
+                $"{PathOf(file)} is of format version {(char)magic[^1]}; this program reads version {(char)SnapshotFile.Magic[^1]}.");
         long offset = magic.Length;
         for (long number = 0; ; number++)
         {

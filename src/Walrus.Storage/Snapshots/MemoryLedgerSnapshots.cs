@@ -16,7 +16,8 @@ public sealed class MemoryLedgerSnapshots : ILedgerSnapshots
     }
 
     /// <inheritdoc/>
-    public ValueTask<long> WriteAsync(long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken = default)
+    public ValueTask<long> WriteAsync(
+        long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(frames);
         List<ReadOnlyMemory<byte>> copy = [];

@@ -37,7 +37,8 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
     /// <summary>An empty spool that shares <paramref name="space"/> with others.</summary>
     /// <param name="space">What it takes memory and disk from.</param>
     /// <param name="memoryThreshold">Bytes kept in memory, if there is room for them.</param>
-    public BlobSpool(SpoolSpace space, int memoryThreshold = DefaultMemoryThreshold) => (_space, _memoryThreshold) = (space, memoryThreshold);
+    public BlobSpool(SpoolSpace space, int memoryThreshold = DefaultMemoryThreshold) =>
+        (_space, _memoryThreshold) = (space, memoryThreshold);
 
     /// <inheritdoc/>
     public long Length { get; private set; }
@@ -137,7 +138,8 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
         Directory.CreateDirectory(_space.Folder);
         string path = Path.Combine(_space.Folder, Path.GetRandomFileName());
         // Gone with its handle, so that a crash leaves at most what the next start sweeps.
-        _file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose | FileOptions.Asynchronous);
+        _file = File.OpenHandle(
+            path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose | FileOptions.Asynchronous);
         long written = 0;
         foreach (NativeMemoryBlock chunk in _chunks)
         {
@@ -149,7 +151,8 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
         ReturnChunks();
     }
 
-    private async ValueTask AppendToFileAsync(SafeFileHandle file, ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancellationToken)
+    private async ValueTask AppendToFileAsync(
+        SafeFileHandle file, ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancellationToken)
     {
         for (; _disk < offset + bytes.Length; _disk += DiskStep)
             _space.TakeDisk(DiskStep);

@@ -8,7 +8,8 @@ namespace Walrus.Storage.Spooling;
 /// <param name="memoryBytes">Most bytes in memory.</param>
 /// <param name="diskBytes">Most bytes on disk.</param>
 /// <param name="freeBytes">Bytes that the disk of a folder has left for bodies; null: asks the system, and leaves some for others.</param>
-public sealed class SpoolSpace(string folder, long memoryBytes = long.MaxValue, long diskBytes = long.MaxValue, Func<string, long>? freeBytes = null)
+public sealed class SpoolSpace(
+    string folder, long memoryBytes = long.MaxValue, long diskBytes = long.MaxValue, Func<string, long>? freeBytes = null)
 {
     private readonly Func<string, long> _freeBytes = freeBytes ?? SpoolDisk.FreeBytes;
     private long _memory;

@@ -31,7 +31,8 @@ public sealed class SpoolStream(BlobSpool spool) : Stream
         spool.WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     /// <inheritdoc/>
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException("A spool is written asynchronously.");
+    public override void Write(byte[] buffer, int offset, int count) =>
+        throw new NotSupportedException("A spool is written asynchronously.");
 
     /// <inheritdoc/>
     public override void Flush() { }

@@ -11,7 +11,8 @@ internal static class Manifest
 
     /// <summary>The resources that are processes of this project.</summary>
     public static IReadOnlyDictionary<string, JsonElement> Processes { get; } =
-        Resources.Where(resource => resource.Value.TryGetProperty("image", out JsonElement image) && image.GetString()!.StartsWith("walrus-server:", StringComparison.Ordinal)).ToDictionary();
+        Resources.Where(resource => resource.Value.TryGetProperty("image", out JsonElement image)
+            && image.GetString()!.StartsWith("walrus-server:", StringComparison.Ordinal)).ToDictionary();
 
     public static string[] Arguments(JsonElement process) =>
         [.. process.GetProperty("args").EnumerateArray().Select(argument => argument.GetString()!)];

@@ -33,7 +33,9 @@ public sealed class ManifestTests
     [Fact]
     public void Every_storage_node_is_a_process_and_the_gateway_is_what_others_see()
     {
-        Assert.Equal(["gateway", .. Enumerable.Range(0, Manifest.Processes.Count - 1).Select(index => $"node-{index}")], Manifest.Processes.Keys.Order());
+        Assert.Equal(
+            ["gateway", .. Enumerable.Range(0, Manifest.Processes.Count - 1).Select(index => $"node-{index}")],
+            Manifest.Processes.Keys.Order());
         Assert.Equal("gateway", Assert.Single(Manifest.Processes, process => IsExternal(process.Value)).Key);
     }
 
@@ -46,7 +48,8 @@ public sealed class ManifestTests
         Assert.False(volume.GetProperty("readOnly").GetBoolean());
         Assert.All(
             ["--data", "--keys"],
-            option => Assert.StartsWith(volume.GetProperty("target").GetString() + "/", Manifest.Argument(process, option), StringComparison.Ordinal));
+            option => Assert.StartsWith(
+                volume.GetProperty("target").GetString() + "/", Manifest.Argument(process, option), StringComparison.Ordinal));
     }
 
     private static bool IsExternal(JsonElement process) => process.GetProperty("bindings").EnumerateObject()

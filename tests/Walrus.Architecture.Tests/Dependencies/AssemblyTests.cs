@@ -15,7 +15,11 @@ public sealed class AssemblyTests
     [Fact]
     public void The_whole_product_is_looked_at()
     {
-        string[] libraries = ["Walrus.Core", "Walrus.Ledger", "Walrus.Storage", "Walrus.Client", "Walrus.Grains", "Walrus.Node", "Walrus.Gateway", "Walrus.Hosting"];
+        string[] libraries =
+        [
+            "Walrus.Core", "Walrus.Ledger", "Walrus.Storage", "Walrus.Client", "Walrus.Grains",
+            "Walrus.Node", "Walrus.Gateway", "Walrus.Hosting",
+        ];
         Assert.Superset(libraries.ToHashSet(), References.Keys.ToHashSet());
     }
 

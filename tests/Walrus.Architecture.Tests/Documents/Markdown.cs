@@ -20,7 +20,8 @@ internal static partial class Markdown
     public static string AnchorOf(string heading) => NotInAnchors().Replace(heading.ToLowerInvariant(), "").Replace(' ', '-');
 
     // Lines stay where they are.
-    private static string WithoutCode(string page) => Fence().Replace(page, static code => new string('\n', code.Value.AsSpan().Count('\n')));
+    private static string WithoutCode(string page) =>
+        Fence().Replace(page, static code => new string('\n', code.Value.AsSpan().Count('\n')));
 
     [GeneratedRegex(@"^[ ]*```.*?^[ ]*```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Fence();

@@ -20,7 +20,8 @@ internal static class Specification
         .Where(static path => path.StartsWith(Folder, StringComparison.Ordinal))
         .ToDictionary(
             static path => Path.GetFileNameWithoutExtension(path),
-            static path => Markdown.Headings(Repository.Read(path)).Select(static heading => heading.Split(' ')[0]).ToHashSet(StringComparer.Ordinal),
+            static path =>
+                Markdown.Headings(Repository.Read(path)).Select(static heading => heading.Split(' ')[0]).ToHashSet(StringComparer.Ordinal),
             StringComparer.OrdinalIgnoreCase);
 
     private static readonly Regex Citation = new(

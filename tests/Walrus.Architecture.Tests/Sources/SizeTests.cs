@@ -7,6 +7,10 @@ public sealed class SizeTests
 {
     private const int LinesPerFileMax = 400;
     private const int LinesPerMethodMax = 70;
+    private const int ColumnsMax = 140;
+
+    // A string of this length is data, such as a JSON answer or a script, and may stay on one line.
+    private const int DataLength = 90;
 
     private static readonly string[] Sources = [.. Repository.ProductSources, .. Repository.TestSources];
 
@@ -32,6 +36,16 @@ public sealed class SizeTests
             select $"{path}:{span.StartLinePosition.Line + 1}: {lines}");
 
     [Fact]
+    public void A_line_fits_on_a_screen() =>
+        Findings.None(
+            $"Lines of more than {ColumnsMax} columns",
+            from path in Sources
+            let tree = SyntaxTrees.Of(path)
+            from line in tree.GetText().Lines
+            where line.Span.Length > ColumnsMax && !tree.GetRoot().DescendantNodes(line.Span).Any(IsData)
+            select $"{path}:{line.LineNumber + 1}: {line.Span.Length}");
+
+    [Fact]
     public void Every_source_parses() =>
         Findings.None(
             "Files that do not parse, so that the other rules may not see them",
@@ -39,4 +53,7 @@ public sealed class SizeTests
             from problem in SyntaxTrees.Of(path).GetDiagnostics()
             where problem.Severity == DiagnosticSeverity.Error
             select $"{path}: {problem}");
+
+    private static bool IsData(SyntaxNode node) =>
+        node is LiteralExpressionSyntax or InterpolatedStringExpressionSyntax && node.Span.Length >= DataLength;
 }

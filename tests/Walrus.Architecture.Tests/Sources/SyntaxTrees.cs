@@ -10,5 +10,6 @@ internal static class SyntaxTrees
     private static readonly ConcurrentDictionary<string, SyntaxTree> Parsed = [];
 
     public static SyntaxTree Of(string path) =>
-        Parsed.GetOrAdd(path, file => CSharpSyntaxTree.ParseText(Repository.Read(file), new CSharpParseOptions(LanguageVersion.Preview), file));
+        Parsed.GetOrAdd(
+            path, file => CSharpSyntaxTree.ParseText(Repository.Read(file), new CSharpParseOptions(LanguageVersion.Preview), file));
 }

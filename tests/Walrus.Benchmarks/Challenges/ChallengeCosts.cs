@@ -45,7 +45,8 @@ internal static class ChallengeCosts
     }
 
     /// <summary>Any symbols are a word of the code: no blob need be encoded.</summary>
-    private static async Task<BlobId[]> FillAsync(EmbeddedSliverStore store, RedStuffParameters parameters, int shards, int count, long blobSize)
+    private static async Task<BlobId[]> FillAsync(
+        EmbeddedSliverStore store, RedStuffParameters parameters, int shards, int count, long blobSize)
     {
         Random random = new(1);
         int symbolSize = parameters.SymbolSize(blobSize);
@@ -59,7 +60,8 @@ internal static class ChallengeCosts
                     byte[] data = new byte[parameters.SymbolsPerSliver(axis) * symbolSize];
                     random.NextBytes(data);
                     SliverIndex index = parameters.SliverOf(parameters.PairOf(new ShardIndex(shard), blob), axis);
-                    await store.PutSliverAsync(new SliverKey(blob, new ShardIndex(shard), axis), new Sliver(axis, index, symbolSize, data).ToBytes());
+                    await store.PutSliverAsync(
+                        new SliverKey(blob, new ShardIndex(shard), axis), new Sliver(axis, index, symbolSize, data).ToBytes());
                 }
             }
         }
@@ -72,12 +74,14 @@ internal static class ChallengeCosts
     {
         using BoundedWork work = new();
         ChallengeAnswerer answerer = new(store, parameters, work, new ScrubOptions { BytesPerSecond = long.MaxValue });
-        ChallengeQuestion question = answerer.Ask(Blake2b256.Hash("seed"u8), blobs, _ => throw new InvalidOperationException("A sliver is missing."));
+        ChallengeQuestion question =
+            answerer.Ask(Blake2b256.Hash("seed"u8), blobs, _ => throw new InvalidOperationException("A sliver is missing."));
         Cost best = new(double.MaxValue, 0, 0, 0);
         for (int round = 0; round < Rounds; round++)
         {
             Cost before = Cost.Now();
-            NodeAnswers answers = await answerer.AnswerAsync(question, [.. Enumerable.Range(0, shards).Select(static shard => new ShardIndex(shard))], _ => false, default);
+            NodeAnswers answers = await answerer.AnswerAsync(
+                question, [.. Enumerable.Range(0, shards).Select(static shard => new ShardIndex(shard))], _ => false, default);
             Cost cost = Cost.Now() - before;
             if (answers.Shards.Length != shards)
                 throw new InvalidOperationException($"{shards - answers.Shards.Length} shards did not answer.");
@@ -86,7 +90,8 @@ internal static class ChallengeCosts
 
         double hashed = (double)question.ValuesLength * parameters.Shards * shards / 1e6;
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{parameters.Shards,6} {blobs.Length,6} {shards,10} {best.ProcessorMs,13:F1} {best.ElapsedMs,11:F1} {best.Reads,8} {best.BytesRead / 1e6,10:F2} {hashed,10:F2}"));
+            $"{parameters.Shards,6} {blobs.Length,6} {shards,10} {best.ProcessorMs,13:F1} "
+                + $"{best.ElapsedMs,11:F1} {best.Reads,8} {best.BytesRead / 1e6,10:F2} {hashed,10:F2}"));
     }
 
     /// <summary>What this process has used; the reads are those that Linux counts.</summary>
@@ -94,11 +99,15 @@ internal static class ChallengeCosts
     {
         public static Cost Now()
         {
-            Dictionary<string, long> io = File.ReadLines("/proc/self/io").Select(static line => line.Split(": ")).ToDictionary(static pair => pair[0], static pair => long.Parse(pair[1], CultureInfo.InvariantCulture));
-            return new Cost(Environment.CpuUsage.TotalTime.TotalMilliseconds, Stopwatch.GetTimestamp() * 1e3 / Stopwatch.Frequency, io["syscr"], io["rchar"]);
+            Dictionary<string, long> io = File.ReadLines("/proc/self/io").Select(static line => line.Split(": "))
+                .ToDictionary(static pair => pair[0], static pair => long.Parse(pair[1], CultureInfo.InvariantCulture));
+            return new Cost(
+                Environment.CpuUsage.TotalTime.TotalMilliseconds,
+                Stopwatch.GetTimestamp() * 1e3 / Stopwatch.Frequency, io["syscr"], io["rchar"]);
         }
 
         public static Cost operator -(Cost after, Cost before) => new(
-            after.ProcessorMs - before.ProcessorMs, after.ElapsedMs - before.ElapsedMs, after.Reads - before.Reads, after.BytesRead - before.BytesRead);
+            after.ProcessorMs - before.ProcessorMs, after.ElapsedMs - before.ElapsedMs,
+            after.Reads - before.Reads, after.BytesRead - before.BytesRead);
     }
 }

@@ -5,7 +5,8 @@ namespace Walrus.Benchmarks.Ledger;
 /// <summary>Wall time, processor time of the whole process, and memory allocated, of one piece of work.</summary>
 internal readonly record struct Cost(TimeSpan Wall, TimeSpan Cpu, long AllocatedBytes)
 {
-    public static Cost operator +(Cost left, Cost right) => new(left.Wall + right.Wall, left.Cpu + right.Cpu, left.AllocatedBytes + right.AllocatedBytes);
+    public static Cost operator +(Cost left, Cost right) =>
+        new(left.Wall + right.Wall, left.Cpu + right.Cpu, left.AllocatedBytes + right.AllocatedBytes);
 
     public static Cost Of(Action work)
     {

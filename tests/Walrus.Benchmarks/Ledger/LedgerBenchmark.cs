@@ -28,7 +28,8 @@ internal static class LedgerBenchmark
             BenchmarkNetwork network = new(Accounts);
             await MeasurePhasesAsync(network, folder);
             Cost alone = await MeasureSequencerAsync("Orderer", network, count, Path.Combine(folder, "alone"), replays: false);
-            Cost replayed = await MeasureSequencerAsync("Orderer and replay before signing", network, count, Path.Combine(folder, "replayed"), replays: true);
+            Cost replayed = await MeasureSequencerAsync(
+                "Orderer and replay before signing", network, count, Path.Combine(folder, "replayed"), replays: true);
             Console.WriteLine(
                 $"\nReplaying before signing: {(replayed.Cpu - alone.Cpu).TotalMicroseconds / count:F1} µs CPU, "
                 + $"{(replayed.AllocatedBytes - alone.AllocatedBytes) / count:N0} bytes allocated for each transaction");
@@ -61,14 +62,16 @@ internal static class LedgerBenchmark
         await run.SaturateAsync(warmUp, InFlight);
         Cost cost = await run.SaturateAsync(saturating, InFlight);
         Console.WriteLine(
-            $"\n{title}, {InFlight} in flight: {count / cost.Wall.TotalSeconds:N0} transactions/s; {cost.Cpu.TotalMicroseconds / count:F1} µs CPU, "
+            $"\n{title}, {InFlight} in flight: {count / cost.Wall.TotalSeconds:N0} transactions/s; "
+                + $"{cost.Cpu.TotalMicroseconds / count:F1} µs CPU, "
             + $"{cost.AllocatedBytes / count:N0} bytes allocated each; {cost.Cpu / cost.Wall:F2} cores busy");
         (TimeSpan paused, int full) = (GC.GetTotalPauseDuration(), GC.CollectionCount(2));
         TimeSpan[] latencies = await run.PaceAsync(paced, HalfLoad);
         Console.WriteLine(
             $"{title}, {HalfLoad:N0} a second: p50 {latencies[latencies.Length / 2].TotalMilliseconds:F1} ms, "
             + $"p99 {latencies[latencies.Length * 99 / 100].TotalMilliseconds:F1} ms, max {latencies[^1].TotalMilliseconds:F1} ms; "
-            + $"garbage collection paused {(GC.GetTotalPauseDuration() - paused).TotalMilliseconds:F0} ms of {paced.Length / HalfLoad} s, {GC.CollectionCount(2) - full} full");
+            + $"garbage collection paused {(GC.GetTotalPauseDuration() - paused).TotalMilliseconds:F0} "
+            + $"ms of {paced.Length / HalfLoad} s, {GC.CollectionCount(2) - full} full");
         return cost;
     }
 }

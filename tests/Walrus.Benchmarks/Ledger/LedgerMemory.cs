@@ -29,7 +29,8 @@ internal static class LedgerMemory
         long withEffects = Live();
         ChangeEpoch(machine, network);
         long after = Live();
-        Console.WriteLine($"{blobs:N0} live blobs: {(after - before) / blobs:N0} bytes each; {(withEffects - after) / blobs:N0} for the effects of their two transactions until they expire");
+        Console.WriteLine($"{blobs:N0} live blobs: {(after - before) / blobs:N0} bytes each; "
+            + $"{(withEffects - after) / blobs:N0} for the effects of their two transactions until they expire");
         MeasureSnapshot(machine, network, blobs);
         return 0;
     }
@@ -50,14 +51,16 @@ internal static class LedgerMemory
         machine.EndSnapshot();
         LedgerSnapshot snapshot = machine.BeginSnapshot();
         List<ReadOnlyMemory<byte>> frames = [];
-        Cost written = Cost.Of(() => frames.AddRange(snapshot.Write(1, 0, []).Select(static frame => (ReadOnlyMemory<byte>)frame.ToArray())));
+        Cost written =
+            Cost.Of(() => frames.AddRange(snapshot.Write(1, 0, []).Select(static frame => (ReadOnlyMemory<byte>)frame.ToArray())));
         int changed = BlockSize * 10;
         for (int done = 0; done < changed; done += BlockSize)
             Store(machine, network, blobs + done, BlockSize);
         Cost end = Cost.Of(machine.EndSnapshot);
         Cost read = Cost.Of(() => LedgerMachine.Restore(network.Genesis, new Trusting(), frames, out _));
         Console.WriteLine(
-            $"snapshot: {frames.Sum(static frame => (long)frame.Length) / blobs:N0} bytes a blob; {written.Cpu.TotalMilliseconds:N0} ms CPU to write, "
+            $"snapshot: {frames.Sum(static frame => (long)frame.Length) / blobs:N0} bytes a blob; "
+                + $"{written.Cpu.TotalMilliseconds:N0} ms CPU to write, "
             + $"{read.Cpu.TotalMilliseconds:N0} ms to read; the writer pauses {open.Wall.TotalMilliseconds:F2} ms to begin and "
             + $"{end.Wall.TotalMilliseconds:F1} ms to end after {2 * changed:N0} transactions");
     }
@@ -65,15 +68,18 @@ internal static class LedgerMemory
     private static void Store(LedgerMachine machine, BenchmarkNetwork network, int first, int count)
     {
         Dictionary<Address, ulong> nonces = [];
-        SignedTransaction[] registrations = [.. Enumerable.Range(first, count).Select(number => Sign(machine, network, nonces, number, Registration(machine, number)))];
+        SignedTransaction[] registrations =
+            [.. Enumerable.Range(first, count).Select(number => Sign(machine, network, nonces, number, Registration(machine, number)))];
         ProducedBlock block = machine.Produce(registrations, 0);
         nonces.Clear();
-        machine.Produce([.. registrations.Select((registered, i) => Sign(machine, network, nonces, first + i, Certification(registered)))], 0);
+        machine.Produce(
+            [.. registrations.Select((registered, i) => Sign(machine, network, nonces, first + i, Certification(registered)))], 0);
         if (block.Outcomes.Any(static outcome => outcome.Effects is not { Status.IsOk: true }) || !machine.IsCertified(Blob(first).Id))
             throw new InvalidOperationException("The blobs were not stored.");
     }
 
-    private static SignedTransaction Sign(LedgerMachine machine, BenchmarkNetwork network, Dictionary<Address, ulong> nonces, int number, TransactionBuilder commands)
+    private static SignedTransaction Sign(
+        LedgerMachine machine, BenchmarkNetwork network, Dictionary<Address, ulong> nonces, int number, TransactionBuilder commands)
     {
         Ed25519Account account = network.Accounts[number % Accounts];
         ulong nonce = nonces.TryGetValue(account.Address, out ulong next) ? next : machine.FindAccount(account.Address)!.Nonce;
@@ -93,7 +99,9 @@ internal static class LedgerMemory
     {
         (BlobId id, Bytes32 root) = Blob(number);
         return new TransactionBuilder()
-            .Add(new ReserveSpace((ulong)new RedStuffParameters(machine.Genesis.Shards).EncodedLength((long)BlobSize), 10), out ObjectArgument space)
+            .Add(
+                new ReserveSpace((ulong)new RedStuffParameters(machine.Genesis.Shards).EncodedLength((long)BlobSize), 10),
+                out ObjectArgument space)
             .Add(new RegisterBlob(space, id, root, BlobSize, (byte)EncodingType.RS2, Deletable: false));
     }
 
@@ -101,7 +109,8 @@ internal static class LedgerMemory
     {
         RegisterBlob command = registered.Transaction.Commands.OfType<RegisterBlob>().Single();
         byte[] message = new ProtocolMessage(new Epoch(1), new StorageConfirmation(command.BlobId, BlobPersistence.Permanent)).ToBytes();
-        return new TransactionBuilder().Add(new CertifyBlob(ObjectIds.Derive(registered.Digest.Bytes, 1), new Certificate(new byte[96], new byte[1], message)));
+        return new TransactionBuilder()
+            .Add(new CertifyBlob(ObjectIds.Derive(registered.Digest.Bytes, 1), new Certificate(new byte[96], new byte[1], message)));
     }
 
     private static Block ChangeEpoch(LedgerMachine machine, BenchmarkNetwork network)
@@ -116,7 +125,9 @@ internal static class LedgerMemory
 
     private static ProducedBlock Run(
         LedgerMachine machine, BenchmarkNetwork network, Ed25519Account account, Command command, ulong nowMs) =>
-        machine.Produce([new TransactionBuilder().Add(command).Sign(network.Id, account, machine.FindAccount(account.Address)!.Nonce, machine.Epoch)], nowMs);
+        machine.Produce(
+            [new TransactionBuilder().Add(command).Sign(network.Id, account, machine.FindAccount(account.Address)!.Nonce, machine.Epoch)],
+            nowMs);
 
     private static long Live() => GC.GetTotalMemory(forceFullCollection: true);
 

@@ -38,19 +38,24 @@ internal sealed class PhaseCosts(BenchmarkNetwork network, string folder)
         Measure("decode", () => transactions = [.. load.Select(static bytes => SignedTransaction.FromBytes(bytes))]);
         Measure("signatures", () => Require(transactions.All(static transaction => transaction.HasValidSignature)));
         List<ProducedBlock> blocks = [];
-        Measure("produce: execution and roots", () => blocks.AddRange(transactions.Chunk(BlockSize).Select(chunk => producer.Produce(chunk, 0))));
+        Measure("produce: execution and roots", () =>
+            blocks.AddRange(transactions.Chunk(BlockSize).Select(chunk => producer.Produce(chunk, 0))));
         Require(blocks.All(static block => block.Outcomes.All(static outcome => outcome.Effects is { Status.IsOk: true })));
         BlockRoots roots = new();
         Measure("  of which roots", () => Require(blocks.All(block =>
             roots.OfTransactions([.. block.Outcomes.Select(static outcome => outcome.Effects!)]) == block.Block.Header.TransactionRoot
             && roots.OfEvents(block.Events) == block.Block.Header.EventRoot)));
-        Measure("effects to bytes", () => Require(blocks.All(static block => block.Outcomes.All(static outcome => BcsFormat.ToBytes(outcome.Effects!).Length > 0))));
+        Measure("effects to bytes", () =>
+            Require(blocks.All(static block => block.Outcomes.All(static outcome => BcsFormat.ToBytes(outcome.Effects!).Length > 0))));
         byte[][] entries = [];
-        Measure("block to bytes", () => entries = [.. blocks.Select(static block => BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Appended(block.Block)))]);
+        Measure("block to bytes", () =>
+            entries = [.. blocks.Select(static block => BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Appended(block.Block)))]);
         await MeasureJournalAsync(entries);
         Block[] read = [];
-        Measure("replica: decode", () => read = [.. entries.Select(static bytes => ((JournalEntry.Appended)BcsFormat.FromBytes<JournalEntry>(bytes)).Block)]);
-        Measure("replica: signatures", () => Require(read.All(static block => block.Transactions.All(static transaction => transaction.HasValidSignature))));
+        Measure("replica: decode", () =>
+            read = [.. entries.Select(static bytes => ((JournalEntry.Appended)BcsFormat.FromBytes<JournalEntry>(bytes)).Block)]);
+        Measure("replica: signatures", () =>
+            Require(read.All(static block => block.Transactions.All(static transaction => transaction.HasValidSignature))));
         Measure("replica: execution", () => Array.ForEach(read, block => replica.Apply(block)));
         Require(replica.StateHash() == producer.StateHash());
     }

@@ -67,7 +67,8 @@ internal sealed class SignedLoad(BenchmarkNetwork network)
         byte[] message = new ProtocolMessage(new Epoch(1), new StorageConfirmation(command.BlobId, BlobPersistence.Permanent)).ToBytes();
         // The order of the members does not matter: all of them sign.
         BlsSignature signature = BlsSignature.Aggregate(network.Nodes.Select(node => node.Sign(message)));
-        byte[] signers = SignerBitmap.FromSigners([.. Enumerable.Range(0, network.Nodes.Count).Select(static i => (ushort)i)], network.Nodes.Count);
+        byte[] signers =
+            SignerBitmap.FromSigners([.. Enumerable.Range(0, network.Nodes.Count).Select(static i => (ushort)i)], network.Nodes.Count);
         return new TransactionBuilder().Add(
             new CertifyBlob(ObjectIds.Derive(registered.Digest.Bytes, 1), new Certificate(signature.Bytes, signers, message)));
     }

@@ -36,7 +36,8 @@ internal sealed class BlobLoad
         ulong first = _next;
         _next += (ulong)count;
         ConcurrentQueue<(string, ulong)> stored = [];
-        TimeSpan[] took = await ForAsync(count, inFlight, async i => stored.Enqueue((await StoreAsync(first + (ulong)i), first + (ulong)i)));
+        TimeSpan[] took =
+            await ForAsync(count, inFlight, async i => stored.Enqueue((await StoreAsync(first + (ulong)i), first + (ulong)i)));
         _stored.AddRange(stored);
         return took;
     }
@@ -46,7 +47,8 @@ internal sealed class BlobLoad
         ForAsync(count, inFlight, i => ReadAsync(_stored[i % _stored.Count].Id, _stored[i % _stored.Count].Stamp));
 
     /// <summary>Reads one of the stored blobs so many times.</summary>
-    public Task<TimeSpan[]> ReadOneAsync(int blob, int times) => ForAsync(times, inFlight: 1, _ => ReadAsync(_stored[blob].Id, _stored[blob].Stamp));
+    public Task<TimeSpan[]> ReadOneAsync(int blob, int times) =>
+        ForAsync(times, inFlight: 1, _ => ReadAsync(_stored[blob].Id, _stored[blob].Stamp));
 
     private static async Task<TimeSpan[]> ForAsync(int count, int inFlight, Func<int, Task> act)
     {
@@ -74,7 +76,8 @@ internal sealed class BlobLoad
     /// <summary>Compares as the bytes come, in one small buffer: what the client spends is not to be seen in the figures.</summary>
     private async Task ReadAsync(string id, ulong stamp)
     {
-        using HttpResponseMessage answer = await _gateway.GetAsync(new Uri($"/v1/blobs/{id}", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead);
+        using HttpResponseMessage answer =
+            await _gateway.GetAsync(new Uri($"/v1/blobs/{id}", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead);
         answer.EnsureSuccessStatusCode();
         await using Stream stream = await answer.Content.ReadAsStreamAsync();
         byte[] buffer = ArrayPool<byte>.Shared.Rent(PieceBytes);

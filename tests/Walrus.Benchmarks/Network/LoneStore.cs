@@ -18,7 +18,8 @@ internal sealed class LoneStore : INodeWriter
         byte[] id = new byte[Bytes32.Length];
         BinaryPrimitives.WriteInt32BigEndian(id, blob);
         await _store.PutSliversAsync(
-            new BlobId(id), default, [.. slivers.Select(static sliver => new SliverPayload(new ShardIndex(sliver.Shard), sliver.Axis, sliver.Bytes))]);
+            new BlobId(id), default,
+            [.. slivers.Select(static sliver => new SliverPayload(new ShardIndex(sliver.Shard), sliver.Axis, sliver.Bytes))]);
         await _store.FlushAsync();
     }
 

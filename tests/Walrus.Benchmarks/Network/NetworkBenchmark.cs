@@ -37,7 +37,9 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
             await Console.Error.WriteLineAsync(error.Message);
             return 2;
         }
-        string folder = options.Folder is { } given ? Directory.CreateDirectory(given).FullName : Directory.CreateTempSubdirectory("walrus-network-").FullName;
+        string folder = options.Folder is { } given
+            ? Directory.CreateDirectory(given).FullName
+            : Directory.CreateTempSubdirectory("walrus-network-").FullName;
         string data = Path.Combine(folder, "data");
         try
         {
@@ -72,7 +74,8 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
         if (options.Reads)
             await ReadAllAsync(server, [large, .. await StoreSmallAsync(server)]);
         if (options.Json)
-            Console.WriteLine(JsonSerializer.Serialize(new { codec, stores = _stores, small = _small, reads = _reads }, JsonSerializerOptions.Web));
+            Console.WriteLine(
+                JsonSerializer.Serialize(new { codec, stores = _stores, small = _small, reads = _reads }, JsonSerializerOptions.Web));
     }
 
     private async Task StoreRoundsAsync(ServerUnderTest server, BlobLoad large, Baseline stores, Baseline disk)
@@ -91,7 +94,8 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
             long written = server.SegmentBytes() - before;
             TimeSpan alone = await stores.RunAsync(options.Blobs, options.InFlight);
             TimeSpan plain = await disk.RunAsync(options.Blobs, options.InFlight);
-            StoreFigures figures = new(options.Blobs, (long)options.Blobs * Large, written, cost, disk.BlobBytes * options.Blobs, alone, plain);
+            StoreFigures figures =
+                new(options.Blobs, (long)options.Blobs * Large, written, cost, disk.BlobBytes * options.Blobs, alone, plain);
             _stores.Add(figures);
             Say($"round {round + 1}  {figures.BlobRate,10:F1} {figures.SegmentRate,15:F0} {figures.StoreRate,19:F0} {figures.DiskRate,11:F0} {figures.StoreRatio,13:F2} {figures.Ratio,15:F2} {figures.CpuPerBlob,12:F2} {cost.Cores,7:F2}");
         }

@@ -14,7 +14,8 @@ internal sealed record CodecFigures(TimeSpan Encode, TimeSpan Verify, double Blo
 /// <param name="SliverBytes">Bytes of all slivers.</param>
 /// <param name="Alone">Time that ten sliver stores took for them.</param>
 /// <param name="Disk">Time that ten plain files took for them.</param>
-internal sealed record StoreFigures(int Blobs, long BlobBytes, long SegmentBytes, ServerCost Cost, long SliverBytes, TimeSpan Alone, TimeSpan Disk)
+internal sealed record StoreFigures(
+    int Blobs, long BlobBytes, long SegmentBytes, ServerCost Cost, long SliverBytes, TimeSpan Alone, TimeSpan Disk)
 {
     public double BlobRate => BlobBytes / Cost.Wall.TotalSeconds / 1e6;
 

@@ -122,7 +122,8 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>Stops or starts a storage node.</summary>
     public async Task SwitchAsync(int node, string verb)
     {
-        using HttpResponseMessage answer = await Gateway.PostAsync(new Uri($"/dev/v1/nodes/{node}/{verb}", UriKind.Relative), content: null);
+        using HttpResponseMessage answer =
+            await Gateway.PostAsync(new Uri($"/dev/v1/nodes/{node}/{verb}", UriKind.Relative), content: null);
         answer.EnsureSuccessStatusCode();
     }
 

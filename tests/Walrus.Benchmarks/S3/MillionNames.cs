@@ -47,7 +47,12 @@ internal static class MillionNames
         for (int round = 0; round < WarmUp + Rounds; round++)
         {
             // The small bucket has one name in each folder: only a delimiter that they lack lists them as objects.
-            Dictionary<string, string> query = new() { ["list-type"] = "2", ["encoding-type"] = "url", ["delimiter"] = folderParameter is null ? delimiter : delimiter.Replace('/', '|') };
+            Dictionary<string, string> query = new()
+            {
+                ["list-type"] = "2",
+                ["encoding-type"] = "url",
+                ["delimiter"] = folderParameter is null ? delimiter : delimiter.Replace('/', '|'),
+            };
             thousand.Add(await TimePageAsync(s3, "/bench", query));
             query["delimiter"] = delimiter;
             if (folderParameter is not null)
@@ -56,7 +61,9 @@ internal static class MillionNames
         }
 
         double median = S3Benchmark.MedianMs(million[WarmUp..]);
-        S3Benchmark.Print($"page out of a million: {subject}", $"{median:F1} ms", $"out of 1000: {S3Benchmark.MedianMs(thousand[WarmUp..]):F1} ms", "≤ 20 ms", median <= 20);
+        S3Benchmark.Print(
+            $"page out of a million: {subject}", $"{median:F1} ms",
+            $"out of 1000: {S3Benchmark.MedianMs(thousand[WarmUp..]):F1} ms", "≤ 20 ms", median <= 20);
     }
 
     public static Task<TimeSpan> TimePageAsync(S3UnderTest s3, string bucket, Dictionary<string, string> query) =>

@@ -36,7 +36,8 @@ internal static class S3Benchmark
         Console.WriteLine("| | measured | beside | goal | |\n|---|---|---|---|---|");
         foreach (string row in options.Rows)
         {
-            DirectoryInfo folder = Directory.CreateDirectory(Path.Combine(options.Folder, $"walrus-s3-benchmark-{Path.GetRandomFileName()}"));
+            DirectoryInfo folder =
+                Directory.CreateDirectory(Path.Combine(options.Folder, $"walrus-s3-benchmark-{Path.GetRandomFileName()}"));
             try
             {
                 await using S3UnderTest s3 = await S3UnderTest.StartAsync(options.Server, folder.FullName, options.Port, options);
@@ -64,7 +65,9 @@ internal static class S3Benchmark
 
         double median = MedianMs(await s3.StoreSmallAsync(300, inFlight: 1));
         double rate = Objects / (await S3UnderTest.TimeAsync(() => s3.StoreSmallAsync(Objects, InFlight))).TotalSeconds;
-        Print("store 1 KB, median", $"{median:F1} ms", $"`/v1/blobs`: {MedianMs(await blobs.StoreAsync(21, inFlight: 1)):F1} ms", "≤ 8 ms", median <= 8);
+        Print(
+            "store 1 KB, median", $"{median:F1} ms", $"`/v1/blobs`: {MedianMs(await blobs.StoreAsync(21, inFlight: 1)):F1} ms",
+            "≤ 8 ms", median <= 8);
         double blobRate = Blobs / (await S3UnderTest.TimeAsync(() => blobs.StoreAsync(Blobs, InFlight))).TotalSeconds;
         Print("stores of 1 KB a second, 32 at a time", $"{rate:F0}", $"`/v1/blobs`: {blobRate:F0}", "≥ 1000", rate >= 1000);
     }
@@ -74,7 +77,8 @@ internal static class S3Benchmark
         const int WarmUp = 5, Rounds = 9;
         byte[] bytes = RandomNumberGenerator.GetBytes(20_000_000);
         BlobLoad blobs = new(s3.Server.Gateway, bytes.Length);
-        await CompareAsync("store 20 MB", round => s3.PutAsync($"/bench/{round}", new ByteArrayContent(bytes)), _ => blobs.StoreAsync(1, inFlight: 1));
+        await CompareAsync(
+            "store 20 MB", round => s3.PutAsync($"/bench/{round}", new ByteArrayContent(bytes)), _ => blobs.StoreAsync(1, inFlight: 1));
         await CompareAsync("read 20 MB", round => s3.ReadAsync($"/bench/{round}", bytes), round => blobs.ReadOneAsync(round, times: 1));
 
         async Task CompareAsync(string subject, Func<int, Task> asObject, Func<int, Task> asBlob)
@@ -87,7 +91,9 @@ internal static class S3Benchmark
             }
 
             (double measured, double beside) = (MedianMs(objectTimes[WarmUp..]), MedianMs(blobTimes[WarmUp..]));
-            Print(subject, $"{measured:F0} ms, {measured / beside:F2} times", $"`/v1/blobs`: {beside:F0} ms", "≤ 1.25 times", measured <= 1.25 * beside);
+            Print(
+                subject, $"{measured:F0} ms, {measured / beside:F2} times", $"`/v1/blobs`: {beside:F0} ms",
+                "≤ 1.25 times", measured <= 1.25 * beside);
         }
     }
 
@@ -96,7 +102,8 @@ internal static class S3Benchmark
         long idle = await s3.Server.MemoryAfterAsync(TimeSpan.FromSeconds(2));
         List<long> peaks = [];
         s3.Server.ResetPeakMemory();
-        TimeSpan time = await S3UnderTest.TimeAsync(() => s3.PutAsync("/bench/huge", new HugeContent(s3.Options.UploadGigabytes * 1000, NotePeak)));
+        TimeSpan time =
+            await S3UnderTest.TimeAsync(() => s3.PutAsync("/bench/huge", new HugeContent(s3.Options.UploadGigabytes * 1000, NotePeak)));
         NotePeak();
         Print(
             $"memory above idle, {s3.Options.UploadGigabytes} GB in one request of {time.TotalSeconds:F0} s",

@@ -62,9 +62,10 @@ internal sealed record S3BenchmarkOptions
             + "--rows, --other, --loads, --server, --baseline, --aws, --folder, --shards, --upload-gb, --port."),
     };
 
-    private static int Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0
-        ? number
-        : throw new ArgumentException($"{text} is not a number above 0.");
+    private static int Number(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0
+            ? number
+            : throw new ArgumentException($"{text} is not a number above 0.");
 
     private static Uri Url(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https"
         ? url

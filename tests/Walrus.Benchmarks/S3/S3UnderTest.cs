@@ -50,7 +50,8 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
     {
         var times = new TimeSpan[count];
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = inFlight }, async (index, _) =>
-            times[index] = await TimeAsync(() => PutAsync($"/bench/{key ?? Guid.NewGuid().ToString()}", new ByteArrayContent(new byte[1000]))));
+            times[index] =
+                await TimeAsync(() => PutAsync($"/bench/{key ?? Guid.NewGuid().ToString()}", new ByteArrayContent(new byte[1000]))));
         return times;
     }
 

@@ -23,9 +23,11 @@ internal static class TreeSync
         await RunAwsAsync(s3, tree.Parent!, "mb", "s3://tree");
         await s3.Server.MeasureAsync(() => s3.StoreSmallAsync(5000, inFlight: 10, key: "warm-up"));
 
-        ServerCost cost = await s3.Server.MeasureAsync(() => RunAwsAsync(s3, tree.Parent!, "sync", "--only-show-errors", "tree", "s3://tree"));
+        ServerCost cost =
+            await s3.Server.MeasureAsync(() => RunAwsAsync(s3, tree.Parent!, "sync", "--only-show-errors", "tree", "s3://tree"));
         S3Benchmark.Print(
-            "`aws s3 sync`, 2000 files of 1 to 50 KB", $"{cost.Wall.TotalSeconds:F1} s", $"the server's processor time: {cost.Cpu.TotalSeconds:F1} s", "≤ 10 s",
+            "`aws s3 sync`, 2000 files of 1 to 50 KB", $"{cost.Wall.TotalSeconds:F1} s",
+            $"the server's processor time: {cost.Cpu.TotalSeconds:F1} s", "≤ 10 s",
             cost.Wall.TotalSeconds <= 10);
 
         // In steps as long as the keepers' own.
@@ -37,7 +39,9 @@ internal static class TreeSync
 
         double units = bucket.CostPerEpoch / (await new LedgerClient(s3.Server.Gateway).GetInfoAsync()).StoragePrice;
         long full = CountUnitsOfFullQuilts(new RedStuffParameters(s3.Options.Shards), files);
-        S3Benchmark.Print("their space ten minutes later", $"{units} MiB, {units / full:F2} times", $"full quilts, sorted by size: {full} MiB", "≤ 1.5 times", units <= 1.5 * full);
+        S3Benchmark.Print(
+            "their space ten minutes later", $"{units} MiB, {units / full:F2} times",
+            $"full quilts, sorted by size: {full} MiB", "≤ 1.5 times", units <= 1.5 * full);
     }
 
     private static long CountUnitsOfFullQuilts(RedStuffParameters parameters, byte[][] files) => files

@@ -21,7 +21,8 @@ internal static class StoreThroughput
     {
         string folder = args.Length > 0 ? Path.GetFullPath(args[0]) : Directory.CreateTempSubdirectory("walrus-store-").FullName;
         long total = Number(args, 1, 256) << 20, between = Number(args, 2, 16) << 20;
-        Console.WriteLine($"{folder}: {total >> 20} MiB, a flush every {between >> 20} MiB, {Writers} writers; best of {Rounds} rounds in turn, MB/s");
+        Console.WriteLine(
+            $"{folder}: {total >> 20} MiB, a flush every {between >> 20} MiB, {Writers} writers; best of {Rounds} rounds in turn, MB/s");
         Console.WriteLine("sliver      disk     put+flush   disk/put      read");
         foreach (int length in (int[])[4 << 10, 64 << 10, 1 << 20])
             await CompareAsync(folder, length, Math.Min(total, (long)length * 20_000), between);

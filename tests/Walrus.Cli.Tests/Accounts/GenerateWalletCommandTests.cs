@@ -27,12 +27,15 @@ public sealed class GenerateWalletCommandTests(LiveNetwork network) : IDisposabl
     public async Task The_official_name_and_flags_make_one_with_WAL()
     {
         string wallet = _folder.Of("client.yaml");
-        CliRun made = await network.RunAsync("generate-sui-wallet", "--path", wallet, "--sui-network", "localnet", "--use-faucet", "--faucet-timeout", "1min");
+        CliRun made = await network.RunAsync(
+            "generate-sui-wallet", "--path", wallet, "--sui-network", "localnet", "--use-faucet", "--faucet-timeout", "1min");
         made.AssertDone();
         Assert.Contains("balance   1 WAL", made.Out, StringComparison.Ordinal);
-        Assert.Equal(1_000_000_000, (await network.RunAsync("balance", "--wallet", wallet, "--json")).Json().GetProperty("balance").GetInt64());
+        Assert.Equal(
+            1_000_000_000, (await network.RunAsync("balance", "--wallet", wallet, "--json")).Json().GetProperty("balance").GetInt64());
         string poor = _folder.Of("poor.key");
-        CliRun.Of("generate-wallet", "--path", poor, "--use-faucet").AssertFails(1, $"its key is in '{poor}', but it got no WAL", "cannot be reached");
+        CliRun.Of("generate-wallet", "--path", poor, "--use-faucet")
+            .AssertFails(1, $"its key is in '{poor}', but it got no WAL", "cannot be reached");
     }
 
     [Fact]

@@ -14,14 +14,18 @@ public sealed class WalCommandTests(LiveNetwork network) : IDisposable
     public async Task WAL_is_received_and_sent()
     {
         string rich = await network.CreateWalletAsync(wal: 10);
-        string wallet = _folder.Of("new.key"), address = CliRun.Of("generate-wallet", "--path", wallet, "--json").Json().GetProperty("walletAddress").GetString()!;
+        string wallet = _folder.Of("new.key"),
+            address = CliRun.Of("generate-wallet", "--path", wallet, "--json").Json().GetProperty("walletAddress").GetString()!;
         Assert.Equal(0, await BalanceAsync(wallet));
-        (await network.RunAsync("send-wal", "--to", address, "--amount", "1", "--wallet", wallet)).AssertFails(1, "the account has never received WAL (ACCOUNT_NOT_FOUND)", "walrus get-wal");
-        Assert.Equal("Sent: 2.5 WAL", (await network.RunAsync("send-wal", "--to", address, "--amount", "2.5", "--wallet", rich)).Out.Trim());
+        (await network.RunAsync("send-wal", "--to", address, "--amount", "1", "--wallet", wallet))
+            .AssertFails(1, "the account has never received WAL (ACCOUNT_NOT_FOUND)", "walrus get-wal");
+        Assert.Equal(
+            "Sent: 2.5 WAL", (await network.RunAsync("send-wal", "--to", address, "--amount", "2.5", "--wallet", rich)).Out.Trim());
         Assert.Equal("Received: 1 WAL", (await network.RunAsync("get-wal", "--wallet", wallet)).Out.Trim());
         Assert.Equal(3_500_000_000, await BalanceAsync(wallet));
         Assert.Equal($"address  {address}\nbalance  3.5 WAL\n", (await network.RunAsync("balance", "--wallet", wallet)).Out);
-        (await network.RunAsync("send-wal", "--to", address, "--amount", "8", "--wallet", rich)).AssertFails(1, "does not have enough WAL", "Nothing was spent");
+        (await network.RunAsync("send-wal", "--to", address, "--amount", "8", "--wallet", rich))
+            .AssertFails(1, "does not have enough WAL", "Nothing was spent");
     }
 
     [Theory]
@@ -35,10 +39,12 @@ public sealed class WalCommandTests(LiveNetwork network) : IDisposable
     public async Task A_gateway_without_a_faucet_says_who_can_help()
     {
         using TestGateway gateway = new();
-        gateway.Answer("/dev/v1/faucet", new ErrorEnvelope(ErrorStatus.PermissionDenied, "LOOPBACK_ONLY", ErrorDomains.Ledger, "only here"));
+        gateway.Answer(
+            "/dev/v1/faucet", new ErrorEnvelope(ErrorStatus.PermissionDenied, "LOOPBACK_ONLY", ErrorDomains.Ledger, "only here"));
         string wallet = await network.CreateWalletAsync();
         CliRun.Of(gateway, "get-wal", "--wallet", wallet).AssertFails(1, "The gateway has no faucet", "walrus send-wal --to 0x");
     }
 
-    private async Task<long> BalanceAsync(string wallet) => (await network.RunAsync("balance", "--wallet", wallet, "--json")).Json().GetProperty("balance").GetInt64();
+    private async Task<long> BalanceAsync(string wallet) =>
+        (await network.RunAsync("balance", "--wallet", wallet, "--json")).Json().GetProperty("balance").GetInt64();
 }

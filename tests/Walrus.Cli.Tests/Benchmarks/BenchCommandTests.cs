@@ -31,7 +31,9 @@ public sealed class BenchCommandTests
 
     [Fact]
     public void A_nearly_empty_blob_does_not_exceed_the_limit() => Assert.InRange(
-        CliRun.Of("bench", "encode", "--n-shards", "1000", "--size", "1", "--repeat", "3", "--json").Json().GetProperty("percent_of_limit").GetDouble(), 0, 100);
+        CliRun.Of("bench", "encode", "--n-shards", "1000", "--size", "1", "--repeat", "3", "--json")
+            .Json().GetProperty("percent_of_limit").GetDouble(),
+        0, 100);
 
     [Fact]
     public void A_blob_that_is_too_large_is_refused() =>

@@ -32,7 +32,8 @@ public sealed class GoalTests
         table.WriteText(text);
         Assert.Equal(goals.Length, text.ToString().Split('\n').Count(line => line.StartsWith("| ", StringComparison.Ordinal)) - 1);
         JsonElement json = JsonDocument.Parse(JsonText.Of(table)).RootElement;
-        Assert.Equal(goals.Select(goal => goal.Row), json.GetProperty("goals").EnumerateArray().Select(goal => goal.GetProperty("row").GetString()));
+        Assert.Equal(
+            goals.Select(goal => goal.Row), json.GetProperty("goals").EnumerateArray().Select(goal => goal.GetProperty("row").GetString()));
     }
 
     private sealed class FakeRunner : IBenchRunner

@@ -95,7 +95,9 @@ public sealed class BlobIdCommandTests
             return;
         using TemporaryFolder folder = new();
         CliRun run = CliRun.Of("blob-id", "/proc/version", "--n-shards", "4", "--json");
-        Assert.Equal(CliRun.Of("blob-id", folder.Write("copy", File.ReadAllBytes("/proc/version")), "--n-shards", "4").Out.Trim(), run.Json().GetProperty("blobId").GetString());
+        Assert.Equal(
+            CliRun.Of("blob-id", folder.Write("copy", File.ReadAllBytes("/proc/version")), "--n-shards", "4").Out.Trim(),
+            run.Json().GetProperty("blobId").GetString());
     }
 
     [Fact]

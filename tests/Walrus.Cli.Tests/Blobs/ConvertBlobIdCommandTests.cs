@@ -26,7 +26,8 @@ public sealed class ConvertBlobIdCommandTests
     [InlineData("0x12")]
     [InlineData("1.5")]
     public void What_is_no_number_is_wrong_usage(string text) =>
-        CliRun.Of("convert-blob-id", text).AssertFails(2, $"Invalid value '{text}' for DECIMAL: expected a whole number below 2^256.", "walrus convert-blob-id --help");
+        CliRun.Of("convert-blob-id", text)
+            .AssertFails(2, $"Invalid value '{text}' for DECIMAL: expected a whole number below 2^256.", "walrus convert-blob-id --help");
 
     [Fact]
     public void The_largest_number_is_2_to_the_256_less_1()

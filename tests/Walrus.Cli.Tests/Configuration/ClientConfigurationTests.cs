@@ -45,7 +45,9 @@ public sealed class ClientConfigurationTests : IDisposable
     {
         string file = Write(Several);
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        Assert.Equal(new ClientConfiguration(new Uri("http://staging.test"), Path.Join(home, "staging.key")), ClientConfiguration.Read(file, context: null));
+        Assert.Equal(
+            new ClientConfiguration(new Uri("http://staging.test"), Path.Join(home, "staging.key")),
+            ClientConfiguration.Read(file, context: null));
         Assert.Equal(new ClientConfiguration(new Uri("https://production.test"), null), ClientConfiguration.Read(file, "production"));
     }
 
@@ -54,7 +56,8 @@ public sealed class ClientConfigurationTests : IDisposable
     [InlineData("# nothing\n")]
     [InlineData("wallet_config:\nrpc_urls: []")]
     [InlineData("wallet_config: ~\nrpc_urls: null")]
-    public void What_it_does_not_name_is_chosen_elsewhere(string text) => Assert.Equal(new ClientConfiguration(null, null), ClientConfiguration.Read(Write(text), context: null));
+    public void What_it_does_not_name_is_chosen_elsewhere(string text) =>
+        Assert.Equal(new ClientConfiguration(null, null), ClientConfiguration.Read(Write(text), context: null));
 
     [Theory]
     [InlineData(Several, "moon", "has no context 'moon'", "Choose one with --context: production, staging.")]
@@ -64,7 +67,9 @@ public sealed class ClientConfigurationTests : IDisposable
     [InlineData("- a", null, "expected fields with names for the file", "Correct the file")]
     [InlineData("rpc_urls: http://one.test", null, "expected a list for rpc_urls", "Correct the file")]
     [InlineData("rpc_urls: [[]]", null, "expected a text for rpc_urls", "Correct the file")]
-    [InlineData("x: 1\nrpc_urls: [ftp://one.test]", null, "invalid value 'ftp://one.test' for rpc_urls: expected a URL that begins with http:// or https:// (line 2)", "Correct the file")]
+    [InlineData(
+        "x: 1\nrpc_urls: [ftp://one.test]", null,
+        "invalid value 'ftp://one.test' for rpc_urls: expected a URL that begins with http:// or https:// (line 2)", "Correct the file")]
     [InlineData("wallet_config: [a]", null, "expected a text for wallet_config", "Correct the file")]
     [InlineData("a: b: c", null, "is not a client configuration", "Correct the file")]
     [InlineData("a: 1\na: 2", null, "is not a client configuration", "Correct the file")]

@@ -15,13 +15,16 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
     [Fact]
     public async Task The_account_comes_from_the_configuration_wherever_it_is_named()
     {
-        string config = Write($"contexts: {{ test: {{ wallet_config: '{await network.CreateWalletAsync(wal: 3)}', rpc_urls: [http://gateway.test] }} }}");
-        JsonElement after = (await network.RunAsync("balance", "--json", "--config", config, "--context", "test", "--gas-budget", "500000000")).Json();
+        string config = Write(
+            $"contexts: {{ test: {{ wallet_config: '{await network.CreateWalletAsync(wal: 3)}', rpc_urls: [http://gateway.test] }} }}");
+        JsonElement after =
+            (await network.RunAsync("balance", "--json", "--config", config, "--context", "test", "--gas-budget", "500000000")).Json();
         Assert.Equal(3_000_000_000, after.GetProperty("balance").GetInt64());
         JsonElement before = (await network.RunAsync("--config", config, "--gas-budget=1", "--context=test", "--json", "balance")).Json();
         Assert.Equal(after.GetProperty("address").GetString(), before.GetProperty("address").GetString());
         string text = JsonSerializer.Serialize(new { config, context = "test", gasBudget = 1, command = new { balance = new { } } });
-        Assert.Equal(after.GetProperty("address").GetString(), (await network.RunAsync("json", text)).Json().GetProperty("address").GetString());
+        Assert.Equal(
+            after.GetProperty("address").GetString(), (await network.RunAsync("json", text)).Json().GetProperty("address").GetString());
     }
 
     [Fact]
@@ -36,8 +39,12 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
     public async Task A_variable_wins_over_the_configuration()
     {
         string config = Write("wallet_config: missing.key\nrpc_urls: [http://gateway.test]");
-        Assert.Contains("There is no key file 'of-the-variable'.", await FailAsync("WALRUS_WALLET", "of-the-variable", "balance", "--config", config), StringComparison.Ordinal);
-        Assert.Contains("Invalid value 'nowhere' for WALRUS_URL", await FailAsync("WALRUS_URL", "nowhere", "info", "--config", config), StringComparison.Ordinal);
+        Assert.Contains(
+            "There is no key file 'of-the-variable'.", await FailAsync("WALRUS_WALLET", "of-the-variable", "balance", "--config", config),
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "Invalid value 'nowhere' for WALRUS_URL", await FailAsync("WALRUS_URL", "nowhere", "info", "--config", config),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -58,7 +65,8 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
     /// <summary>What a process with a variable of its own says. It fails before it would reach for a network.</summary>
     private static async Task<string> FailAsync(string variable, string value, params string[] arguments)
     {
-        ProcessStartInfo start = new("dotnet", [Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. arguments]) { RedirectStandardError = true };
+        ProcessStartInfo start =
+            new("dotnet", [Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. arguments]) { RedirectStandardError = true };
         start.Environment[variable] = value;
         using Process process = Process.Start(start)!;
         string error = await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);

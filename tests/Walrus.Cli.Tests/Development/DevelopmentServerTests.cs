@@ -40,5 +40,6 @@ public sealed class DevelopmentServerTests : IDisposable
     }
 
     [Fact]
-    public void A_server_that_is_not_there_is_named() => CliRun.Of("up", "--server", _folder.Of("none")).AssertFails(1, $"There is no file '{_folder.Of("none")}'.");
+    public void A_server_that_is_not_there_is_named() =>
+        CliRun.Of("up", "--server", _folder.Of("none")).AssertFails(1, $"There is no file '{_folder.Of("none")}'.");
 }

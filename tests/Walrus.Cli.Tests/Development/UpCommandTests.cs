@@ -23,18 +23,24 @@ public sealed class UpCommandTests : IDisposable
         if (OperatingSystem.IsWindows())
             return;
         int port = FindFreePort(), s3 = FindFreePort();
-        using Process up = Start("up", "--json", "--", "--data", _folder.Of("data"), "--nodes", "1", "--shards", "4", "--gateway-port", Text(port), "--node-base-port", Text(FindFreePort()), "--s3-port", Text(s3), "--dashboard-port", Text(FindFreePort()));
+        using Process up = Start(
+            "up", "--json", "--", "--data", _folder.Of("data"), "--nodes", "1", "--shards", "4", "--gateway-port", Text(port),
+            "--node-base-port", Text(FindFreePort()), "--s3-port", Text(s3), "--dashboard-port", Text(FindFreePort()));
         using CancellationTokenSource limit = new(Patience);
         JsonElement ready = await ReadObjectAsync(up.StandardOutput, limit.Token);
         string url = ready.GetProperty("url").GetString()!;
         Assert.Equal($"http://127.0.0.1:{port}", url);
         Assert.Equal($"http://127.0.0.1:{s3}", ready.GetProperty("s3").GetString());
-        using Process store = Start("store", _folder.Write("file", [1, 2, 3]), "--url", url, "--wallet", ready.GetProperty("wallet").GetString()!, "--trace-cli", $"file={_folder.Of("trace")}");
+        using Process store = Start(
+            "store", _folder.Write("file", [1, 2, 3]), "--url", url, "--wallet",
+            ready.GetProperty("wallet").GetString()!, "--trace-cli", $"file={_folder.Of("trace")}");
         Assert.Contains("blob id", await store.StandardOutput.ReadToEndAsync(limit.Token), StringComparison.Ordinal);
         await store.WaitForExitAsync(limit.Token);
         Assert.Equal(0, store.ExitCode);
         JsonElement upload = JsonDocument.Parse(File.ReadLines(_folder.Of("trace")).Last()).RootElement;
-        Assert.Equal(("PUT", "200"), (upload.GetProperty("http.request.method").GetString(), upload.GetProperty("http.response.status_code").GetString()));
+        Assert.Equal(
+            ("PUT", "200"),
+            (upload.GetProperty("http.request.method").GetString(), upload.GetProperty("http.response.status_code").GetString()));
 
         using Process kill = Process.Start("kill", Text(up.Id));
         await up.WaitForExitAsync(limit.Token);
@@ -44,14 +50,19 @@ public sealed class UpCommandTests : IDisposable
     }
 
     private Process Start(params string[] arguments) => Process.Start(
-        new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. arguments]) { RedirectStandardOutput = true, WorkingDirectory = _folder.Path })!;
+        new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. arguments])
+        {
+            RedirectStandardOutput = true,
+            WorkingDirectory = _folder.Path,
+        })!;
 
     /// <summary>Reads the indented object that a command prints before it goes on.</summary>
     private static async Task<JsonElement> ReadObjectAsync(StreamReader output, CancellationToken cancellation)
     {
         List<string> lines = [];
         while (lines.LastOrDefault() != "}")
-            lines.Add(await output.ReadLineAsync(cancellation) ?? throw new InvalidOperationException($"The command ended early: {string.Join('\n', lines)}"));
+            lines.Add(await output.ReadLineAsync(cancellation)
+                ?? throw new InvalidOperationException($"The command ended early: {string.Join('\n', lines)}"));
         return JsonDocument.Parse(string.Join('\n', lines)).RootElement;
     }
 

@@ -12,11 +12,18 @@ public sealed class InfoCommandTests(LiveNetwork network)
         Assert.Equal(["epochInfo", "storageInfo", "sizeInfo", "priceInfo", "committeeInfo", "bftInfo"], NamesOf(all));
         Assert.Equal(["currentEpoch", "startOfCurrentEpoch", "epochDuration", "maxEpochsAhead"], NamesOf(all.GetProperty("epochInfo")));
         Assert.Equal(3600, all.GetProperty("epochInfo").GetProperty("epochDuration").GetProperty("secs").GetInt32());
-        Assert.Equal((7, 4), (all.GetProperty("storageInfo").GetProperty("nShards").GetInt32(), all.GetProperty("storageInfo").GetProperty("nNodes").GetInt32()));
+        Assert.Equal(
+            (7, 4),
+            (all.GetProperty("storageInfo").GetProperty("nShards").GetInt32(),
+                all.GetProperty("storageInfo").GetProperty("nNodes").GetInt32()));
         Assert.Equal(["storageUnitSize", "maxBlobSize", "maxBlobSizeInQuilt"], NamesOf(all.GetProperty("sizeInfo")));
-        Assert.Equal(["storagePricePerUnitSize", "writePricePerUnitSize", "encodingDependentPriceInfo"], NamesOf(all.GetProperty("priceInfo")));
+        Assert.Equal(
+            ["storagePricePerUnitSize", "writePricePerUnitSize", "encodingDependentPriceInfo"], NamesOf(all.GetProperty("priceInfo")));
         Assert.Equal(4, all.GetProperty("committeeInfo").GetProperty("storageNodes").GetArrayLength());
-        Assert.Equal((2, 5), (all.GetProperty("bftInfo").GetProperty("maxFaultyShards").GetInt32(), all.GetProperty("bftInfo").GetProperty("quorumThreshold").GetInt32()));
+        Assert.Equal(
+            (2, 5),
+            (all.GetProperty("bftInfo").GetProperty("maxFaultyShards").GetInt32(),
+                all.GetProperty("bftInfo").GetProperty("quorumThreshold").GetInt32()));
     }
 
     [Fact]
@@ -24,7 +31,8 @@ public sealed class InfoCommandTests(LiveNetwork network)
     {
         Assert.Equal(["nShards", "nNodes"], NamesOf((await network.RunAsync("info", "storage", "--json")).Json()));
         Assert.Equal("WAL", (await network.RunAsync("info", "coin", "--json")).Json().GetProperty("coinType").GetString());
-        CliRun.Of("info", "nonsense").AssertFails(2, "Invalid value 'nonsense' for SECTION: expected all, epoch, storage, size, price, committee, bft, coin.");
+        CliRun.Of("info", "nonsense")
+            .AssertFails(2, "Invalid value 'nonsense' for SECTION: expected all, epoch, storage, size, price, committee, bft, coin.");
     }
 
     [Fact]

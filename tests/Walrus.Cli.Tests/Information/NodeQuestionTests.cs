@@ -18,7 +18,10 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
         Assert.Contains("not stored", (await network.RunAsync("blob-status", "--file", file)).Out, StringComparison.Ordinal);
         (await network.RunAsync("store", file, "--wallet", wallet)).AssertDone();
         JsonElement deletable = (await network.RunAsync("blob-status", "--file", file, "--json")).Json();
-        Assert.Equal(1, deletable.GetProperty("status").GetProperty("deletable").GetProperty("deletableCounts").GetProperty("count_deletable_certified").GetInt32());
+        Assert.Equal(
+            1,
+            deletable.GetProperty("status").GetProperty("deletable").GetProperty("deletableCounts")
+                .GetProperty("count_deletable_certified").GetInt32());
         string id = deletable.GetProperty("blobId").GetString()!;
         Assert.Contains("its owners can delete it", (await network.RunAsync("blob-status", "--blob-id", id)).Out, StringComparison.Ordinal);
         (await network.RunAsync("store", file, "--permanent", "--wallet", wallet)).AssertDone();
@@ -31,7 +34,8 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
     public void A_status_is_of_a_file_or_of_a_blob()
     {
         CliRun.Of("blob-status").AssertFails(2, "Use one of --blob-id and --file.");
-        CliRun.Of("blob-status", "--blob-id", new string('A', 43), "--timeout", "soon").AssertFails(2, "Invalid value 'soon' for --timeout");
+        CliRun.Of("blob-status", "--blob-id", new string('A', 43), "--timeout", "soon")
+            .AssertFails(2, "Invalid value 'soon' for --timeout");
     }
 
     [Fact]
@@ -42,11 +46,18 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
         JsonElement first = health.GetProperty("healthInfo")[0];
         Assert.Equal("Active", first.GetProperty("healthInfo").GetProperty("Ok").GetProperty("nodeStatus").GetString());
         string id = first.GetProperty("nodeId").GetString()!;
-        Assert.Equal(id, Assert.Single((await network.RunAsync("health", "--node-ids", id, "--json")).Json().GetProperty("healthInfo").EnumerateArray()).GetProperty("nodeId").GetString());
-        Assert.Equal(["node-3", "node-2", "node-1", "node-0"], NamesOf((await network.RunAsync("health", "--sort-by", "name", "--desc")).Out));
-        Assert.Equal(["node-0", "node-1", "node-2", "node-3"], NamesOf((await network.RunAsync("health", "--active-set", "--concurrent-requests", "1")).Out));
+        Assert.Equal(
+            id,
+            Assert.Single((await network.RunAsync("health", "--node-ids", id, "--json")).Json().GetProperty("healthInfo").EnumerateArray())
+                .GetProperty("nodeId").GetString());
+        Assert.Equal(
+            ["node-3", "node-2", "node-1", "node-0"], NamesOf((await network.RunAsync("health", "--sort-by", "name", "--desc")).Out));
+        Assert.Equal(
+            ["node-0", "node-1", "node-2", "node-3"],
+            NamesOf((await network.RunAsync("health", "--active-set", "--concurrent-requests", "1")).Out));
         Assert.Equal("", first.GetProperty("networkPublicKey").GetString());
-        CliRun.Of("health", "--active-set", "--committee").AssertFails(2, "Use only one of --node-ids, --node-urls, --committee and --active-set.");
+        CliRun.Of("health", "--active-set", "--committee")
+            .AssertFails(2, "Use only one of --node-ids, --node-urls, --committee and --active-set.");
         (await network.RunAsync("health", "--node-ids", "0x5")).AssertFails(1, "is not in the committee");
     }
 
@@ -61,5 +72,6 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
         Assert.Contains("refused", json.GetProperty("healthInfo").GetProperty("Err").GetString(), StringComparison.Ordinal);
     }
 
-    private static IEnumerable<string> NamesOf(string table) => table.Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1).Select(static line => line.Split(' ')[0]);
+    private static IEnumerable<string> NamesOf(string table) =>
+        table.Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1).Select(static line => line.Split(' ')[0]);
 }

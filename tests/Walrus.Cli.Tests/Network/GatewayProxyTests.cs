@@ -25,12 +25,21 @@ public sealed class GatewayProxyTests
     [Fact]
     public async Task A_failure_names_the_proxy_without_its_password()
     {
-        Assert.Equal("Connection refused, through the proxy proxy.test:3128, which NO_PROXY can leave out", await FailAsync("https://walrus.example/", () => throw new HttpRequestException("Connection refused")));
-        Assert.Equal("Connection refused", await FailAsync("http://localhost/", () => throw new HttpRequestException("Connection refused")));
-        Assert.Contains("through the proxy", await FailAsync("https://walrus.example/", () => throw new SocketException((int)SocketError.NotConnected)), StringComparison.Ordinal);
+        Assert.Equal(
+            "Connection refused, through the proxy proxy.test:3128, which NO_PROXY can leave out",
+            await FailAsync("https://walrus.example/", () => throw new HttpRequestException("Connection refused")));
+        Assert.Equal(
+            "Connection refused", await FailAsync("http://localhost/", () => throw new HttpRequestException("Connection refused")));
+        Assert.Contains(
+            "through the proxy", await FailAsync("https://walrus.example/", () => throw new SocketException((int)SocketError.NotConnected)),
+            StringComparison.Ordinal);
         // The page of a proxy that cannot reach the gateway.
         Assert.StartsWith("502 Bad Gateway, through the proxy ", await FailAsync("http://walrus.example/", static () =>
-            new HttpResponseMessage(HttpStatusCode.BadGateway) { Content = new StringContent("<h1>", MediaTypeHeaderValue.Parse("text/html")) }), StringComparison.Ordinal);
+            new HttpResponseMessage(HttpStatusCode.BadGateway)
+            {
+                Content = new StringContent("<h1>", MediaTypeHeaderValue.Parse("text/html")),
+            }),
+            StringComparison.Ordinal);
     }
 
     private static async Task<string> FailAsync(string url, Func<HttpResponseMessage> answer)
@@ -41,6 +50,7 @@ public sealed class GatewayProxyTests
 
     private sealed class Answering(Func<HttpResponseMessage> answer) : HttpMessageHandler
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) => Task.FromResult(answer());
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(answer());
     }
 }

@@ -24,13 +24,15 @@ public sealed class ReadCommandTests
     [Theory]
     [InlineData("-h")]
     [InlineData("--")]
-    public void A_blob_id_may_look_like_an_option(string start) => CliRun.Of("read", start + new string('A', 41)).AssertFails(1, "cannot be reached");
+    public void A_blob_id_may_look_like_an_option(string start) =>
+        CliRun.Of("read", start + new string('A', 41)).AssertFails(1, "cannot be reached");
 
     [Fact]
     public void Who_pays_needs_a_key_and_who_only_reads_does_not()
     {
         using TemporaryFolder folder = new();
-        CliRun.Of("read", Blob, "--pay-up-to", "18446744073.709551615", "--wallet", folder.Of("none")).AssertFails(1, "no key file", "--wallet");
+        CliRun.Of("read", Blob, "--pay-up-to", "18446744073.709551615", "--wallet", folder.Of("none"))
+            .AssertFails(1, "no key file", "--wallet");
         CliRun.Of("read-balance", "show", "--wallet", folder.Of("none")).AssertFails(1, "no key file", "--wallet");
         CliRun.Of("read", Blob).AssertFails(1, "cannot be reached", "Is the network running?", "--url");
     }

@@ -12,7 +12,8 @@ namespace Walrus.Cli.Tests.Network;
 public sealed class RealNetworkTests : IAsyncLifetime
 {
     private static readonly byte[] Bytes = [1, 2, 3];
-    private static readonly VerifiedBlobMetadata Blob = new BlobEncoder(new RedStuffParameters(7)).ComputeMetadata(new MemoryBlobSource(Bytes));
+    private static readonly VerifiedBlobMetadata Blob =
+        new BlobEncoder(new RedStuffParameters(7)).ComputeMetadata(new MemoryBlobSource(Bytes));
 
     private readonly TemporaryFolder _folder = new();
     private WalrusNetwork _network = null!;
@@ -42,17 +43,23 @@ public sealed class RealNetworkTests : IAsyncLifetime
         Assert.Equal(Blob.BlobId.ToString(), id.Out.Trim());
 
         string root = Blob.Metadata.ComputeRoot().ToString();
-        (await RegisterAsync(root, epochs: 99)).AssertFails(1, "Invalid value '99' for --epochs: the network stores blobs for 1 to 53 epochs.");
-        (await RegisterAsync(new string('5', 64), epochs: 2)).AssertFails(1, "the blob id does not match the root hash and the size (EInvalidBlobId)");
+        (await RegisterAsync(root, epochs: 99))
+            .AssertFails(1, "Invalid value '99' for --epochs: the network stores blobs for 1 to 53 epochs.");
+        (await RegisterAsync(new string('5', 64), epochs: 2))
+            .AssertFails(1, "the blob id does not match the root hash and the size (EInvalidBlobId)");
         Assert.Equal(Blob.BlobId.ToString(), (await RegisterAsync(root, epochs: 2)).Json().GetProperty("blobId").GetString());
 
-        (await RunAsync("read", new string('A', 43))).AssertFails(1, "The gateway refused to read blob", "(BLOB_NOT_FOUND)", "Check the blob id");
-        (await RunAsync("read-balance", "withdraw", "--wallet", _wallet)).AssertFails(1, "the account has no read balance at this gateway (EChannelNotFound)");
-        (await RunAsync("read-balance", "deposit", "--amount", "1000", "--wallet", _wallet)).AssertFails(1, "the account does not have enough WAL (EInsufficientBalance)");
+        (await RunAsync("read", new string('A', 43)))
+            .AssertFails(1, "The gateway refused to read blob", "(BLOB_NOT_FOUND)", "Check the blob id");
+        (await RunAsync("read-balance", "withdraw", "--wallet", _wallet))
+            .AssertFails(1, "the account has no read balance at this gateway (EChannelNotFound)");
+        (await RunAsync("read-balance", "deposit", "--amount", "1000", "--wallet", _wallet))
+            .AssertFails(1, "the account does not have enough WAL (EInsufficientBalance)");
     }
 
     private Task<CliRun> RegisterAsync(string root, int epochs) => RunAsync(
-        "register", "--blob-id", Blob.BlobId.ToString(), "--root-hash", root, "--size", $"{Bytes.Length}", "--epochs", $"{epochs}", "--wallet", _wallet, "--json");
+        "register", "--blob-id", Blob.BlobId.ToString(), "--root-hash", root, "--size",
+        $"{Bytes.Length}", "--epochs", $"{epochs}", "--wallet", _wallet, "--json");
 
     // A command blocks its thread to the end.
     private async Task<CliRun> RunAsync(params string[] arguments)

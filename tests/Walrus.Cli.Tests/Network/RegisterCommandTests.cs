@@ -12,9 +12,12 @@ public sealed class RegisterCommandTests
     public void What_is_missing_or_malformed_is_wrong_usage()
     {
         CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "1").AssertFails(2, "--epochs");
-        CliRun.Of("register", "--blob-id", "b", "--root-hash", Root, "--size", "1", "--epochs", "1").AssertFails(2, "Invalid value 'b' for --blob-id: expected ");
-        CliRun.Of("register", "--blob-id", Blob, "--root-hash", "5", "--size", "1", "--epochs", "1").AssertFails(2, "Invalid value '5' for --root-hash: expected 64 hexadecimal digits.");
-        CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "-1", "--epochs", "1").AssertFails(2, "Invalid value '-1' for --size: expected a whole number of at least 0.");
+        CliRun.Of("register", "--blob-id", "b", "--root-hash", Root, "--size", "1", "--epochs", "1")
+            .AssertFails(2, "Invalid value 'b' for --blob-id: expected ");
+        CliRun.Of("register", "--blob-id", Blob, "--root-hash", "5", "--size", "1", "--epochs", "1")
+            .AssertFails(2, "Invalid value '5' for --root-hash: expected 64 hexadecimal digits.");
+        CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "-1", "--epochs", "1")
+            .AssertFails(2, "Invalid value '-1' for --size: expected a whole number of at least 0.");
     }
 
     [Fact]
@@ -36,15 +39,18 @@ public sealed class RegisterCommandTests
         using TestGateway gateway = new();
         gateway.Answer("/v1/ledger/info", TestGateway.Info(shards: 3, maxEpochsAhead: 53));
         string wallet = folder.Write("key", Encoding.ASCII.GetBytes(Convert.ToBase64String(new byte[33])));
-        CliRun.Of(gateway, "register", "--blob-id", Blob, "--root-hash", Root, "--size", "1", "--epochs", "1", "--wallet", wallet).AssertFails(1, "a network of 3 shards", "--url");
+        CliRun.Of(gateway, "register", "--blob-id", Blob, "--root-hash", Root, "--size", "1", "--epochs", "1", "--wallet", wallet)
+            .AssertFails(1, "a network of 3 shards", "--url");
     }
 
     [Fact]
     public void A_key_file_that_is_not_there_or_not_one_is_named()
     {
         using TemporaryFolder folder = new();
-        CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "1", "--epochs", "1", "--wallet", folder.Of("none")).AssertFails(1, "no key file", "--wallet");
+        CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "1", "--epochs", "1", "--wallet", folder.Of("none"))
+            .AssertFails(1, "no key file", "--wallet");
         string nonsense = folder.Write("nonsense", "AAAA"u8.ToArray());
-        CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "1", "--epochs", "1", "--wallet", nonsense).AssertFails(1, "is not a key file", nonsense);
+        CliRun.Of("register", "--blob-id", Blob, "--root-hash", Root, "--size", "1", "--epochs", "1", "--wallet", nonsense)
+            .AssertFails(1, "is not a key file", nonsense);
     }
 }

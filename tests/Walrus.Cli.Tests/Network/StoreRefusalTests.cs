@@ -27,5 +27,9 @@ public sealed class StoreRefusalTests
 
     [Fact]
     public void A_gateway_that_has_no_room_now_may_have_later() =>
-        Assert.StartsWith("Try again in a few seconds.", StoreRefusal.Explain(new StoreRefusedException(HttpStatusCode.ServiceUnavailable, "DISK_FULL", ErrorStatus.Unavailable, "full")).Next, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Try again in a few seconds.",
+            StoreRefusal.Explain(
+                new StoreRefusedException(HttpStatusCode.ServiceUnavailable, "DISK_FULL", ErrorStatus.Unavailable, "full")).Next,
+            StringComparison.Ordinal);
 }

@@ -16,10 +16,14 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
         (string node, string wallet) = await RegisterAsync("newcomer");
         string[] same = ["--node-id", node, "--wallet", wallet, "--json"];
         JsonElement moved = (await network.RunAsync(["node", "set-url", "--public-url", "http://elsewhere.test:1/", .. same])).Json();
-        Assert.Equal(("newcomer", "http://elsewhere.test:1"), (moved.GetProperty("nodeName").GetString(), moved.GetProperty("nodeUrl").GetString()));
+        Assert.Equal(
+            ("newcomer", "http://elsewhere.test:1"), (moved.GetProperty("nodeName").GetString(), moved.GetProperty("nodeUrl").GetString()));
 
-        JsonElement voted = (await network.RunAsync(["node", "set-votes", "--storage-price", "300", "--node-capacity", "5GB", .. same])).Json();
-        Assert.Equal([300, 2000, 0, 5_000_000_000], new[] { "storagePrice", "writePrice", "readPrice", "nodeCapacity" }.Select(name => voted.GetProperty(name).GetInt64()));
+        JsonElement voted =
+            (await network.RunAsync(["node", "set-votes", "--storage-price", "300", "--node-capacity", "5GB", .. same])).Json();
+        Assert.Equal(
+            [300, 2000, 0, 5_000_000_000],
+            new[] { "storagePrice", "writePrice", "readPrice", "nodeCapacity" }.Select(name => voted.GetProperty(name).GetInt64()));
         JsonElement later = (await network.RunAsync(["node", "set-votes", "--write-price", "7", .. same])).Json();
         Assert.Equal((300, 7), (later.GetProperty("storagePrice").GetInt64(), later.GetProperty("writePrice").GetInt64()));
 
@@ -27,7 +31,8 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
         (await network.RunAsync(retire)).AssertFails(1, "no terminal to ask at");
         Assert.Equal("kept     newcomer", (await network.RunAsync("n", retire)).Out.Trim());
         Assert.Equal("retired  newcomer", (await network.RunAsync([.. retire, "--yes"])).Out.Trim());
-        (await network.RunAsync("stake", "--node-ids", node, "--amounts", "1", "--wallet", await network.CreateWalletAsync())).AssertFails(1, "no longer accepts stakes (EPoolIsNotActive)");
+        (await network.RunAsync("stake", "--node-ids", node, "--amounts", "1", "--wallet", await network.CreateWalletAsync()))
+            .AssertFails(1, "no longer accepts stakes (EPoolIsNotActive)");
     }
 
     [Fact]
@@ -35,13 +40,16 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
     {
         (string node, _) = await RegisterAsync("explained");
         string other = await network.CreateWalletAsync();
-        (await network.RunAsync("node", "set-url", "--node-id", node, "--public-url", "http://thief.test", "--wallet", other)).AssertFails(1, "belongs to another account (ENotOwner)");
-        (await network.RunAsync("node", "retire", "--node-id", "0x5", "--wallet", other)).AssertFails(1, "There is no storage node 0x", "walrus info committee");
+        (await network.RunAsync("node", "set-url", "--node-id", node, "--public-url", "http://thief.test", "--wallet", other))
+            .AssertFails(1, "belongs to another account (ENotOwner)");
+        (await network.RunAsync("node", "retire", "--node-id", "0x5", "--wallet", other))
+            .AssertFails(1, "There is no storage node 0x", "walrus info committee");
         string taken = _folder.Of("taken");
         string address = (await RunRegisterAsync("node-0", taken)).Error.Split("--to ")[1].Split(' ')[0];
         (await network.RunAsync("send-wal", "--to", address, "--amount", "1", "--wallet", other)).AssertDone();
         (await RunRegisterAsync("node-0", taken)).AssertFails(1, "another storage node has this name (ENameTaken)");
-        CliRun.Of("node", "set-votes", "--node-id", node).AssertFails(2, "Say what to vote for: --storage-price, --write-price, --read-price or --node-capacity.");
+        CliRun.Of("node", "set-votes", "--node-id", node)
+            .AssertFails(2, "Say what to vote for: --storage-price, --write-price, --read-price or --node-capacity.");
         CliRun.Of("node", "set-url", "--node-id", node, "--public-url", "here").AssertFails(2, "Invalid value 'here' for --public-url");
     }
 
@@ -51,12 +59,17 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
         (string node, string wallet) = await RegisterAsync("delegating");
         string other = await network.CreateWalletAsync();
         string address = (await network.RunAsync("balance", "--wallet", other, "--json")).Json().GetProperty("address").GetString()!;
-        (await network.RunAsync("node-admin", "collect-commission", "--node-id", node, "--wallet", other)).AssertFails(1, "may not do this for the storage node (ENotAuthorized)");
-        JsonElement passed = (await network.RunAsync("node-admin", "set-commission-authorized", "--node-id", node, "--address", address, "--wallet", wallet, "--json")).Json();
+        (await network.RunAsync("node-admin", "collect-commission", "--node-id", node, "--wallet", other))
+            .AssertFails(1, "may not do this for the storage node (ENotAuthorized)");
+        JsonElement passed = (await network.RunAsync(
+            "node-admin", "set-commission-authorized", "--node-id", node, "--address", address, "--wallet", wallet, "--json")).Json();
         Assert.Equal(address, passed.GetProperty("address").GetString());
-        Assert.Equal("Collected: 0 FROST", (await network.RunAsync("node-admin", "collect-commission", "--node-id", node, "--wallet", other)).Out.Trim());
+        Assert.Equal(
+            "Collected: 0 FROST",
+            (await network.RunAsync("node-admin", "collect-commission", "--node-id", node, "--wallet", other)).Out.Trim());
 
-        (await network.RunAsync("node-admin", "set-governance-authorized", "--node-id", node, "--address", address, "--wallet", wallet)).AssertDone();
+        (await network.RunAsync("node-admin", "set-governance-authorized", "--node-id", node, "--address", address, "--wallet", wallet))
+            .AssertDone();
         string[] vote = ["node-admin", "vote-for-upgrade", "--node-id", node, "--digest", new string('a', 64), "--wallet"];
         (await network.RunAsync([.. vote, wallet])).AssertFails(1, "(ENotAuthorized)");
         (await network.RunAsync([.. vote, other])).AssertFails(1, "is not in the committee of this epoch (ENotInCommittee)");
@@ -67,9 +80,14 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
     public async Task A_member_of_the_committee_votes_for_code()
     {
         string node = (await network.GetAsync()).Nodes[0].Id.ToString(), wallet = network.FindNodeWallet("node-0");
-        string text = JsonSerializer.Serialize(new { wallet, command = new { nodeAdmin = new { command = new { voteForUpgrade = new { nodeId = node, digest = new string('b', 64) } } } } });
+        string text = JsonSerializer.Serialize(new
+        {
+            wallet,
+            command = new { nodeAdmin = new { command = new { voteForUpgrade = new { nodeId = node, digest = new string('b', 64) } } } },
+        });
         Assert.Equal(new string('b', 64), (await network.RunAsync("json", text)).Json().GetProperty("digest").GetString());
-        (await network.RunAsync("node-admin", "vote-for-upgrade", "--node-id", node, "--digest", new string('b', 64), "--wallet", wallet)).AssertFails(1, "has voted for this already (EDuplicateVote)");
+        (await network.RunAsync("node-admin", "vote-for-upgrade", "--node-id", node, "--digest", new string('b', 64), "--wallet", wallet))
+            .AssertFails(1, "has voted for this already (EDuplicateVote)");
     }
 
     /// <summary>Registers a node whose account is given the WAL that the first try asks for.</summary>
@@ -85,5 +103,6 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
     }
 
     private Task<CliRun> RunRegisterAsync(string name, string keys, params string[] more) =>
-        network.RunAsync(["node", "register", "--node-name", name, "--public-url", $"http://{name}.test", "--keys", keys, "--commission-rate", "500", .. more]);
+        network.RunAsync(["node", "register", "--node-name", name, "--public-url",
+            $"http://{name}.test", "--keys", keys, "--commission-rate", "500", .. more]);
 }

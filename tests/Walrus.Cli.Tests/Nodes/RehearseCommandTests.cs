@@ -18,8 +18,11 @@ public sealed class RehearseCommandTests
         using TemporaryFolder folder = new();
         File.WriteAllText(folder.Of("token"), "a-token-of-this-test\n");
         using TestGateway gateway = new();
-        gateway.Answer("/admin/v1/nodes/30/rehearse", new ErrorEnvelope(ErrorStatus.NotFound, "NODE_NOT_FOUND", ErrorDomains.Ledger, "there is no node 30 in this network"));
-        CliRun.Of(gateway, "node", "rehearse", "30", "--admin-token-file", folder.Of("token")).AssertFails(1, "there is no node 30", "Check the node's index");
+        gateway.Answer(
+            "/admin/v1/nodes/30/rehearse",
+            new ErrorEnvelope(ErrorStatus.NotFound, "NODE_NOT_FOUND", ErrorDomains.Ledger, "there is no node 30 in this network"));
+        CliRun.Of(gateway, "node", "rehearse", "30", "--admin-token-file", folder.Of("token"))
+            .AssertFails(1, "there is no node 30", "Check the node's index");
     }
 
     [Fact]
@@ -34,7 +37,8 @@ public sealed class RehearseCommandTests
     [InlineData("token", "<html>", "not the report of a rehearsal")]
     [InlineData("token", "{}", "'blobs' is missing")]
     [InlineData("two\nlines", "{}", "one line of text")]
-    public void A_wrong_address_or_token_file_is_explained(string token, string? answer, string cause) => Rehearse(token, answer).AssertFails(1, cause);
+    public void A_wrong_address_or_token_file_is_explained(string token, string? answer, string cause) =>
+        Rehearse(token, answer).AssertFails(1, cause);
 
     private static CliRun Rehearse(string token, string? answer)
     {
@@ -42,6 +46,8 @@ public sealed class RehearseCommandTests
         File.WriteAllText(folder.Of("token"), token);
         using TestGateway gateway = new();
         gateway.Answer("/admin/v1/nodes/0/rehearse", answer ?? "");
-        return CliRun.Of(answer is null ? TestGateway.Unreachable : gateway, "node", "rehearse", "0", "--admin-token-file", folder.Of("token"), "--json");
+        return CliRun.Of(
+            answer is null ? TestGateway.Unreachable : gateway, "node", "rehearse", "0",
+            "--admin-token-file", folder.Of("token"), "--json");
     }
 }

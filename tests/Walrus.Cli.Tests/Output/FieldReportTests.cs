@@ -9,13 +9,16 @@ public sealed class FieldReportTests
 
     [Fact]
     public void Json_names_every_value_that_there_is() => Assert.Equal(
-        """{"id":"ä\"b","length":5,"ms":1.235,"names":["x","y"]}""", JsonText.Of(Report).ReplaceLineEndings("").Replace(" ", "", StringComparison.Ordinal));
+        """{"id":"ä\"b","length":5,"ms":1.235,"names":["x","y"]}""",
+        JsonText.Of(Report).ReplaceLineEndings("").Replace(" ", "", StringComparison.Ordinal));
 
     [Fact]
     public void Text_is_a_line_for_each_value()
     {
         using StringWriter text = new();
         Report.WriteText(text);
-        Assert.Equal(["id      ä\"b", "length  5", "ms      1.235", "names   x, y"], text.ToString().Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries));
+        Assert.Equal(
+            ["id      ä\"b", "length  5", "ms      1.235", "names   x, y"],
+            text.ToString().Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries));
     }
 }

@@ -9,7 +9,8 @@ public sealed class ProgressLineTests
     public void Progress_is_shown_on_a_terminal_and_taken_away()
     {
         using TemporaryFolder folder = new();
-        CliRun run = CliRun.Of(errorIsTerminal: true, new LeapingClock(), "blob-id", folder.Write("blob", new byte[200_000]), "--n-shards", "7");
+        CliRun run =
+            CliRun.Of(errorIsTerminal: true, new LeapingClock(), "blob-id", folder.Write("blob", new byte[200_000]), "--n-shards", "7");
         Assert.Equal(0, run.ExitCode);
         Assert.Contains("\rComputing the blob id: 100 % of 195 KiB", run.Error, StringComparison.Ordinal);
         Assert.EndsWith(" \r", run.Error, StringComparison.Ordinal);
@@ -20,7 +21,8 @@ public sealed class ProgressLineTests
     public void Nothing_is_shown_when_nobody_watches()
     {
         using TemporaryFolder folder = new();
-        CliRun run = CliRun.Of(errorIsTerminal: false, new LeapingClock(), "blob-id", folder.Write("blob", new byte[200_000]), "--n-shards", "7");
+        CliRun run =
+            CliRun.Of(errorIsTerminal: false, new LeapingClock(), "blob-id", folder.Write("blob", new byte[200_000]), "--n-shards", "7");
         Assert.Equal("", run.Error);
     }
 

@@ -15,7 +15,9 @@ public sealed class S3CommandTests : IDisposable
     public S3CommandTests()
     {
         _server.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        File.WriteAllText(_data.Of("s3.env"), $"AWS_ENDPOINT_URL={Url}\nAWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY={Secret}\nAWS_REGION=north\nEXTRA=1\n");
+        File.WriteAllText(
+            _data.Of("s3.env"),
+            $"AWS_ENDPOINT_URL={Url}\nAWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY={Secret}\nAWS_REGION=north\nEXTRA=1\n");
     }
 
     private string Url => $"http://{_server.LocalEndPoint}";
@@ -40,12 +42,14 @@ public sealed class S3CommandTests : IDisposable
         Assert.Contains(
             """$env:AWS_SECRET_ACCESS_KEY = 'it''s $(echo a) `echo b` "c" \ = ' + [char]0x2019 + ';'""",
             CliRun.Of("s3", "env", "--data", _data.Path, "--shell", "powershell").Out.Split('\n'));
-        Assert.Equal(Secret, CliRun.Of("s3", "env", "--data", _data.Path, "--json").Json().GetProperty("AWS_SECRET_ACCESS_KEY").GetString());
+        Assert.Equal(
+            Secret, CliRun.Of("s3", "env", "--data", _data.Path, "--json").Json().GetProperty("AWS_SECRET_ACCESS_KEY").GetString());
     }
 
     [Fact]
     public async Task No_variable_chooses_the_server() =>
-        (await S3Run.InShellAsync(_data.Path, $"export AWS_ENDPOINT_URL={Url} WALRUS_URL={Url} AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b; walrus s3 status"))
+        (await S3Run.InShellAsync(
+            _data.Path, $"export AWS_ENDPOINT_URL={Url} WALRUS_URL={Url} AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b; walrus s3 status"))
             .AssertFails(1, "There is no file 'data/s3.env'", "--endpoint-url");
 
     [Theory]
@@ -75,7 +79,8 @@ public sealed class S3CommandTests : IDisposable
         string[] arguments = [command, option, option == "--url" ? Url : _data.Path];
         (await S3Run.OfAsync(arguments)).AssertFails(1, $"{Url} failed", "refused");
         _server.Listen();
-        (await AnswerAsync(S3Run.OfAsync(arguments), "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{", resets: true)).AssertFails(1, $"{Url} failed");
+        (await AnswerAsync(S3Run.OfAsync(arguments), "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{", resets: true))
+            .AssertFails(1, $"{Url} failed");
         (await S3Run.OfAsync(new FastTimers(), arguments)).AssertFails(1, $"{Url} did not answer within 30 s");
     }
 

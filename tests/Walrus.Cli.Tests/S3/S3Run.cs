@@ -19,8 +19,11 @@ internal static class S3Run
     /// <summary>Runs a script in a shell that has the command.</summary>
     public static async Task<CliRun> InShellAsync(string folder, string script)
     {
-        string[] arguments = ["-c", $"walrus() {{ dotnet \"$0\" \"$@\"; }}; {script}", Path.Combine(AppContext.BaseDirectory, "walrus.dll")];
-        using Process shell = Process.Start(new ProcessStartInfo("sh", arguments) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        string[] arguments =
+            ["-c", $"walrus() {{ dotnet \"$0\" \"$@\"; }}; {script}", Path.Combine(AppContext.BaseDirectory, "walrus.dll")];
+        using Process shell = Process.Start(new ProcessStartInfo(
+            "sh", arguments)
+        { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
         string[] said = await Task.WhenAll(shell.StandardOutput.ReadToEndAsync(), shell.StandardError.ReadToEndAsync());
         await shell.WaitForExitAsync();
         return new CliRun(shell.ExitCode, said[0], said[1]);

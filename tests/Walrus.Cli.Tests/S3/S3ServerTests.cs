@@ -27,7 +27,8 @@ public sealed class S3ServerTests : IDisposable
     [Fact]
     public async Task Buckets_keys_and_objects_come_back_after_the_database_is_lost()
     {
-        Dictionary<string, byte[]> objects = new() { ["/photos/a b+é"] = [1, 2, 3], ["/photos/large"] = RandomNumberGenerator.GetBytes(90_000) };
+        Dictionary<string, byte[]> objects =
+            new() { ["/photos/a b+é"] = [1, 2, 3], ["/photos/large"] = RandomNumberGenerator.GetBytes(90_000) };
         S3Signer signer;
         await using (ServerProcessHandle server = await StartAsync())
         {
@@ -36,7 +37,9 @@ public sealed class S3ServerTests : IDisposable
             await ChangeBucketAsync();
             await ManageKeysAsync();
             JsonElement key = (await RunAsync("key create --bucket photos --json")).Json();
-            signer = new(new Uri(Endpoint), key.GetProperty("accessKey").GetString()!, key.GetProperty("secretKey").GetString()!, TimeProvider.System);
+            signer = new(
+                new Uri(Endpoint), key.GetProperty("accessKey").GetString()!,
+                key.GetProperty("secretKey").GetString()!, TimeProvider.System);
             foreach ((string path, byte[] bytes) in objects)
                 (await _http.SendAsync(signer.CreateRequest(HttpMethod.Put, path, body: bytes))).EnsureSuccessStatusCode();
             Assert.Equal(2, (await RunAsync("snapshot --json")).Json().GetProperty("objects").GetInt32());
@@ -50,7 +53,8 @@ public sealed class S3ServerTests : IDisposable
 
         Directory.Delete(_folder.Of("data/s3"), recursive: true);
         await using ServerProcessHandle again = await StartAsync();
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await _http.SendAsync(signer.CreateRequest(HttpMethod.Get, "/photos/large"))).StatusCode);
+        Assert.Equal(
+            HttpStatusCode.ServiceUnavailable, (await _http.SendAsync(signer.CreateRequest(HttpMethod.Get, "/photos/large"))).StatusCode);
         (await RunAsync("status")).AssertFails(1, "ServiceUnavailable: ", "walrus s3 restore");
 
         // A slow restore reports its progress on standard error.
@@ -79,7 +83,8 @@ public sealed class S3ServerTests : IDisposable
         server.Output.ToList().ForEach(banner.Read);
         Assert.Equal((Endpoint, _folder.Of("data")), (banner.S3Url, banner.S3Folder));
         Assert.Equal(await RunAsync("env"), await S3Run.OfAsync("env", "--url", banner.Url!));
-        CliRun session = await S3Run.InShellAsync(_folder.Path, """eval "$(walrus s3 env)" && walrus s3 status --json --endpoint-url "$AWS_ENDPOINT_URL" """);
+        CliRun session = await S3Run.InShellAsync(
+            _folder.Path, """eval "$(walrus s3 env)" && walrus s3 status --json --endpoint-url "$AWS_ENDPOINT_URL" """);
         Assert.True(session.Json().GetProperty("key").GetProperty("isRoot").GetBoolean());
     }
 
@@ -90,7 +95,10 @@ public sealed class S3ServerTests : IDisposable
         (await RunAsync("bucket create site")).AssertFails(1, "BucketAlreadyOwnedByYou: ", "stays public");
         (await RunAsync("bucket create photos/object")).AssertFails(1, "InvalidBucketName: ");
         Assert.Matches("photos +admin +private .*\nsite +admin +public ", (await RunAsync("bucket list")).Out);
-        Assert.Equal([false, true], (await RunAsync("bucket list --json")).Json().EnumerateArray().Select(static bucket => bucket.GetProperty("isPublic").GetBoolean()));
+        Assert.Equal(
+            [false, true],
+            (await RunAsync("bucket list --json")).Json().EnumerateArray()
+                .Select(static bucket => bucket.GetProperty("isPublic").GetBoolean()));
     }
 
     private async Task ChangeBucketAsync()
@@ -118,7 +126,8 @@ public sealed class S3ServerTests : IDisposable
 
     private async Task ManageKeysAsync()
     {
-        string id = (await RunAsync("key create --user zoë --bucket notes --read-only --json")).Json().GetProperty("accessKey").GetString()!;
+        string id =
+            (await RunAsync("key create --user zoë --bucket notes --read-only --json")).Json().GetProperty("accessKey").GetString()!;
         Assert.Matches($"{id} +zoë +reads notes ", (await RunAsync("key list")).Out);
         (await RunAsync($"key delete {id}")).AssertDone();
         (await RunAsync($"key delete {id}")).AssertFails(1, "NoSuchEntity: ", id);

@@ -52,7 +52,8 @@ public sealed class JsonCommandTests(LiveNetwork network) : IDisposable
     [InlineData("{}", "expected an object with a 'command'")]
     [InlineData("""{"command":{"fly":{}}}""", "there is no command 'fly'")]
     [InlineData("""{"command":{"blobId":{"file":"a","speed":3}}}""", "'blob-id' has no field 'speed'")]
-    public void Other_text_is_explained(string text, string reason) => CliRun.Of("json", text).AssertFails(1, "This is not a command in JSON", reason, "For example: walrus json");
+    public void Other_text_is_explained(string text, string reason) =>
+        CliRun.Of("json", text).AssertFails(1, "This is not a command in JSON", reason, "For example: walrus json");
 
     private static string JsonText(Action<Utf8JsonWriter> writeFields)
     {

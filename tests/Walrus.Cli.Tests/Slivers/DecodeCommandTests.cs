@@ -50,7 +50,8 @@ public sealed class DecodeCommandTests
         foreach (int pair in (int[])[0, 2, 3, 9])
             File.Delete(folder.PathOf($"pair-{pair}.secondary.bcs"));
         folder.Decode().AssertFails(
-            1, "needs 4 primary or 7 secondary", "3 primary and 6 secondary", "primary slivers, by pair: 0-2, 4-7.", "secondary slivers, by pair: 0, 2-3, 9.",
+            1, "needs 4 primary or 7 secondary", "3 primary and 6 secondary",
+            "primary slivers, by pair: 0-2, 4-7.", "secondary slivers, by pair: 0, 2-3, 9.",
             "Add 1 more primary slivers, or 1 more secondary ones.");
         folder.AssertNoOutput();
     }
@@ -68,7 +69,8 @@ public sealed class DecodeCommandTests
     public void Other_shards_than_those_of_the_blob_are_named()
     {
         using EncodedFolder folder = new(10, [1]);
-        CliRun.Of("decode", folder.Path, "--n-shards", "7", "--out", folder.OutputPath).AssertFails(1, "for 10 shards, not for 7", "Use --n-shards 10.");
+        CliRun.Of("decode", folder.Path, "--n-shards", "7", "--out", folder.OutputPath)
+            .AssertFails(1, "for 10 shards, not for 7", "Use --n-shards 10.");
     }
 
     [Fact]
@@ -192,7 +194,8 @@ public sealed class DecodeCommandTests
             return file;
         });
 
-        public void Replace(string name, Func<byte[], byte[]> change) => File.WriteAllBytes(PathOf(name), change(File.ReadAllBytes(PathOf(name))));
+        public void Replace(string name, Func<byte[], byte[]> change) =>
+            File.WriteAllBytes(PathOf(name), change(File.ReadAllBytes(PathOf(name))));
 
         /// <summary>Nothing stands where the blob would, nor beside it.</summary>
         public void AssertNoOutput() => Assert.Equal(["blob"], Directory.GetFiles(_folder.Path).Select(System.IO.Path.GetFileName));

@@ -70,7 +70,8 @@ public sealed class EncodeCommandTests
     {
         BlobCase blob = SmallVectors.Full.Last(blob => blob.NShards == 13);
         MemoryBlobSource source = new(blob.Generator.Bytes(blob.Size));
-        SliverDigests digests = SliverDigests.Compute(new BlobEncoder(new RedStuffParameters(13)), source, EncodingOptions.Default, batchBytes);
+        SliverDigests digests =
+            SliverDigests.Compute(new BlobEncoder(new RedStuffParameters(13)), source, EncodingOptions.Default, batchBytes);
         Assert.Equal(new SliverDigests(blob.AllPrimaryDataSha256, blob.AllSecondaryDataSha256, blob.AllPairsBcsSha256), digests);
     }
 

@@ -19,7 +19,8 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", "through a relay"u8.ToArray());
         long before = await BalanceAsync(wallet);
-        JsonElement created = CreatedOf((await network.RunAsync("store", file, "--upload-relay", Relay, "--skip-tip-confirmation", "--epochs", "3", "--wallet", wallet, "--json")).Json());
+        JsonElement created = CreatedOf((await network.RunAsync(
+            "store", file, "--upload-relay", Relay, "--skip-tip-confirmation", "--epochs", "3", "--wallet", wallet, "--json")).Json());
         Assert.Equal(before - created.GetProperty("cost").GetInt64(), await BalanceAsync(wallet));
         Assert.Equal(3, created.GetProperty("resourceOperation").GetProperty("registerFromScratch").GetProperty("epochsAhead").GetInt32());
         JsonElement owned = Assert.Single((await network.RunAsync("list-blobs", "--wallet", wallet, "--json")).Json().EnumerateArray());
@@ -34,11 +35,19 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     public async Task A_permanent_copy_costs_nothing_unless_another_is_forced()
     {
         string wallet = await network.CreateWalletAsync();
-        string[] store = ["store", _folder.Write("file", "a permanent relay"u8.ToArray()), "--permanent", "--upload-relay", Relay, "--wallet", wallet, "--json"];
+        string[] store =
+        [
+            "store", _folder.Write("file", "a permanent relay"u8.ToArray()), "--permanent",
+            "--upload-relay", Relay, "--wallet", wallet, "--json",
+        ];
         JsonElement first = CreatedOf((await network.RunAsync([.. store, "--epochs", "2"])).Json());
-        JsonElement copy = (await network.RunAsync([.. store, "--epochs", "1"])).Json()[0].GetProperty("blobStoreResult").GetProperty("alreadyCertified");
-        Assert.Equal(first.GetProperty("blobObject").GetProperty("storage").GetProperty("endEpoch").GetInt32(), copy.GetProperty("endEpoch").GetInt32());
-        Assert.False(CreatedOf((await network.RunAsync([.. store, "--force"])).Json()).GetProperty("blobObject").GetProperty("deletable").GetBoolean());
+        JsonElement copy =
+            (await network.RunAsync([.. store, "--epochs", "1"])).Json()[0].GetProperty("blobStoreResult").GetProperty("alreadyCertified");
+        Assert.Equal(
+            first.GetProperty("blobObject").GetProperty("storage").GetProperty("endEpoch").GetInt32(),
+            copy.GetProperty("endEpoch").GetInt32());
+        Assert.False(CreatedOf((await network.RunAsync([.. store, "--force"])).Json())
+            .GetProperty("blobObject").GetProperty("deletable").GetBoolean());
     }
 
     [Fact]
@@ -46,10 +55,14 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     {
         string wallet = await network.CreateWalletAsync();
         string[] store = ["store", _folder.Write("file", "twice"u8.ToArray()), "--upload-relay", Relay, "--wallet", wallet, "--json"];
-        using (HttpMessageHandler broken = new ChangedRelay(await network.CreateHandlerAsync(), "/v1/blob-upload-relay", HttpStatusCode.InternalServerError, "internal client error: no node answers"))
+        using (HttpMessageHandler broken = new ChangedRelay(
+            await network.CreateHandlerAsync(), "/v1/blob-upload-relay", HttpStatusCode.InternalServerError,
+            "internal client error: no node answers"))
         {
             CliRun failed = await Task.Run(() => CliRun.Of(broken, store));
-            failed.AssertFails(1, "The blob is registered, but not stored: internal client error: no node answers", "were spent", "Run the same command again within this epoch");
+            failed.AssertFails(
+                1, "The blob is registered, but not stored: internal client error: no node answers",
+                "were spent", "Run the same command again within this epoch");
         }
 
         long before = await BalanceAsync(wallet);
@@ -64,9 +77,12 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
         string wallet = await network.CreateWalletAsync();
         string[] store = ["store", _folder.Write("file", "early"u8.ToArray()), "--upload-relay", Relay, "--wallet", wallet];
         long before = await BalanceAsync(wallet);
-        using HttpMessageHandler greedy = new ChangedRelay(await network.CreateHandlerAsync(), "/v1/tip-config", HttpStatusCode.OK, """{"send_tip":{"address":"0x1","kind":{"const":105}}}""");
+        using HttpMessageHandler greedy = new ChangedRelay(
+            await network.CreateHandlerAsync(), "/v1/tip-config", HttpStatusCode.OK,
+            """{"send_tip":{"address":"0x1","kind":{"const":105}}}""");
         (await Task.Run(() => CliRun.Of(greedy, store))).AssertFails(1, "asks for a tip", "Nothing was spent");
-        using HttpMessageHandler other = new ChangedRelay(await network.CreateHandlerAsync(), "/v1/tip-config", HttpStatusCode.NotFound, "");
+        using HttpMessageHandler other =
+            new ChangedRelay(await network.CreateHandlerAsync(), "/v1/tip-config", HttpStatusCode.NotFound, "");
         (await Task.Run(() => CliRun.Of(other, store))).AssertFails(1, $"There is no upload relay at {Relay}", "Nothing was spent");
         Assert.Equal(before, await BalanceAsync(wallet));
         CliRun.Of("store", "file", "--skip-tip-confirmation").AssertFails(2, "Use --skip-tip-confirmation together with --upload-relay.");
@@ -76,22 +92,31 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     public async Task An_account_without_enough_WAL_is_told_so()
     {
         string wallet = await network.CreateWalletAsync(wal: 0);
-        (await network.RunAsync("store", _folder.Write("file", "poor"u8.ToArray()), "--upload-relay", Relay, "--wallet", wallet)).AssertFails(1, "the account has never received WAL", "Nothing was spent");
+        (await network.RunAsync("store", _folder.Write("file", "poor"u8.ToArray()), "--upload-relay", Relay, "--wallet", wallet))
+            .AssertFails(1, "the account has never received WAL", "Nothing was spent");
     }
 
     [Fact]
     public async Task A_quilt_goes_the_same_way()
     {
         string wallet = await network.CreateWalletAsync();
-        string[] store = ["store-quilt", "--paths", _folder.Write("a.txt", "a"u8.ToArray()), _folder.Write("b.txt", "b"u8.ToArray()), "--upload-relay", Relay, "--wallet", wallet, "--json"];
+        string[] store =
+        [
+            "store-quilt", "--paths", _folder.Write("a.txt", "a"u8.ToArray()), _folder.Write("b.txt", "b"u8.ToArray()),
+            "--upload-relay", Relay, "--wallet", wallet, "--json",
+        ];
         string quilt = CreatedOf((await network.RunAsync(store)).Json()).GetProperty("blobObject").GetProperty("blobId").GetString()!;
         Assert.Equal("b"u8.ToArray(), (await network.RunAsync("read-quilt", "--quilt-id", quilt, "--identifiers", "b.txt")).Bytes);
-        Assert.StartsWith("0x", CreatedOf((await network.RunAsync([.. store, "--share"])).Json()).GetProperty("sharedBlobObject").GetString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "0x", CreatedOf((await network.RunAsync([.. store, "--share"])).Json()).GetProperty("sharedBlobObject").GetString(),
+            StringComparison.Ordinal);
     }
 
-    private async Task<long> BalanceAsync(string wallet) => (await network.RunAsync("balance", "--wallet", wallet, "--json")).Json().GetProperty("balance").GetInt64();
+    private async Task<long> BalanceAsync(string wallet) =>
+        (await network.RunAsync("balance", "--wallet", wallet, "--json")).Json().GetProperty("balance").GetInt64();
 
-    private static JsonElement CreatedOf(JsonElement result) => (result.ValueKind == JsonValueKind.Array ? result[0] : result).GetProperty("blobStoreResult").GetProperty("newlyCreated");
+    private static JsonElement CreatedOf(JsonElement result) =>
+        (result.ValueKind == JsonValueKind.Array ? result[0] : result).GetProperty("blobStoreResult").GetProperty("newlyCreated");
 
     /// <summary>A relay that answers one path in its own way.</summary>
     private sealed class ChangedRelay(HttpMessageHandler inner, string path, HttpStatusCode code, string answer) : DelegatingHandler(inner)

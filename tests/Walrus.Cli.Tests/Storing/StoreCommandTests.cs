@@ -71,12 +71,14 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     {
         string wallet = await network.CreateWalletAsync();
         string good = _folder.Write("good", [1]);
-        (await network.RunAsync("store", good, _folder.Of("missing"), "--wallet", wallet)).AssertFails(1, "There is no file", "missing", "Nothing was stored");
+        (await network.RunAsync("store", good, _folder.Of("missing"), "--wallet", wallet))
+            .AssertFails(1, "There is no file", "missing", "Nothing was stored");
         (await network.RunAsync("store", good, _folder.Path, "--wallet", wallet)).AssertFails(1, "is a folder", "Nothing was stored");
         string large = _folder.Of("large");
         using (FileStream file = File.Create(large))
             file.SetLength(2_000_000);
-        (await network.RunAsync("store", good, large, "--wallet", wallet)).AssertFails(1, "'" + large, "2000000 bytes", "7 shards", "Nothing was stored");
+        (await network.RunAsync("store", good, large, "--wallet", wallet))
+            .AssertFails(1, "'" + large, "2000000 bytes", "7 shards", "Nothing was stored");
         Assert.Equal(0, (await network.RunAsync("list-blobs", "--wallet", wallet, "--json")).Out.Count(letter => letter == '{'));
     }
 
@@ -91,7 +93,9 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         Assert.Contains($"Error: '{files[0]}': The blob was not stored: too much at once", run.Error, StringComparison.Ordinal);
         Assert.Contains("1 of 2 files were not stored.", run.Error, StringComparison.Ordinal);
         JsonElement[] results = [.. JsonDocument.Parse(run.Out).RootElement.EnumerateArray()];
-        Assert.StartsWith("The blob was not stored", results[0].GetProperty("blobStoreResult").GetProperty("error").GetProperty("errorMsg").GetString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The blob was not stored", results[0].GetProperty("blobStoreResult").GetProperty("error").GetProperty("errorMsg").GetString(),
+            StringComparison.Ordinal);
         Assert.Equal(2, BlobOf(results[1]).GetProperty("size").GetInt32());
     }
 
@@ -118,7 +122,8 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         string file = _folder.Write("file", [4, 2]);
         WalrusNetwork live = await network.GetAsync();
         uint now = live.Ledger.Read(static machine => machine.Epoch.Value);
-        DateTimeOffset start = DateTimeOffset.FromUnixTimeMilliseconds((long)live.Ledger.Read(static machine => machine.EpochStatus.StartMs!.Value));
+        DateTimeOffset start =
+            DateTimeOffset.FromUnixTimeMilliseconds((long)live.Ledger.Read(static machine => machine.EpochStatus.StartMs!.Value));
         string time = start.AddMinutes(100).ToString("O", CultureInfo.InvariantCulture);
         Assert.Equal(now + 53, await EndAsync("--epochs", "max"));
         // Seven days are more than the 53 epochs of an hour that this network sells.
@@ -126,13 +131,17 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         Assert.Equal(now + 4, await EndAsync("--end-epoch", $"{now + 4}"));
         Assert.Equal(now + 2, await EndAsync("--earliest-expiry-time", time));
 
-        (await network.RunAsync("store", file, "--epochs", "99", "--wallet", wallet)).AssertFails(1, "Invalid value '99' for --epochs: the network stores blobs for 1 to 53 epochs.", "Nothing was spent");
-        (await network.RunAsync("store", file, "--earliest-expiry-time", "2001-01-01", "--wallet", wallet)).AssertFails(1, "Invalid value '2001-01-01' for --earliest-expiry-time");
+        (await network.RunAsync("store", file, "--epochs", "99", "--wallet", wallet))
+            .AssertFails(1, "Invalid value '99' for --epochs: the network stores blobs for 1 to 53 epochs.", "Nothing was spent");
+        (await network.RunAsync("store", file, "--earliest-expiry-time", "2001-01-01", "--wallet", wallet))
+            .AssertFails(1, "Invalid value '2001-01-01' for --earliest-expiry-time");
         (await network.RunAsync("store", file, "--end-epoch", $"{now}", "--wallet", wallet)).AssertFails(1, "for --end-epoch");
-        CliRun.Of("store", file, "--epochs", "1", "--end-epoch", "5").AssertFails(2, "Use only one of --epochs, --earliest-expiry-time and --end-epoch.");
+        CliRun.Of("store", file, "--epochs", "1", "--end-epoch", "5")
+            .AssertFails(2, "Use only one of --epochs, --earliest-expiry-time and --end-epoch.");
 
         async Task<uint> EndAsync(params string[] lifetime) =>
-            BlobOf((await network.RunAsync(["store", file, "--json", "--wallet", wallet, .. lifetime])).Json()[0]).GetProperty("storage").GetProperty("endEpoch").GetUInt32();
+            BlobOf((await network.RunAsync(["store", file, "--json", "--wallet", wallet, .. lifetime])).Json()[0])
+                .GetProperty("storage").GetProperty("endEpoch").GetUInt32();
     }
 
     [Fact]
@@ -142,10 +151,15 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         string file = _folder.Write("file", new byte[1_000]);
         JsonElement dry = (await network.RunAsync("store", file, "--dry-run", "--epochs", "5", "--json")).Json()[0];
         Assert.Contains("FROST", (await network.RunAsync("store", file, "--dry-run")).Out, StringComparison.Ordinal);
-        JsonElement created = (await network.RunAsync("store", file, "--epochs", "5", "--json", "--wallet", wallet)).Json()[0].GetProperty("blobStoreResult").GetProperty("newlyCreated");
+        JsonElement created = (await network.RunAsync("store", file, "--epochs", "5", "--json", "--wallet", wallet))
+            .Json()[0].GetProperty("blobStoreResult").GetProperty("newlyCreated");
         Assert.Equal(created.GetProperty("cost").GetUInt64(), dry.GetProperty("storageCost").GetUInt64());
-        Assert.Equal(created.GetProperty("resourceOperation").GetProperty("registerFromScratch").GetProperty("encodedLength").GetUInt64(), dry.GetProperty("encodedSize").GetUInt64());
-        Assert.Equal(["path", "blobId", "unencodedSize", "encodedSize", "storageCost", "encodingType"], dry.EnumerateObject().Select(field => field.Name));
+        Assert.Equal(
+            created.GetProperty("resourceOperation").GetProperty("registerFromScratch").GetProperty("encodedLength").GetUInt64(),
+            dry.GetProperty("encodedSize").GetUInt64());
+        Assert.Equal(
+            ["path", "blobId", "unencodedSize", "encodedSize", "storageCost", "encodingType"],
+            dry.EnumerateObject().Select(field => field.Name));
     }
 
     [Fact]
@@ -154,8 +168,11 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         string wallet = await network.CreateWalletAsync();
         string file = _folder.Write("file", "permanent"u8.ToArray());
         (await network.RunAsync("store", file, "--permanent", "--wallet", wallet)).AssertDone();
-        Assert.Contains("nothing: another permanent copy lasts as long", (await network.RunAsync("store", file, "--permanent", "--wallet", wallet)).Out, StringComparison.Ordinal);
-        Assert.False(BlobOf((await network.RunAsync("store", file, "--permanent", "--force", "--json", "--wallet", wallet)).Json()[0]).GetProperty("deletable").GetBoolean());
+        Assert.Contains(
+            "nothing: another permanent copy lasts as long",
+            (await network.RunAsync("store", file, "--permanent", "--wallet", wallet)).Out, StringComparison.Ordinal);
+        Assert.False(BlobOf((await network.RunAsync("store", file, "--permanent", "--force", "--json", "--wallet", wallet)).Json()[0])
+            .GetProperty("deletable").GetBoolean());
         CliRun.Of("store", file, "--permanent", "--deletable").AssertFails(2, "Use only one of --permanent and --deletable.");
     }
 
@@ -163,9 +180,11 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
     public async Task A_shared_blob_has_no_owner()
     {
         string file = _folder.Write("file", "shared"u8.ToArray());
-        JsonElement created = (await network.RunAsync("store", file, "--share", "--json")).Json()[0].GetProperty("blobStoreResult").GetProperty("newlyCreated");
+        JsonElement created = (await network.RunAsync("store", file, "--share", "--json"))
+            .Json()[0].GetProperty("blobStoreResult").GetProperty("newlyCreated");
         Assert.StartsWith("0x", created.GetProperty("sharedBlobObject").GetString(), StringComparison.Ordinal);
-        Assert.Contains("shared object id", (await network.RunAsync("store", file, "--share", "--epochs", "2")).Out, StringComparison.Ordinal);
+        Assert.Contains(
+            "shared object id", (await network.RunAsync("store", file, "--share", "--epochs", "2")).Out, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -188,14 +207,16 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         CliRun.Of("store").AssertFails(2, "FILES");
     }
 
-    private static JsonElement BlobOf(JsonElement result) => result.GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject");
+    private static JsonElement BlobOf(JsonElement result) =>
+        result.GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject");
 
     /// <summary>Refuses blobs of one length, and passes on everything else.</summary>
     private sealed class PickyGateway(HttpMessageHandler inner, long refusedLength) : DelegatingHandler(inner)
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             request.Content?.Headers.ContentLength == refusedLength
-                ? Task.FromResult(new HttpResponseMessage(System.Net.HttpStatusCode.TooManyRequests) { Content = new StringContent("too much at once") })
+                ? Task.FromResult(
+                    new HttpResponseMessage(System.Net.HttpStatusCode.TooManyRequests) { Content = new StringContent("too much at once") })
                 : base.SendAsync(request, cancellationToken);
     }
 }

@@ -11,20 +11,26 @@ public sealed record CliRun(int ExitCode, string Out, string Error)
     public static CliRun Of(params string[] arguments) => Of(errorIsTerminal: false, TimeProvider.System, arguments);
 
     /// <summary>Runs a command line for which a gateway answers, whatever its address.</summary>
-    public static CliRun Of(HttpMessageHandler gateway, params string[] arguments) => Of(errorIsTerminal: false, TimeProvider.System, gateway, null, arguments);
+    public static CliRun Of(HttpMessageHandler gateway, params string[] arguments) =>
+        Of(errorIsTerminal: false, TimeProvider.System, gateway, null, arguments);
 
     /// <summary>Runs a command line at which somebody answers questions; nobody does if the answer is null.</summary>
-    public static CliRun Of(HttpMessageHandler gateway, string? answer, string[] arguments) => Of(errorIsTerminal: false, TimeProvider.System, gateway, answer, arguments);
+    public static CliRun Of(HttpMessageHandler gateway, string? answer, string[] arguments) =>
+        Of(errorIsTerminal: false, TimeProvider.System, gateway, answer, arguments);
 
     /// <summary>Runs a command line that reads <paramref name="input"/>.</summary>
-    public static CliRun OfInput(string input, params string[] arguments) => Of(errorIsTerminal: false, TimeProvider.System, TestGateway.Unreachable, null, arguments, input);
+    public static CliRun OfInput(string input, params string[] arguments) =>
+        Of(errorIsTerminal: false, TimeProvider.System, TestGateway.Unreachable, null, arguments, input);
 
-    public static CliRun Of(bool errorIsTerminal, TimeProvider clock, params string[] arguments) => Of(errorIsTerminal, clock, TestGateway.Unreachable, null, arguments);
+    public static CliRun Of(bool errorIsTerminal, TimeProvider clock, params string[] arguments) =>
+        Of(errorIsTerminal, clock, TestGateway.Unreachable, null, arguments);
 
     /// <summary>Runs a command line for which a gateway answers, and whose progress somebody watches.</summary>
-    public static CliRun OfWatched(HttpMessageHandler gateway, params string[] arguments) => Of(errorIsTerminal: true, TimeProvider.System, gateway, null, arguments);
+    public static CliRun OfWatched(HttpMessageHandler gateway, params string[] arguments) =>
+        Of(errorIsTerminal: true, TimeProvider.System, gateway, null, arguments);
 
-    private static CliRun Of(bool errorIsTerminal, TimeProvider clock, HttpMessageHandler gateway, string? answer, string[] arguments, string input = "")
+    private static CliRun Of(
+        bool errorIsTerminal, TimeProvider clock, HttpMessageHandler gateway, string? answer, string[] arguments, string input = "")
     {
         using StringWriter output = new(), error = new();
         using MemoryStream bytes = new();

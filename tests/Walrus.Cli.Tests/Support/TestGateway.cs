@@ -21,7 +21,9 @@ internal sealed class TestGateway : HttpMessageHandler
 
     /// <summary>The same with the times that commands need which store.</summary>
     public static string Details(int shards, int maxEpochsAhead) =>
-        Info(shards, maxEpochsAhead).Replace("\"head\":{\"height\":1}", "\"epochDurationMs\":86400000,\"head\":{\"height\":1,\"time\":\"2026-01-01T00:00:00Z\"}", StringComparison.Ordinal);
+        Info(shards, maxEpochsAhead).Replace(
+            "\"head\":{\"height\":1}", "\"epochDurationMs\":86400000,\"head\":{\"height\":1,\"time\":\"2026-01-01T00:00:00Z\"}",
+            StringComparison.Ordinal);
 
     public void Answer(string path, string json) => _answers[path] = (HttpStatusCode.OK, Encoding.UTF8.GetBytes(json));
 
@@ -32,7 +34,8 @@ internal sealed class TestGateway : HttpMessageHandler
         string path = request.RequestUri!.AbsolutePath;
         Requests.Add($"{request.Method} {path}");
         (HttpStatusCode code, byte[] json) = _answers.GetValueOrDefault(path, (HttpStatusCode.NotFound, []));
-        return Task.FromResult(new HttpResponseMessage(code) { Content = new ByteArrayContent(request.Method == HttpMethod.Head ? [] : json) });
+        return Task.FromResult(
+            new HttpResponseMessage(code) { Content = new ByteArrayContent(request.Method == HttpMethod.Head ? [] : json) });
     }
 
     private sealed class Silence : HttpMessageHandler

@@ -37,7 +37,9 @@ public sealed class TokenCommandTests : IDisposable
         Assert.Equal(2, tokens.Distinct().Count());
         using GuardedGateway gateway = new();
         string file = _folder.Write("file", [1]), trace = _folder.Of("trace");
-        CliRun run = CliRun.Of(gateway, "store", file, file, "--token", _folder.Write("tokens", Encoding.ASCII.GetBytes(string.Join('\n', tokens))), "--trace-cli", $"file={trace}");
+        CliRun run = CliRun.Of(
+            gateway, "store", file, file, "--token", _folder.Write("tokens", Encoding.ASCII.GetBytes(string.Join('\n', tokens))),
+            "--trace-cli", $"file={trace}");
         Assert.Equal(["GET /v1/ledger/info ", $"PUT /v1/blobs Bearer {tokens[0]}", $"PUT /v1/blobs Bearer {tokens[1]}"], gateway.Requests);
         Assert.All(tokens, token => Assert.DoesNotContain(token, run.Out + run.Error + File.ReadAllText(trace), StringComparison.Ordinal));
         Assert.Contains("`walrus token` makes them", run.Error, StringComparison.Ordinal);
@@ -55,7 +57,8 @@ public sealed class TokenCommandTests : IDisposable
             Assert.DoesNotContain("hush", run.Error, StringComparison.Ordinal);
         }
 
-        CliRun.Of(gateway, "store", file, "--token", _folder.Write("none", "{ \"a\": 1 }"u8.ToArray())).AssertFails(1, "holds no token", "`walrus token`");
+        CliRun.Of(gateway, "store", file, "--token", _folder.Write("none", "{ \"a\": 1 }"u8.ToArray()))
+            .AssertFails(1, "holds no token", "`walrus token`");
     }
 
     private string SecretFile() => _folder.Write("secret", Encoding.ASCII.GetBytes(Secret + "\n"));
@@ -70,7 +73,10 @@ public sealed class TokenCommandTests : IDisposable
             Requests.Add($"{request.Method} {request.RequestUri!.AbsolutePath} {request.Headers.Authorization}");
             return Task.FromResult(request.Method == HttpMethod.Get
                 ? new HttpResponseMessage { Content = new StringContent(TestGateway.Details(shards: 7, maxEpochsAhead: 53)) }
-                : new HttpResponseMessage(System.Net.HttpStatusCode.BadRequest) { Content = new StringContent("the token was used before") });
+                : new HttpResponseMessage(System.Net.HttpStatusCode.BadRequest)
+                {
+                    Content = new StringContent("the token was used before"),
+                });
         }
     }
 }

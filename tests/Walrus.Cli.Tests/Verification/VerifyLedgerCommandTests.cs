@@ -30,13 +30,20 @@ public sealed class VerifyLedgerCommandTests : IDisposable
         await WriteAsync(_network.Blocks, _network.Handovers, _proof.Checkpoint);
         JsonElement json = CliRun.Of("verify", "ledger", _folder.Path, "--json").Json();
         Assert.Equal(_network.Genesis.ComputeNetworkId().ToString(), json.GetProperty("networkId").GetString());
-        Assert.Equal((15, 15, 14), (json.GetProperty("height").GetInt32(), json.GetProperty("blocks").GetInt32(), json.GetProperty("transactions").GetInt32()));
-        Assert.Equal((2, 2, 15), (json.GetProperty("epochChanges").GetInt32(), json.GetProperty("handoversVerified").GetInt32(), json.GetProperty("checkpointHeight").GetInt32()));
+        Assert.Equal(
+            (15, 15, 14),
+            (json.GetProperty("height").GetInt32(), json.GetProperty("blocks").GetInt32(), json.GetProperty("transactions").GetInt32()));
+        Assert.Equal(
+            (2, 2, 15),
+            (json.GetProperty("epochChanges").GetInt32(), json.GetProperty("handoversVerified").GetInt32(),
+                json.GetProperty("checkpointHeight").GetInt32()));
         Assert.Equal("0x" + _network.Blocks[^1].Header.ComputeHash(), json.GetProperty("hash").GetString());
         CliRun text = CliRun.Of("verify", "ledger", _folder.Of("ledger"));
         text.AssertDone();
         Assert.StartsWith("The ledger is valid.", text.Out, StringComparison.Ordinal);
-        Assert.Contains("Checking the ledger: ", CliRun.Of(errorIsTerminal: true, new LeapingClock(), "verify", "ledger", _folder.Path).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "Checking the ledger: ", CliRun.Of(errorIsTerminal: true, new LeapingClock(), "verify", "ledger", _folder.Path).Error,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -124,7 +131,11 @@ public sealed class VerifyLedgerCommandTests : IDisposable
     {
         await using LocalLedgerJournal journal = new(_folder.Of("ledger"));
         await journal.AcquireWriterAsync();
-        JournalEntry[] entries = [new JournalEntry.Founding(_network.Genesis), new JournalEntry.ClockMoved(TimeSpan.FromHours(1)), .. blocks.Select(static block => new JournalEntry.Appended(block))];
+        JournalEntry[] entries =
+        [
+            new JournalEntry.Founding(_network.Genesis), new JournalEntry.ClockMoved(TimeSpan.FromHours(1)),
+            .. blocks.Select(static block => new JournalEntry.Appended(block)),
+        ];
         await journal.AppendAsync(0, [.. entries.Select(static entry => (ReadOnlyMemory<byte>)BcsFormat.ToBytes(entry))]);
         await using LocalCheckpointStore store = new(_folder.Of("checkpoints"));
         for (int i = 0; i < handovers.Count; i++)

@@ -17,8 +17,12 @@ public sealed class VerifyProofCommandTests
     {
         JsonElement json = CliRun.Of("verify", "proof", Example, "--genesis", Example, "--json").Json();
         Assert.Equal(Blob, json.GetProperty("blobId").GetString());
-        Assert.Equal((11, 15, 3, 2), (json.GetProperty("certifiedUntil").GetInt32(), json.GetProperty("height").GetInt32(), json.GetProperty("epoch").GetInt32(), json.GetProperty("handovers").GetInt32()));
-        Assert.Equal(("certified", "permanent"), (json.GetProperty("availability").GetString(), json.GetProperty("permanence").GetString()));
+        Assert.Equal(
+            (11, 15, 3, 2),
+            (json.GetProperty("certifiedUntil").GetInt32(), json.GetProperty("height").GetInt32(),
+                json.GetProperty("epoch").GetInt32(), json.GetProperty("handovers").GetInt32()));
+        Assert.Equal(
+            ("certified", "permanent"), (json.GetProperty("availability").GetString(), json.GetProperty("permanence").GetString()));
         CliRun text = CliRun.Of("verify", "proof", Example, "--genesis", Example, "--min-height", "15");
         text.AssertDone();
         Assert.Contains("certifiedUntil  11", text.Out, StringComparison.Ordinal);
@@ -37,11 +41,17 @@ public sealed class VerifyProofCommandTests
     {
         using TemporaryFolder folder = new();
         (byte[] proof, byte[] genesis) = ReadExample();
-        CliRun.Of("verify", "proof", Example, "--genesis", Example, "--min-height", "16").AssertFails(1, "height 15", "demanded is height 16");
-        CliRun.Of("verify", "proof", Example, "--genesis", Example, "--blob-id", new string('A', 43)).AssertFails(1, $"The proof is valid, but of blob {Blob}, not of {new string('A', 43)}.");
-        CliRun.Of("verify", "proof", folder.Write("cut", proof[..^1]), "--genesis", Example).AssertFails(1, "cut' is not a proof, or it is damaged: ");
-        CliRun.Of("verify", "proof", folder.Write("error", """{"error":{"message":"the blob is unknown"}}"""u8.ToArray()), "--genesis", Example).AssertFails(1, "error' holds an error of the gateway: the blob is unknown");
-        CliRun.Of("verify", "proof", folder.Write("json", "{\"proof\":7}"u8.ToArray()), "--genesis", Example).AssertFails(1, "json' is not a proof, or it is damaged: the JSON has no \"proof\"");
+        CliRun.Of("verify", "proof", Example, "--genesis", Example, "--min-height", "16")
+            .AssertFails(1, "height 15", "demanded is height 16");
+        CliRun.Of("verify", "proof", Example, "--genesis", Example, "--blob-id", new string('A', 43))
+            .AssertFails(1, $"The proof is valid, but of blob {Blob}, not of {new string('A', 43)}.");
+        CliRun.Of("verify", "proof", folder.Write("cut", proof[..^1]), "--genesis", Example)
+            .AssertFails(1, "cut' is not a proof, or it is damaged: ");
+        CliRun.Of(
+            "verify", "proof", folder.Write("error", """{"error":{"message":"the blob is unknown"}}"""u8.ToArray()), "--genesis", Example)
+            .AssertFails(1, "error' holds an error of the gateway: the blob is unknown");
+        CliRun.Of("verify", "proof", folder.Write("json", "{\"proof\":7}"u8.ToArray()), "--genesis", Example)
+            .AssertFails(1, "json' is not a proof, or it is damaged: the JSON has no \"proof\"");
         string text = folder.Write("hello.txt", "hello"u8.ToArray());
         CliRun.Of("verify", "proof", text, "--genesis", Example).AssertFails(1, $"Error: '{text}' is not a proof.{Environment.NewLine}");
         CliRun.Of("verify", "proof", Example, "--genesis", text).AssertFails(1, $"Error: '{text}' is not a genesis.{Environment.NewLine}");
@@ -49,7 +59,8 @@ public sealed class VerifyProofCommandTests
 
         AvailabilityProof good = BcsFormat.FromBytes<AvailabilityProof>(proof);
         AvailabilityProof skipping = good with { Handovers = [good.Handovers[1]] };
-        CliRun.Of("verify", "proof", folder.Write("skip", BcsFormat.ToBytes(skipping)), "--genesis", Example).AssertFails(1, "MissingHandover");
+        CliRun.Of("verify", "proof", folder.Write("skip", BcsFormat.ToBytes(skipping)), "--genesis", Example)
+            .AssertFails(1, "MissingHandover");
         Genesis other = BcsFormat.FromBytes<Genesis>(genesis) with { Name = "another" };
         CliRun.Of("verify", "proof", Example, "--genesis", folder.Write("other", BcsFormat.ToBytes(other))).AssertFails(1, "WrongNetwork");
     }
@@ -65,7 +76,8 @@ public sealed class VerifyProofCommandTests
 
     [Fact]
     public void A_gateway_that_is_not_there_is_named() =>
-        CliRun.Of("verify", "proof", Example, "--url", "http://gateway.test").AssertFailsAfterWarning("http://gateway.test", "cannot be reached", "--url");
+        CliRun.Of("verify", "proof", Example, "--url", "http://gateway.test")
+            .AssertFailsAfterWarning("http://gateway.test", "cannot be reached", "--url");
 
     private static (byte[] Proof, byte[] Genesis) ReadExample()
     {

@@ -35,11 +35,16 @@ public sealed class ChallengeAuditTests
         ChallengeAuditReport report = ChallengeAudit.Verify(Transcript);
         Assert.Equal((3u, 1, true), (report.Epoch.Value, report.Rounds, report.Applied));
         Assert.Equal(
-            [ShardOutcome.Proven, ShardOutcome.Proven, ShardOutcome.Proven, ShardOutcome.Proven, ShardOutcome.Proven, ShardOutcome.Refuted, ShardOutcome.NotCommitted],
+            [
+                ShardOutcome.Proven, ShardOutcome.Proven, ShardOutcome.Proven, ShardOutcome.Proven,
+                ShardOutcome.Proven, ShardOutcome.Refuted, ShardOutcome.NotCommitted,
+            ],
             report.Shards.Select(shard => shard.Outcome));
         Assert.Equal([true, true, true, true, true, false, false], report.Shards.Select(shard => shard.IsPaid));
         Assert.Equal("committed in round 1", report.Shards[0].Reason);
-        Assert.Equal("committed in round 1; disputed by nodes with 3 shards, where up to 2 may be wrong; 1 of 1 disputes shown are right", report.Shards[5].Reason);
+        Assert.Equal(
+            "committed in round 1; disputed by nodes with 3 shards, where up to 2 may be wrong; 1 of 1 disputes shown are right",
+            report.Shards[5].Reason);
         Assert.Equal("committed to no answers", report.Shards[6].Reason);
     }
 
@@ -66,7 +71,8 @@ public sealed class ChallengeAuditTests
     [Theory]
     [MemberData(nameof(Forgeries))]
     public void A_forged_transcript_is_found_out(string what, string complaint) =>
-        Assert.Contains(complaint, Assert.Throws<ChallengeAuditException>(() => ChallengeAudit.Verify(Forge(what))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            complaint, Assert.Throws<ChallengeAuditException>(() => ChallengeAudit.Verify(Forge(what))).Message, StringComparison.Ordinal);
 
     [Fact]
     public void What_is_settled_as_it_follows_holds()
@@ -79,7 +85,10 @@ public sealed class ChallengeAuditTests
     public void A_few_disputes_refute_nobody()
     {
         ImmutableArray<TranscriptCommand> commands =
-            [.. Transcript.Transactions.Where(command => command is not DisputedAnswers), new DisputedAnswers(TranscribedChallenge.Node(1), [new ShardIndex(0)])];
+            [
+                .. Transcript.Transactions.Where(command => command is not DisputedAnswers),
+                new DisputedAnswers(TranscribedChallenge.Node(1), [new ShardIndex(0)]),
+            ];
         ShardFinding shard = ChallengeAudit.Verify(Transcript with { Transactions = commands }).Shards[0];
         Assert.Equal((ShardOutcome.Proven, true), (shard.Outcome, shard.IsPaid));
         Assert.Equal("committed in round 1; disputed by nodes with 2 shards, where up to 2 may be wrong", shard.Reason);
@@ -88,7 +97,8 @@ public sealed class ChallengeAuditTests
     [Fact]
     public void Nobody_loses_when_most_fail()
     {
-        ImmutableArray<TranscriptCommand> commands = [.. Transcript.Transactions.Where(command => command is not CommittedAnswers { Commitments.Length: > 1 })];
+        ImmutableArray<TranscriptCommand> commands =
+            [.. Transcript.Transactions.Where(command => command is not CommittedAnswers { Commitments.Length: > 1 })];
         ChallengeAuditReport report = ChallengeAudit.Verify(Transcript with { Transactions = commands });
         Assert.False(report.Applied);
         Assert.All(report.Shards, shard => Assert.True(shard.IsPaid));
@@ -97,15 +107,18 @@ public sealed class ChallengeAuditTests
 
     private static ChallengeTranscript Forge(string what) => what switch
     {
-        "nonce" => With<RevealedNonce>(nonce => nonce with { Signature = Transcript.Transactions.OfType<RevealedNonce>().Last().Signature }),
+        "nonce" =>
+            With<RevealedNonce>(nonce => nonce with { Signature = Transcript.Transactions.OfType<RevealedNonce>().Last().Signature }),
         "quorum" => Transcript with { Transactions = Transcript.Transactions.RemoveAt(0) },
         "preimage" => With<OpenedRound>(opening => opening with { Preimage = Blake2b256.Hash("mine"u8) }),
         "seed" => Transcript with { Events = [((TranscriptOpening)Transcript.Events[0]) with { Seed = default }] },
         "windows" => Transcript with { Events = [((TranscriptOpening)Transcript.Events[0]) with { Eligible = ulong.MaxValue }] },
         "order" => With(Round with { Blobs = [.. Round.Blobs.Reverse()] }),
-        "answers" => With(Round with { Answers = Round.Answers.SetItem(3, new TranscriptAnswers(new ShardIndex(3), Round.Answers[4].Answers)) }),
+        "answers" =>
+            With(Round with { Answers = Round.Answers.SetItem(3, new TranscriptAnswers(new ShardIndex(3), Round.Answers[4].Answers)) }),
         "values" => With(Round with { Disputes = [Round.Disputes[0] with { OwnValues = new byte[Round.Disputes[0].OwnValues.Length] }] }),
-        "symbol" => With(Round with { Disputes = [Round.Disputes[0] with { Symbols = [Round.Disputes[0].Symbols[0] with { Blob = default }] }] }),
+        "symbol" =>
+            With(Round with { Disputes = [Round.Disputes[0] with { Symbols = [Round.Disputes[0].Symbols[0] with { Blob = default }] }] }),
         "holder" => With<CommittedAnswers>(answers => answers with { Node = TranscribedChallenge.Node(2) }),
         "settlement" => Transcript with { Events = Transcript.Events.Add(new TranscriptSettlement(Applied: true, [new ShardIndex(6)])) },
         "committee" => Transcript with { Committee = Transcript.Committee.Add(Transcript.Committee[0]) },

@@ -31,14 +31,18 @@ internal static class TranscribedChallenge
     /// <summary>What everybody could see, before the ledger settled it.</summary>
     public static ChallengeTranscript Create()
     {
-        TranscriptMember[] members = [.. Holdings.Select((shards, i) => new TranscriptMember(Node(i), Key(i).PublicKey.Bytes, [.. shards.Select(static shard => new ShardIndex(shard))]))];
-        RevealedNonce[] nonces = [.. Enumerable.Range(0, 3).Select(i => new RevealedNonce(Node(i), Round, SignedMessage.Sign(Key(i), Epoch, new ChallengeNonceMessage(Network, Round)).Signature))];
+        TranscriptMember[] members = [.. Holdings.Select((shards, i) =>
+            new TranscriptMember(Node(i), Key(i).PublicKey.Bytes, [.. shards.Select(static shard => new ShardIndex(shard))]))];
+        RevealedNonce[] nonces = [.. Enumerable.Range(0, 3).Select(i =>
+            new RevealedNonce(Node(i), Round, SignedMessage.Sign(Key(i), Epoch, new ChallengeNonceMessage(Network, Round)).Signature))];
         OpenedRound opening = new(Round, Chain.Preimage(Epoch, Round)!.Value);
-        ChallengeSeed seed = ChallengeSeed.OfRound(opening.Preimage, nonces.OrderBy(static nonce => nonce.Node).Select(static nonce => nonce.Signature));
+        ChallengeSeed seed =
+            ChallengeSeed.OfRound(opening.Preimage, nonces.OrderBy(static nonce => nonce.Node).Select(static nonce => nonce.Signature));
         Dictionary<BlobId, byte[]> eligible = Contents();
         IReadOnlyList<BlobId> challenged = new ChallengeSelection(seed, Epoch, (int)Windows).Of([.. eligible.Keys.Order()]);
         AnsweredBlobs blobs = new(7, seed.Bytes, challenged.Select(id => eligible[id]));
-        ShardAnswers[] answers = [.. Enumerable.Range(0, 6).Select(shard => blobs.Answer(shard, isHeld: (blob, _) => shard != 5 || blob != challenged[0]))];
+        ShardAnswers[] answers =
+            [.. Enumerable.Range(0, 6).Select(shard => blobs.Answer(shard, isHeld: (blob, _) => shard != 5 || blob != challenged[0]))];
         return new ChallengeTranscript(
             Network, Chain.End, Epoch.Value, [.. members],
             [.. nonces, opening, .. Commitments(answers), new DisputedAnswers(Node(0), [new ShardIndex(5)])],
@@ -46,7 +50,8 @@ internal static class TranscribedChallenge
             [
                 new TranscriptRound(
                     Round, [.. challenged.Select(id => new TranscriptBlob(id, eligible[id].Length))],
-                    [.. answers.Select(static shard => new TranscriptAnswers(shard.Shard, shard.Answers))], [Dispute(blobs, challenged[0], disputed: 5, by: 0)]),
+                    [.. answers.Select(static shard => new TranscriptAnswers(shard.Shard, shard.Answers))],
+                    [Dispute(blobs, challenged[0], disputed: 5, by: 0)]),
             ]);
     }
 
@@ -54,7 +59,8 @@ internal static class TranscribedChallenge
 
     private static IEnumerable<TranscriptCommand> Commitments(ShardAnswers[] answers) =>
         Holdings.Take(3).Select((shards, i) => new CommittedAnswers(
-            Node(i), Round, [.. shards.Select(shard => new TranscriptCommitment(new ShardIndex(shard), answers[shard].ComputeCommitment()))]));
+            Node(i), Round,
+            [.. shards.Select(shard => new TranscriptCommitment(new ShardIndex(shard), answers[shard].ComputeCommitment()))]));
 
     /// <summary>The disputed shard shows the zeros that it hashed, and symbols that say otherwise.</summary>
     private static TranscriptDispute Dispute(AnsweredBlobs blobs, BlobId lost, int disputed, int by)

@@ -80,7 +80,8 @@ public sealed class MemoryBudgetTests
     public async Task Refuses_at_once_what_can_never_fit()
     {
         MemoryBudget budget = new(100, _time);
-        MemoryBudgetException refused = await Assert.ThrowsAsync<MemoryBudgetException>(async () => await budget.TakeAsync(101, Wait, Test));
+        MemoryBudgetException refused =
+            await Assert.ThrowsAsync<MemoryBudgetException>(async () => await budget.TakeAsync(101, Wait, Test));
         Assert.False(refused.IsTransient);
     }
 

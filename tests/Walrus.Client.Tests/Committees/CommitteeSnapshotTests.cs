@@ -13,7 +13,8 @@ public sealed class CommitteeSnapshotTests
         byte[] node = new byte[32];
         node[31] = id;
         return new CommitteeMember(
-            new ObjectId(node), $"node-{id}", new Uri($"http://127.0.0.1:{9000 + id}"), new byte[48], shards.Select(s => new ShardIndex(s)));
+            new ObjectId(node), $"node-{id}", new Uri($"http://127.0.0.1:{9000 + id}"),
+            new byte[48], shards.Select(s => new ShardIndex(s)));
     }
 
     private static CommitteeSnapshot Committee(params CommitteeMember[] members) => new(new Epoch(3), Parameters, members);
@@ -48,9 +49,17 @@ public sealed class CommitteeSnapshotTests
     [Fact]
     public void Refuses_what_is_no_committee()
     {
-        Assert.Contains("shard 9", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4, 5, 6, 7, 8))).Message, StringComparison.Ordinal);
-        Assert.Contains("twice", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4), Member(2, 4, 5, 6, 7, 8, 9))).Message, StringComparison.Ordinal);
-        Assert.Contains("shard 10", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10))).Message, StringComparison.Ordinal);
-        Assert.Contains("listed twice", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4), Member(1, 5, 6, 7, 8, 9))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "shard 9", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4, 5, 6, 7, 8))).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "twice", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4), Member(2, 4, 5, 6, 7, 8, 9))).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "shard 10", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10))).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "listed twice", Assert.Throws<ArgumentException>(() => Committee(Member(1, 0, 1, 2, 3, 4), Member(1, 5, 6, 7, 8, 9))).Message,
+            StringComparison.Ordinal);
     }
 }

@@ -36,7 +36,8 @@ public sealed class KeyRingTests : IDisposable
     {
         Address known = new KeyRing(folder: null, seed: 7).Account("gateway").Address;
         Assert.Equal(known, new KeyRing(_folder, seed: 7).ExistingAccount("gateway", address => address == known).Address);
-        Assert.Throws<KeyMissingException>(() => new KeyRing(folder: null, seed: 8).ExistingAccount("gateway", address => address == known));
+        Assert.Throws<KeyMissingException>(
+            () => new KeyRing(folder: null, seed: 8).ExistingAccount("gateway", address => address == known));
     }
 
     [Theory]

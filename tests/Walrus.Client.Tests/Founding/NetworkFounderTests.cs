@@ -18,7 +18,9 @@ public sealed class NetworkFounderTests
 
     [Fact]
     public void The_genesis_names_the_nodes_URLs() =>
-        Assert.Equal(["http://node-0.test", "https://node-1.test:9185"], Found("HTTP://node-0.test/", "https://node-1.test:9185").Nodes.Select(static node => node.Url));
+        Assert.Equal(
+            ["http://node-0.test", "https://node-1.test:9185"],
+            Found("HTTP://node-0.test/", "https://node-1.test:9185").Nodes.Select(static node => node.Url));
 
     private static Genesis Found(params string[] urls) => NetworkFounder.Found(
         new NetworkPlan

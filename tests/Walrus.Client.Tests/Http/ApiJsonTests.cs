@@ -8,13 +8,15 @@ namespace Walrus.Client.Tests.Http;
 /// <summary>The rules that all bodies share, shown on a committee and on the answer to a store.</summary>
 public sealed class ApiJsonTests
 {
-    private const string Committee = """{"epoch":3,"members":[{"nodeId":"0x1","name":"a","url":"http://a.test","blsKey":"+/8=","shards":[0],"stake":"7"}]}""";
+    private const string Committee =
+        """{"epoch":3,"members":[{"nodeId":"0x1","name":"a","url":"http://a.test","blsKey":"+/8=","shards":[0],"stake":"7"}]}""";
 
     [Theory]
     [InlineData("\"epoch\":3,", "")]
     [InlineData("\"epoch\":3", "\"epoch\":{\"of\":[\"another form\"]}")]
     [InlineData("\"name\"", "\"added\":[null],\"name\"")]
-    public void Members_that_a_reader_does_not_need_may_be_anything(string part, string changed) => Assert.Equal(7UL, StakeWith(part, changed));
+    public void Members_that_a_reader_does_not_need_may_be_anything(string part, string changed) =>
+        Assert.Equal(7UL, StakeWith(part, changed));
 
     [Theory]
     [InlineData("\"nodeId\":\"0x1\",", "", "nodeId")]
@@ -43,7 +45,8 @@ public sealed class ApiJsonTests
     }
 
     private static ulong StakeWith(string part, string changed) =>
-        ApiJson.Read<CommitteeBody>(JsonElement.Parse(Committee.Replace(part, changed, StringComparison.Ordinal))).ToDetails().Single().Stake;
+        ApiJson.Read<CommitteeBody>(JsonElement.Parse(Committee.Replace(part, changed, StringComparison.Ordinal)))
+            .ToDetails().Single().Stake;
 
     private static string Json(object body) => Encoding.UTF8.GetString(WalrusJson.ToUtf8(json => ApiJson.Write(json, body)));
 }

@@ -29,11 +29,13 @@ public sealed class ConnectionFailureTests
 
     public static TheoryData<Fault> Faults => [.. Enum.GetValues<Fault>()];
 
-    [Theory, InlineData(Fault.Refused, UnreachableKind.Refused), InlineData(Fault.ResetAtOnce, UnreachableKind.Refused), InlineData(Fault.ErrorBreaksOff, UnreachableKind.Broken)]
+    [Theory, InlineData(Fault.Refused, UnreachableKind.Refused), InlineData(Fault.ResetAtOnce, UnreachableKind.Refused),
+        InlineData(Fault.ErrorBreaksOff, UnreachableKind.Broken)]
     public async Task A_node_is_unreachable(Fault fault, UnreachableKind kind)
     {
         NodeUnreachableException failure = await FailsAsync<NodeUnreachableException>(
-            fault, static http => new StorageNodeClient(http, new RedStuffParameters(10), TimeProvider.System).GetMetadataAsync(Blob, default));
+            fault,
+            static http => new StorageNodeClient(http, new RedStuffParameters(10), TimeProvider.System).GetMetadataAsync(Blob, default));
         Assert.Equal(kind, failure.Kind);
     }
 
@@ -42,10 +44,12 @@ public sealed class ConnectionFailureTests
         Assert.Null((await FailsAsync<LedgerApiException>(fault, static http => new LedgerClient(http).GetInfoAsync())).Code);
 
     [Theory, MemberData(nameof(Faults))]
-    public Task A_relay_is_unreachable(Fault fault) => FailsAsync<GatewayUnreachableException>(fault, static http => new RelayClient(http).IsFreeAsync());
+    public Task A_relay_is_unreachable(Fault fault) =>
+        FailsAsync<GatewayUnreachableException>(fault, static http => new RelayClient(http).IsFreeAsync());
 
     [Theory, MemberData(nameof(Faults))]
-    public Task A_read_blames_the_gateway(Fault fault) => FailsAsync<ReadPaymentException>(fault, static http => ReadAsync(http, Stream.Null));
+    public Task A_read_blames_the_gateway(Fault fault) =>
+        FailsAsync<ReadPaymentException>(fault, static http => ReadAsync(http, Stream.Null));
 
     [Fact]
     public async Task A_read_does_not_blame_the_gateway_for_a_full_disk()
@@ -59,7 +63,8 @@ public sealed class ConnectionFailureTests
     [Fact]
     public async Task A_stalled_answer_of_the_ledger_ends_at_the_time_limit_or_when_the_caller_cancels()
     {
-        using HttpClient impatient = Connect(Answer(HttpStatusCode.OK, breaksOff: false), timesOut: true), patient = Connect(Answer(HttpStatusCode.OK, breaksOff: false));
+        using HttpClient impatient = Connect(Answer(HttpStatusCode.OK, breaksOff: false), timesOut: true),
+            patient = Connect(Answer(HttpStatusCode.OK, breaksOff: false));
         await Assert.ThrowsAsync<LedgerApiException>(() => new LedgerClient(impatient).GetInfoAsync().WaitAsync(TimeSpan.FromSeconds(30)));
 
         using CancellationTokenSource caller = new();
@@ -75,9 +80,16 @@ public sealed class ConnectionFailureTests
     {
         using HttpClient http = fault switch
         {
-            Fault.Refused => Connect(new SocketsHttpHandler { UseProxy = false, ConnectCallback = static (_, _) => throw new SocketException((int)SocketError.ConnectionRefused) }),
-            Fault.ResetAtOnce => Connect(new SocketsHttpHandler { UseProxy = false, ConnectCallback = static (_, _) => new(ResetConnection()) }),
-            Fault.Silent => Connect(new StubHandler(static (_, limit) => new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(limit)), timesOut: true),
+            Fault.Refused => Connect(new SocketsHttpHandler
+            {
+                UseProxy = false,
+                ConnectCallback = static (_, _) => throw new SocketException((int)SocketError.ConnectionRefused),
+            }),
+            Fault.ResetAtOnce =>
+                Connect(new SocketsHttpHandler { UseProxy = false, ConnectCallback = static (_, _) => new(ResetConnection()) }),
+            Fault.Silent => Connect(
+                new StubHandler(static (_, limit) => new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(limit)),
+                timesOut: true),
             Fault.AnswerBreaksOff => Connect(Answer(HttpStatusCode.OK, breaksOff: true)),
             Fault.ErrorBreaksOff => Connect(Answer(HttpStatusCode.BadGateway, breaksOff: true)),
             _ => Connect(Answer(HttpStatusCode.BadGateway, breaksOff: false), timesOut: true),
@@ -86,7 +98,11 @@ public sealed class ConnectionFailureTests
     }
 
     private static HttpClient Connect(HttpMessageHandler handler, bool timesOut = false) =>
-        new(handler) { BaseAddress = new Uri("http://server.test"), Timeout = timesOut ? TimeSpan.FromMilliseconds(100) : Timeout.InfiniteTimeSpan };
+        new(handler)
+        {
+            BaseAddress = new Uri("http://server.test"),
+            Timeout = timesOut ? TimeSpan.FromMilliseconds(100) : Timeout.InfiniteTimeSpan,
+        };
 
     /// <summary>Headers whose body never comes.</summary>
     private static StubHandler Answer(HttpStatusCode status, bool breaksOff)

@@ -40,9 +40,12 @@ public sealed class LedgerClientTests
     public async Task Refusals_carry_their_reason()
     {
         byte[] envelope = new ErrorEnvelope(ErrorStatus.FailedPrecondition, "EWrongNonce", ErrorDomains.Ledger, "no").ToJsonUtf8();
-        LedgerApiException refused = await Assert.ThrowsAsync<LedgerApiException>(() => Answering(Encoding.UTF8.GetString(envelope), HttpStatusCode.BadRequest).GetInfoAsync());
-        Assert.Equal((HttpStatusCode.BadRequest, ErrorStatus.FailedPrecondition, "EWrongNonce"), (refused.Code, refused.Status, refused.Reason));
-        LedgerApiException plain = await Assert.ThrowsAsync<LedgerApiException>(() => Answering("gone", HttpStatusCode.BadGateway).GetInfoAsync());
+        LedgerApiException refused = await Assert.ThrowsAsync<LedgerApiException>(
+            () => Answering(Encoding.UTF8.GetString(envelope), HttpStatusCode.BadRequest).GetInfoAsync());
+        Assert.Equal(
+            (HttpStatusCode.BadRequest, ErrorStatus.FailedPrecondition, "EWrongNonce"), (refused.Code, refused.Status, refused.Reason));
+        LedgerApiException plain =
+            await Assert.ThrowsAsync<LedgerApiException>(() => Answering("gone", HttpStatusCode.BadGateway).GetInfoAsync());
         Assert.Equal((HttpStatusCode.BadGateway, null), (plain.Code, plain.Reason));
     }
 
@@ -58,11 +61,14 @@ public sealed class LedgerClientTests
     public async Task A_gateway_that_is_away_is_said_to_be_so()
     {
         LedgerClient away = Client(new StubHandler((_, _) => throw new HttpRequestException("refused")));
-        Assert.Contains("cannot be reached", (await Assert.ThrowsAsync<LedgerApiException>(() => away.GetInfoAsync())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot be reached", (await Assert.ThrowsAsync<LedgerApiException>(() => away.GetInfoAsync())).Message,
+            StringComparison.Ordinal);
     }
 
     private static LedgerClient Answering(string body, HttpStatusCode status = HttpStatusCode.OK) =>
         Client(StubHandler.Body(() => new MemoryStream(Encoding.UTF8.GetBytes(body)), status: status));
 
-    private static LedgerClient Client(StubHandler handler) => new(new HttpClient(handler) { BaseAddress = new Uri("http://gateway.test") });
+    private static LedgerClient Client(StubHandler handler) =>
+        new(new HttpClient(handler) { BaseAddress = new Uri("http://gateway.test") });
 }

@@ -66,7 +66,9 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
         }
 
         HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
-        return response.IsSuccessStatusCode && (request.Method == HttpMethod.Get || isBundle) ? await DamageAsync(response, cancellationToken) : response;
+        return response.IsSuccessStatusCode && (request.Method == HttpMethod.Get || isBundle)
+            ? await DamageAsync(response, cancellationToken)
+            : response;
     }
 
     private async Task HangAsync(CancellationToken cancellation)
@@ -96,7 +98,8 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
         response.Content = Fault switch
         {
             NodeFault.Lie => new ByteArrayContent(Flip(body)),
-            NodeFault.Truncate => new StreamContent(new MemoryStream(body, 0, body.Length / 2)) { Headers = { ContentLength = body.Length } },
+            NodeFault.Truncate =>
+                new StreamContent(new MemoryStream(body, 0, body.Length / 2)) { Headers = { ContentLength = body.Length } },
             _ => new StreamContent(new EndlessStream()),
         };
         return response;

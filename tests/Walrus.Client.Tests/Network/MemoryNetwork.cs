@@ -119,6 +119,7 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
         _byUrl.Add(url, way);
         Nodes.Add(node);
         Ways.Add(way);
-        return new CommitteeMember(new ObjectId(seed), $"node-{index}", url, key.PublicKey.Bytes, shards.Select(shard => new ShardIndex(shard)));
+        return new CommitteeMember(
+            new ObjectId(seed), $"node-{index}", url, key.PublicKey.Bytes, shards.Select(shard => new ShardIndex(shard)));
     }
 }

@@ -120,9 +120,11 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
         return StoreOutcome.Stored;
     }
 
-    public ValueTask<IMemoryOwner<byte>> GetBundleAsync(BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken)
+    public ValueTask<IMemoryOwner<byte>> GetBundleAsync(
+        BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken)
     {
-        byte[] body = [.. pairs.Select(pair => _slivers.GetValueOrDefault((blob, pair, axis))).OfType<byte[]>().SelectMany(sliver => (byte[])[(byte)axis, .. sliver])];
+        byte[] body = [.. pairs.Select(pair => _slivers.GetValueOrDefault((blob, pair, axis)))
+            .OfType<byte[]>().SelectMany(sliver => (byte[])[(byte)axis, .. sliver])];
         return body.Length > 0
             ? ValueTask.FromResult<IMemoryOwner<byte>>(PooledBytes.Copy(body))
             : throw new StorageNodeRefusalException(StorageNodeReason.SliverNotFound, "no slivers");

@@ -91,7 +91,9 @@ public sealed class MigrationRoutesTests : ApiFixture
     public async Task A_body_that_is_no_signed_message_is_plain_text()
     {
         using HttpResponseMessage response = await PostAsync([1, 2, 3], Convert.ToBase64String(Key.PublicKey.Bytes.Span));
-        Assert.Equal((HttpStatusCode.BadRequest, "text/plain; charset=utf-8"), (response.StatusCode, response.Content.Headers.ContentType?.ToString()));
+        Assert.Equal(
+            (HttpStatusCode.BadRequest, "text/plain; charset=utf-8"),
+            (response.StatusCode, response.Content.Headers.ContentType?.ToString()));
         Assert.Null(Node.Asked);
     }
 
@@ -103,8 +105,9 @@ public sealed class MigrationRoutesTests : ApiFixture
     public async Task Refusals_have_their_status(StorageNodeReason reason, int code)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why");
-        StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(() => Host.Client(Node, Time).SyncShardAsync(
-            Request, Key.PublicKey, static (_, _) => throw new InvalidOperationException("nothing comes"), Test));
+        StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(
+            () => Host.Client(Node, Time).SyncShardAsync(
+                Request, Key.PublicKey, static (_, _) => throw new InvalidOperationException("nothing comes"), Test));
         Assert.Equal((reason, code), (refused.Reason, refused.HttpStatus));
     }
 
@@ -128,7 +131,8 @@ public sealed class MigrationRoutesTests : ApiFixture
 
     private async Task<HttpResponseMessage> PostAsync(byte[] body, string? authorization)
     {
-        using HttpRequestMessage request = new(HttpMethod.Post, new Uri("/v1/migrate/sync_shard", UriKind.Relative)) { Content = new ByteArrayContent(body) };
+        using HttpRequestMessage request =
+            new(HttpMethod.Post, new Uri("/v1/migrate/sync_shard", UriKind.Relative)) { Content = new ByteArrayContent(body) };
         if (authorization is not null)
             request.Headers.TryAddWithoutValidation("Authorization", authorization);
         return await Host.Http.SendAsync(request, Test);

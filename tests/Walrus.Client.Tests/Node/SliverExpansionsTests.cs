@@ -82,7 +82,8 @@ public sealed class SliverExpansionsTests : IDisposable
 
     private SliverKey Key(int index) => new(_blob.Id, Parameters.ShardOf(new SliverPairIndex(index), _blob.Id), Axis.Primary);
 
-    private Task<SliverExpansion?> FindAsync(SliverExpansions expansions, int index) => expansions.FindAsync(Key(index), _blob.Metadata, Test).AsTask();
+    private Task<SliverExpansion?> FindAsync(SliverExpansions expansions, int index) =>
+        expansions.FindAsync(Key(index), _blob.Metadata, Test).AsTask();
 
     private sealed class Source : ISliverSource
     {

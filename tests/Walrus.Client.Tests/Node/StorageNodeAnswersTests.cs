@@ -109,7 +109,8 @@ public sealed class StorageNodeAnswersTests : ApiFixture
     [Fact]
     public async Task Head_is_get_without_the_body()
     {
-        Node.Health = new NodeHealth(TimeSpan.Zero, new Epoch(0), new byte[48], "Active", new(0, 0, null), new(0, 0, 0, 0, 0, 0), null, null);
+        Node.Health =
+            new NodeHealth(TimeSpan.Zero, new Epoch(0), new byte[48], "Active", new(0, 0, null), new(0, 0, 0, 0, 0, 0), null, null);
         string[] paths =
         [
             $"/v1/blobs/{Blob}/metadata", $"/v1/blobs/{Blob}/metadata/status", Sliver(), Sliver("/status"), $"/v1/blobs/{Blob}/status",

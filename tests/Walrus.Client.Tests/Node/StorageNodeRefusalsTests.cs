@@ -49,8 +49,10 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     {
         Node.Failure = new StoreUnwritableException("somewhere", "the disk is full");
         using HttpResponseMessage response = await PutAsync($"/v1/blobs/{Blob}/slivers/1/primary", [1]);
-        Assert.True(ErrorEnvelope.TryParse(await response.Content.ReadAsByteArrayAsync(Test), (int)response.StatusCode, out ErrorEnvelope? envelope));
-        Assert.Equal((ErrorStatus.Unavailable, "UNAVAILABLE", "STORE_UNWRITABLE"), (envelope.Status, envelope.Reason, envelope.Metadata["cause"]));
+        Assert.True(ErrorEnvelope.TryParse(
+            await response.Content.ReadAsByteArrayAsync(Test), (int)response.StatusCode, out ErrorEnvelope? envelope));
+        Assert.Equal(
+            (ErrorStatus.Unavailable, "UNAVAILABLE", "STORE_UNWRITABLE"), (envelope.Status, envelope.Reason, envelope.Metadata["cause"]));
         Assert.DoesNotContain("somewhere", envelope.Message, StringComparison.Ordinal);
         StorageNodeRefusedException refused = new(new Uri("http://node.test"), (int)response.StatusCode, envelope);
         Assert.Equal((StorageNodeReason.Unavailable, true, true), (refused.Reason, refused.IsTransient, refused.IsUnwritable));
@@ -68,7 +70,8 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     {
         string path = $"/v1/blobs/{Blob}/slivers/10/primary{rest}";
         using HttpResponseMessage response = method == "GET" ? await GetAsync(path) : await PutAsync(path, [1]);
-        Assert.True(ErrorEnvelope.TryParse(await response.Content.ReadAsByteArrayAsync(Test), (int)response.StatusCode, out ErrorEnvelope? envelope));
+        Assert.True(ErrorEnvelope.TryParse(
+            await response.Content.ReadAsByteArrayAsync(Test), (int)response.StatusCode, out ErrorEnvelope? envelope));
         Assert.Equal((ErrorStatus.InvalidArgument, "INDEX_OUT_OF_RANGE"), (envelope.Status, envelope.Reason));
         Assert.Null(Node.Asked);
     }

@@ -21,7 +21,8 @@ public sealed class SymbolRoutesTests : ApiFixture
     public async Task Symbols_are_named_one_by_one()
     {
         using HttpResponseMessage response = await GetAsync(Recovery("?id=3-9&id=0-1&proofAxis=secondary"));
-        Assert.Equal((HttpStatusCode.OK, "application/octet-stream"), (response.StatusCode, response.Content.Headers.ContentType?.ToString()));
+        Assert.Equal(
+            (HttpStatusCode.OK, "application/octet-stream"), (response.StatusCode, response.Content.Headers.ContentType?.ToString()));
         Assert.Equal(Node.Bytes, await response.Content.ReadAsByteArrayAsync(Test));
         SymbolFilter.Cells filter = Assert.IsType<SymbolFilter.Cells>(Node.Filter);
         Assert.Equal([SymbolId.Parse("3-9"), SymbolId.Parse("0-1")], filter.Symbols);
@@ -53,7 +54,9 @@ public sealed class SymbolRoutesTests : ApiFixture
     public async Task Queries_that_make_no_sense_are_plain_text(string query)
     {
         using HttpResponseMessage response = await GetAsync(Recovery(query));
-        Assert.Equal((HttpStatusCode.BadRequest, "text/plain; charset=utf-8"), (response.StatusCode, response.Content.Headers.ContentType?.ToString()));
+        Assert.Equal(
+            (HttpStatusCode.BadRequest, "text/plain; charset=utf-8"),
+            (response.StatusCode, response.Content.Headers.ContentType?.ToString()));
         Assert.Null(Node.Asked);
     }
 
@@ -61,7 +64,8 @@ public sealed class SymbolRoutesTests : ApiFixture
     public async Task Both_forms_at_once_are_an_invalid_filter()
     {
         using HttpResponseMessage response = await GetAsync(Recovery("?id=3-9&targetSliver=7&targetType=primary"));
-        Assert.True(ErrorEnvelope.TryParse(await response.Content.ReadAsByteArrayAsync(Test), (int)response.StatusCode, out ErrorEnvelope? envelope));
+        Assert.True(ErrorEnvelope.TryParse(
+            await response.Content.ReadAsByteArrayAsync(Test), (int)response.StatusCode, out ErrorEnvelope? envelope));
         Assert.Equal((ErrorStatus.InvalidArgument, "INVALID_FILTER"), (envelope.Status, envelope.Reason));
     }
 
@@ -73,7 +77,8 @@ public sealed class SymbolRoutesTests : ApiFixture
         Assert.Equal($"decoding symbols {Blob} {Axis.Secondary} 4 2", Node.Asked);
         using HttpResponseMessage malformed = await GetAsync(Decoding("?targetSlivers=4"));
         Assert.Equal(HttpStatusCode.BadRequest, malformed.StatusCode);
-        using HttpResponseMessage head = await Host.Http.SendAsync(new(HttpMethod.Head, new Uri(Decoding("?targetType=primary"), UriKind.Relative)), Test);
+        using HttpResponseMessage head =
+            await Host.Http.SendAsync(new(HttpMethod.Head, new Uri(Decoding("?targetType=primary"), UriKind.Relative)), Test);
         Assert.Equal((HttpStatusCode.OK, 3), (head.StatusCode, head.Content.Headers.ContentLength));
     }
 

@@ -48,7 +48,8 @@ public sealed class HostileGatewayTests
         ReadPayer payer = Payer(limit: 50, _ => steps++ == 0
             ? new HttpResponseMessage(HttpStatusCode.PartialContent) { Content = new ByteArrayContent(new byte[MiB]) }
             : new HttpResponseMessage(HttpStatusCode.PartialContent) { Content = new BrokenContent(new byte[MiB / 2], MiB) });
-        await Assert.ThrowsAsync<ReadPaymentException>(() => payer.ReadAsync(Blob, Stream.Null, new Listener(reports), CancellationToken.None));
+        await Assert.ThrowsAsync<ReadPaymentException>(
+            () => payer.ReadAsync(Blob, Stream.Null, new Listener(reports), CancellationToken.None));
         Assert.Equal(new ReadProgress(MiB + MiB / 2, 2 * MiB), reports[^1]);
         Assert.Equal(reports.OrderBy(static report => report.Bytes), reports);
     }
@@ -98,7 +99,10 @@ public sealed class HostileGatewayTests
     }
 
     private static HttpResponseMessage Refusal(string reason, ChannelTerms? channel) => Json(HttpStatusCode.PaymentRequired,
-        new ErrorEnvelope(ErrorStatus.PaymentRequired, reason, ErrorDomains.Daemon, "more") { Metadata = new PaymentTerms(Reader.Address, 10, new Epoch(2), MiB, channel).ToMetadata() }.ToJsonUtf8());
+        new ErrorEnvelope(ErrorStatus.PaymentRequired, reason, ErrorDomains.Daemon, "more")
+        {
+            Metadata = new PaymentTerms(Reader.Address, 10, new Epoch(2), MiB, channel).ToMetadata(),
+        }.ToJsonUtf8());
 
     private static HttpResponseMessage Json(HttpStatusCode code, byte[] body) => new(code) { Content = new ByteArrayContent(body) };
 
@@ -114,6 +118,8 @@ public sealed class HostileGatewayTests
             _ when request.Method == HttpMethod.Head => new HttpResponseMessage { Content = new ByteArrayContent(new byte[2 * MiB]) },
             _ => read(request),
         }));
-        return new ReadPayer(new HttpClient(handler) { BaseAddress = new Uri("http://gateway.test") }, Reader, new ReadPaymentOptions { Limit = limit, StepBytes = MiB });
+        return new ReadPayer(
+            new HttpClient(handler) { BaseAddress = new Uri("http://gateway.test") }, Reader,
+            new ReadPaymentOptions { Limit = limit, StepBytes = MiB });
     }
 }

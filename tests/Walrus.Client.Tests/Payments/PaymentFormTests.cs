@@ -14,7 +14,8 @@ public sealed class PaymentFormTests
     [Fact]
     public void A_voucher_comes_out_of_its_header_as_it_went_in() => Gen.Select(Gen.ULong, Gen.UInt).Sample((bytes, expiry) =>
     {
-        SignedVoucher voucher = SignedVoucher.Sign(new Voucher(new ObjectId(default(Bytes32)), bytes, new Epoch(expiry)), new NetworkId(default), Reader);
+        SignedVoucher voucher =
+            SignedVoucher.Sign(new Voucher(new ObjectId(default(Bytes32)), bytes, new Epoch(expiry)), new NetworkId(default), Reader);
         Assert.True(VoucherHeader.TryParse(VoucherHeader.Format(voucher), out SignedVoucher? read));
         Assert.Equal(voucher, read);
     }, iter: 20);
@@ -34,7 +35,8 @@ public sealed class PaymentFormTests
     public void Terms_come_out_of_an_envelope_as_they_went_in() =>
         Gen.Select(Gen.ULong, Gen.UInt, Gen.ULong, Gen.Bool, Gen.Bool).Sample((price, epoch, bytes, isKnown, isClosing) =>
         {
-            ChannelTerms channel = new(new ObjectId(default(Bytes32)), price, bytes, bytes / 2, bytes / 3, bytes / 4, isClosing ? new Epoch(epoch) : null);
+            ChannelTerms channel =
+                new(new ObjectId(default(Bytes32)), price, bytes, bytes / 2, bytes / 3, bytes / 4, isClosing ? new Epoch(epoch) : null);
             PaymentTerms terms = new(Reader.Address, price, new Epoch(epoch), bytes, isKnown ? channel : null);
             Assert.Equal(terms, PaymentTerms.Read(terms.ToMetadata()));
         });

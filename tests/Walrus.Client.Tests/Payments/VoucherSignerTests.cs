@@ -70,5 +70,6 @@ public sealed class VoucherSignerTests
 
     private static ChannelTerms At(ulong covered, ulong delivered) => new(default, 1000, 0, covered, delivered, 0, null);
 
-    private static SignedVoucher Sign(VoucherSigner signer, ChannelTerms channel, ulong bytes) => signer.Sign(Blob, Terms, channel, bytes, new NetworkId(default), new Epoch(3));
+    private static SignedVoucher Sign(VoucherSigner signer, ChannelTerms channel, ulong bytes) =>
+        signer.Sign(Blob, Terms, channel, bytes, new NetworkId(default), new Epoch(3));
 }

@@ -27,9 +27,11 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _network = await MemoryNetwork.StartAsync(nodes: 10, shards: 31);
-        SliverRecoverer recoverer = new(_network.Clients, _network.Work, _network.Time, new RecoveryTally(_services.GetRequiredService<IMeterFactory>()));
+        SliverRecoverer recoverer =
+            new(_network.Clients, _network.Work, _network.Time, new RecoveryTally(_services.GetRequiredService<IMeterFactory>()));
         _memory = new MemoryBudget(4 << 20, _network.Time);
-        _files = new QuiltFiles(_network.Clients, recoverer, _memory, _network.Work, _network.Time, new BlobReaderOptions { WindowBytes = 1 });
+        _files =
+            new QuiltFiles(_network.Clients, recoverer, _memory, _network.Work, _network.Time, new BlobReaderOptions { WindowBytes = 1 });
         Quilt quilt = Quilt.Build(_network.Parameters, [Input("small", Small), Input("large", Large), Input("none", [])]);
         byte[] bytes = new byte[quilt.Length];
         quilt.Read(0, bytes);
@@ -100,7 +102,8 @@ public sealed class QuiltFilesTests : IAsyncLifetime
     [Fact]
     public async Task Columns_without_a_file_are_refused()
     {
-        await Assert.ThrowsAsync<InvalidQuiltException>(() => _files.OpenAsync(_quilt.Metadata, _network.Committee, new QuiltColumns(new(0), new(1)), Test));
+        await Assert.ThrowsAsync<InvalidQuiltException>(
+            () => _files.OpenAsync(_quilt.Metadata, _network.Committee, new QuiltColumns(new(0), new(1)), Test));
         EncodedBlob other = EncodedBlob.Encode(_network.Parameters, EncodedBlob.Pattern(100, 3));
         await Assert.ThrowsAsync<InvalidQuiltException>(() => _files.ReadIndexAsync(other.Metadata, _network.Committee, Test));
     }
@@ -116,7 +119,8 @@ public sealed class QuiltFilesTests : IAsyncLifetime
 
     private async Task<QuiltIndex> ListAsync() => (await _files.ReadIndexAsync(_quilt.Metadata, _network.Committee, Test)).Index;
 
-    private Task<QuiltFileRead> OpenAsync(QuiltIndex index, string name) => _files.OpenAsync(_quilt.Metadata, _network.Committee, index.Find(name)!.Columns, Test);
+    private Task<QuiltFileRead> OpenAsync(QuiltIndex index, string name) =>
+        _files.OpenAsync(_quilt.Metadata, _network.Committee, index.Find(name)!.Columns, Test);
 
     private static async Task<byte[]> CopyAsync(QuiltFileRead read)
     {

@@ -31,10 +31,12 @@ public sealed class BlobReaderTests : ReadingNetwork
     public async Task Reads_any_range()
     {
         EncodedBlob blob = Stored(20_001);
-        Gen<(int Offset, int Length)> ranges = Gen.Int[0, 20_001].SelectMany(offset => Gen.Int[0, 20_001 - offset], (offset, length) => (offset, length));
+        Gen<(int Offset, int Length)> ranges =
+            Gen.Int[0, 20_001].SelectMany(offset => Gen.Int[0, 20_001 - offset], (offset, length) => (offset, length));
         await ranges.SampleAsync(
             async range => Assert.Equal(
-                blob.Bytes.AsMemory(range.Offset, range.Length).ToArray(), await ReadAsync(blob, new ByteRange(range.Offset, range.Length))),
+                blob.Bytes.AsMemory(range.Offset, range.Length).ToArray(),
+                await ReadAsync(blob, new ByteRange(range.Offset, range.Length))),
             iter: 50, threads: 1);
     }
 
@@ -77,7 +79,8 @@ public sealed class BlobReaderTests : ReadingNetwork
         get
         {
             TheoryData<int, int> data = [];
-            foreach (NodeFault fault in new[] { NodeFault.Refuse, NodeFault.Lie, NodeFault.Swap, NodeFault.Truncate, NodeFault.Endless, NodeFault.Fail })
+            foreach (NodeFault fault in
+                new[] { NodeFault.Refuse, NodeFault.Lie, NodeFault.Swap, NodeFault.Truncate, NodeFault.Endless, NodeFault.Fail })
             {
                 foreach (int firstRow in new[] { 0, 1, 5 })
                     data.Add((int)fault, firstRow);

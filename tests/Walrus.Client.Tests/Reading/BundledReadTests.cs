@@ -85,7 +85,8 @@ public sealed class BundledReadTests : ReadingNetwork
         EncodedBlob blob = Stored(Length), other = Stored(Length, seed: 2);
         Network.Break(NodeFault.Refuse, Enumerable.Range(4, 6).Select(row => HolderOf(blob, row)));
         for (int row = 0; row < 4; row++)
-            Network.Nodes[HolderOf(blob, row)].Add(blob.Id, new SliverPairIndex(row), Axis.Primary, other.Sliver(new SliverPairIndex(row), Axis.Primary));
+            Network.Nodes[HolderOf(blob, row)].Add(
+                blob.Id, new SliverPairIndex(row), Axis.Primary, other.Sliver(new SliverPairIndex(row), Axis.Primary));
         Assert.Equal(blob.Bytes, await ReadAsync(blob, check: ConsistencyCheck.Strict));
     }
 }

@@ -42,8 +42,10 @@ public sealed class ConsistencyTests : ReadingNetwork
     public async Task Bytes_behind_the_end_are_found_before_the_first_byte(int length, int end)
     {
         EncodedBlob blob = WithGarbageBehind(length, end);
-        await Assert.ThrowsAsync<InconsistentBlobException>(() => Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test));
-        await Assert.ThrowsAsync<InconsistentBlobException>(() => Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Strict, Test));
+        await Assert.ThrowsAsync<InconsistentBlobException>(
+            () => Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Default, Test));
+        await Assert.ThrowsAsync<InconsistentBlobException>(
+            () => Reader.OpenAsync(blob.Id, Network.Committee, null, ConsistencyCheck.Strict, Test));
         Assert.Equal(blob.Bytes.AsMemory(0, end).ToArray(), await ReadAsync(blob, check: ConsistencyCheck.Skip));
     }
 

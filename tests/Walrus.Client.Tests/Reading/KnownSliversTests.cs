@@ -56,7 +56,8 @@ public sealed class KnownSliversTests : ReadingNetwork
         Sliver row = Row(blob, 3);
         Sliver[] others =
         [
-            new(Axis.Primary, new SliverIndex(4), row.SymbolSize, row.Data), new(Axis.Primary, new SliverIndex(99), row.SymbolSize, row.Data),
+            new(Axis.Primary, new SliverIndex(4), row.SymbolSize, row.Data),
+            new(Axis.Primary, new SliverIndex(99), row.SymbolSize, row.Data),
             new(Axis.Secondary, row.Index, row.SymbolSize, row.Data), new(Axis.Primary, row.Index, 2, row.Data),
         ];
         Assert.DoesNotContain(others, sliver => Reader.Known.Contains(blob.Metadata, sliver));
@@ -71,7 +72,9 @@ public sealed class KnownSliversTests : ReadingNetwork
         Assert.Equal([false, true, true], blobs.Select(blob => known.Contains(blob.Metadata, Row(blob, 0))));
     }
 
-    private static Sliver Row(EncodedBlob blob, int row) => Sliver.FromBytes(blob.Sliver(new SliverPairIndex(row), Axis.Primary), Axis.Primary);
+    private static Sliver Row(EncodedBlob blob, int row) =>
+        Sliver.FromBytes(blob.Sliver(new SliverPairIndex(row), Axis.Primary), Axis.Primary);
 
-    private int CountKnown(EncodedBlob blob) => Enumerable.Range(0, Shards).Count(row => Reader.Known.Contains(blob.Metadata, Row(blob, row)));
+    private int CountKnown(EncodedBlob blob) =>
+        Enumerable.Range(0, Shards).Count(row => Reader.Known.Contains(blob.Metadata, Row(blob, row)));
 }

@@ -36,7 +36,8 @@ public sealed class PassedOverNodesTests : ReadingNetwork
         Network.Break(NodeFault.None, _down);
         Network.Time.Advance(Retrial);
         Assert.Equal(_blob.Bytes, await ReadAsync(_blob));
-        await using BlobRead read = await Reader.OpenAsync(_blob.Id, Network.Committee, range: null, Core.Encoding.ConsistencyCheck.Default, Test);
+        await using BlobRead read =
+            await Reader.OpenAsync(_blob.Id, Network.Committee, range: null, Core.Encoding.ConsistencyCheck.Default, Test);
         await read.CopyToAsync(Stream.Null, Test);
         Assert.Contains(Network.Committee.Members[_down].NodeId, read.Served.Bytes.Keys);
         Assert.Single(Observed);

@@ -11,7 +11,8 @@ public sealed class ServedTallyTests : ReadingNetwork
     public async Task Each_node_is_counted_by_the_slivers_it_sent()
     {
         EncodedBlob blob = Stored(28_000); // four rows of 7000 bytes
-        await using BlobRead read = await Reader.OpenAsync(blob.Id, Network.Committee, new ByteRange(7000, 7001), ConsistencyCheck.Default, Test);
+        await using BlobRead read =
+            await Reader.OpenAsync(blob.Id, Network.Committee, new ByteRange(7000, 7001), ConsistencyCheck.Default, Test);
         await read.CopyToAsync(Stream.Null, Test);
         Assert.Equal(7001, read.HandedOut);
         // Two slivers, each of its row and a few bytes that say what it is.

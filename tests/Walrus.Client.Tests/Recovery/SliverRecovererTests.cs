@@ -81,7 +81,8 @@ public sealed class SliverRecovererTests : IAsyncLifetime, INodeObserver
     {
         EncodedBlob blob = Stored(1_000);
         Network.Break(NodeFault.Refuse, 0, 1, 5, 6);
-        BlobUnavailableException few = await Assert.ThrowsAsync<BlobUnavailableException>(() => RecoverAsync(LostBy(Self, blob, Axis.Primary).First()));
+        BlobUnavailableException few =
+            await Assert.ThrowsAsync<BlobUnavailableException>(() => RecoverAsync(LostBy(Self, blob, Axis.Primary).First()));
         Assert.Equal(4, few.Failures.DistinctBy(failure => failure.Node).Count());
         Assert.Equal(0, Tally.Slivers);
     }

@@ -87,7 +87,8 @@ public sealed class KestrelTests : IAsyncLifetime
     public async Task Head_keeps_the_length()
     {
         using HttpClient http = new() { BaseAddress = _url };
-        using HttpResponseMessage response = await http.SendAsync(new(HttpMethod.Head, new Uri($"/v1/blobs/{Blob}/metadata", UriKind.Relative)), Test);
+        using HttpResponseMessage response =
+            await http.SendAsync(new(HttpMethod.Head, new Uri($"/v1/blobs/{Blob}/metadata", UriKind.Relative)), Test);
         Assert.Equal(3, response.Content.Headers.ContentLength);
         Assert.Empty(await response.Content.ReadAsByteArrayAsync(Test));
     }
@@ -99,7 +100,8 @@ public sealed class KestrelTests : IAsyncLifetime
     {
         byte[] data = EncodedBlob.Pattern(300_000, 2);
         byte[] sliver = new Sliver(Axis.Primary, new SliverIndex(1), 1000, data).ToBytes();
-        SliverKey[] keys = [.. Enumerable.Range(1, 3).Select(first => new SliverKey(new BlobId([(byte)first, .. new byte[31]]), new ShardIndex(2), Axis.Primary))];
+        SliverKey[] keys = [.. Enumerable.Range(1, 3)
+            .Select(first => new SliverKey(new BlobId([(byte)first, .. new byte[31]]), new ShardIndex(2), Axis.Primary))];
         _node.Shard = new ShardAnswer(
             (key, _) => ValueTask.FromResult<IMemoryOwner<byte>?>(breaksOff && key == keys[2] ? null : PooledBytes.Copy(sliver)),
             [.. keys.Select(key => (key, sliver.Length))]);

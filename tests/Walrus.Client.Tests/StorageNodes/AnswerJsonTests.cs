@@ -10,14 +10,17 @@ namespace Walrus.Client.Tests.StorageNodes;
 /// <summary>What is written is read back, and JSON of any other kind is refused as such.</summary>
 public sealed class AnswerJsonTests
 {
-    private static readonly Gen<EventId> Events = Gen.Select(Gen.String[Gen.Char.AlphaNumeric, 1, 44], Gen.ULong, (digest, sequence) => new EventId(digest, sequence));
-    private static readonly Gen<DeletableCounts> Counts = Gen.Select(Gen.UInt, Gen.UInt, (total, certified) => new DeletableCounts(total, certified));
+    private static readonly Gen<EventId> Events =
+        Gen.Select(Gen.String[Gen.Char.AlphaNumeric, 1, 44], Gen.ULong, (digest, sequence) => new EventId(digest, sequence));
+    private static readonly Gen<DeletableCounts> Counts =
+        Gen.Select(Gen.UInt, Gen.UInt, (total, certified) => new DeletableCounts(total, certified));
     private static readonly Gen<Epoch> Epochs = Gen.UInt.Select(number => new Epoch(number));
     private static readonly Gen<Epoch?> MaybeEpochs = Gen.Select(Gen.Bool, Epochs, (there, epoch) => there ? epoch : (Epoch?)null);
 
     private static readonly Gen<BlobStatus> Statuses = Gen.OneOf(
         Gen.Const((BlobStatus)new BlobStatus.Nonexistent()),
-        Gen.Select(Epochs, Gen.Bool, Events, Counts, MaybeEpochs, (end, certified, e, counts, first) => (BlobStatus)new BlobStatus.Permanent(end, certified, e, counts, first)),
+        Gen.Select(Epochs, Gen.Bool, Events, Counts, MaybeEpochs, (end, certified, e, counts, first) =>
+            (BlobStatus)new BlobStatus.Permanent(end, certified, e, counts, first)),
         Gen.Select(MaybeEpochs, Counts, (first, counts) => (BlobStatus)new BlobStatus.Deletable(first, counts)),
         Events.Select(e => (BlobStatus)new BlobStatus.Invalid(e)));
 

@@ -39,7 +39,10 @@ public sealed class BlobStatusSurveyTests
     private sealed class Committee(BlobStatus?[] answers) : IStorageNodeConnector
     {
         public HttpMessageHandler HandlerFor(Uri nodeUrl) => new StubHandler((_, _) => answers[nodeUrl.Host[5] - '0'] is { } status
-            ? Task.FromResult(new HttpResponseMessage { Content = new ByteArrayContent(WalrusJson.SuccessToUtf8(200, json => BlobStatusJson.Write(json, status))) })
+            ? Task.FromResult(new HttpResponseMessage
+            {
+                Content = new ByteArrayContent(WalrusJson.SuccessToUtf8(200, json => BlobStatusJson.Write(json, status))),
+            })
             : throw new HttpRequestException("refused"));
     }
 }

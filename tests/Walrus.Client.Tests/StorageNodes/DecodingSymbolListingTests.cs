@@ -11,7 +11,8 @@ public sealed class DecodingSymbolListingTests
     public void A_listing_is_a_map_in_ascending_order()
     {
         TaggedDecodingSymbol symbol = new(Axis.Secondary, new DecodingSymbol(new SliverIndex(5), new byte[] { 8, 9 }));
-        byte[] bytes = DecodingSymbolListing.ToBytes(new Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> { [new(258)] = [], [new(1)] = [symbol] });
+        byte[] bytes = DecodingSymbolListing.ToBytes(
+            new Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> { [new(258)] = [], [new(1)] = [symbol] });
         Assert.Equal([2, 1, 0, 1, 1, 5, 0, 2, 8, 9, 2, 1, 0], bytes);
         IReadOnlyDictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> back = DecodingSymbolListing.FromBytes(bytes);
         Assert.Equal([symbol], back[new(1)]);

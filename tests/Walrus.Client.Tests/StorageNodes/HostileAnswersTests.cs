@@ -26,7 +26,8 @@ public sealed class HostileAnswersTests
     {
         EndlessStream endless = new();
         StorageNodeClient client = Client(StubHandler.Body(() => endless));
-        await Assert.ThrowsAsync<InvalidNodeAnswerException>(() => client.GetSliverAsync(Blob, new(1), Axis.Primary, blobSize: 28_000, Test));
+        await Assert.ThrowsAsync<InvalidNodeAnswerException>(
+            () => client.GetSliverAsync(Blob, new(1), Axis.Primary, blobSize: 28_000, Test));
         Assert.InRange(endless.Taken, 7000, 7000 + 2 * StorageNodeLimits.SliverOverhead);
     }
 

@@ -39,12 +39,15 @@ public sealed class HostileShardsTests
         byte[] good = [0, 1, .. Entry];
         Assert.Equal(1, await SyncAsync(good));
         for (int length = 0; length < good.Length; length++)
-            Assert.Equal(UnreachableKind.Broken, (await Assert.ThrowsAsync<NodeUnreachableException>(() => SyncAsync(good[..length]))).Kind);
+            Assert.Equal(
+                UnreachableKind.Broken, (await Assert.ThrowsAsync<NodeUnreachableException>(() => SyncAsync(good[..length]))).Kind);
     }
 
     private static Task<int> SyncAsync(byte[] body)
     {
-        HttpClient http = new(StubHandler.Body(() => new MemoryStream(body))) { BaseAddress = new Uri("http://node/"), Timeout = Timeout.InfiniteTimeSpan };
+        HttpClient http = new(StubHandler.Body(
+            () => new MemoryStream(body)))
+        { BaseAddress = new Uri("http://node/"), Timeout = Timeout.InfiniteTimeSpan };
         StorageNodeClient client = new(http, new RedStuffParameters(10), new FakeTimeProvider());
         SyncShardRequest request = new(new ShardIndex(1), Axis.Primary, new BlobId(new byte[32]), 5, new Epoch(2));
         return client.SyncShardAsync(SignedMessage.Sign(Key, request.Epoch, request), Key.PublicKey, static (sliver, _) =>

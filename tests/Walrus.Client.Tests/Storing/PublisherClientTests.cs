@@ -28,7 +28,9 @@ public sealed class PublisherClientTests
         StoreReceipt receipt = await Client(gateway).StoreAsync(Bytes, new StoreOrder(3) { Permanent = true, Force = true, Owner = owner });
         Assert.Equal($"?epochs=3&permanent=true&force=true&send_object_to={owner}", query);
         Assert.Equal("hello", body);
-        Assert.Equal((new Epoch(9), 7UL, ObjectId.Parse("0x1"), ObjectId.Parse("0x2")), (receipt.EndEpoch, receipt.Cost, receipt.Object!.Value, receipt.SharedObject!.Value));
+        Assert.Equal(
+            (new Epoch(9), 7UL, ObjectId.Parse("0x1"), ObjectId.Parse("0x2")),
+            (receipt.EndEpoch, receipt.Cost, receipt.Object!.Value, receipt.SharedObject!.Value));
     }
 
     [Fact]
@@ -42,7 +44,8 @@ public sealed class PublisherClientTests
         using StubHandler gateway = new((request, _) =>
         {
             requests.Add($"{request.Method} {request.RequestUri!.PathAndQuery} {request.Headers.Authorization}".TrimEnd());
-            return Task.FromResult(Json(request.Method == HttpMethod.Get ? Info : $$$"""{"alreadyCertified":{"blobId":"{{{Blob}}}","endEpoch":11}}"""));
+            return Task.FromResult(
+                Json(request.Method == HttpMethod.Get ? Info : $$$"""{"alreadyCertified":{"blobId":"{{{Blob}}}","endEpoch":11}}"""));
         });
         using HttpClient http = new(gateway, disposeHandler: false) { BaseAddress = new Uri("http://gateway.test") };
         Assert.Equal(new Epoch(11), (await new PublisherClient(http) { Token = "a.b.c" }.StoreAsync(Bytes)).EndEpoch);
@@ -52,21 +55,26 @@ public sealed class PublisherClientTests
     [Fact]
     public async Task A_permanent_copy_costs_nothing_and_gives_no_object()
     {
-        using StubHandler gateway = Answers(HttpStatusCode.OK, $$$"""{"alreadyCertified":{"blobId":"{{{Blob}}}","endEpoch":40,"object":"0x3"}}""");
+        using StubHandler gateway =
+            Answers(HttpStatusCode.OK, $$$"""{"alreadyCertified":{"blobId":"{{{Blob}}}","endEpoch":40,"object":"0x3"}}""");
         StoreReceipt receipt = await Client(gateway).StoreAsync(Bytes, new StoreOrder(1));
         Assert.Equal((null, 0UL, new Epoch(40)), (receipt.Object, receipt.Cost, receipt.EndEpoch));
     }
 
     [Theory]
-    [InlineData(HttpStatusCode.OK, """{"error":{"blobId":null,"failurePhase":"encode","errorMsg":"cannot be encoded"}}""", "cannot be encoded")]
-    [InlineData(HttpStatusCode.InternalServerError, """{"markedInvalid":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","event":{}}}""", "encoded wrongly")]
+    [InlineData(
+        HttpStatusCode.OK, """{"error":{"blobId":null,"failurePhase":"encode","errorMsg":"cannot be encoded"}}""", "cannot be encoded")]
+    [InlineData(
+        HttpStatusCode.InternalServerError,
+        """{"markedInvalid":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","event":{}}}""", "encoded wrongly")]
     [InlineData(HttpStatusCode.RequestEntityTooLarge, "the body exceeds the limit", "the body exceeds the limit")]
     [InlineData(HttpStatusCode.BadGateway, "", "The gateway answered 502.")]
     [InlineData(HttpStatusCode.OK, "{}", "{}")]
     public async Task A_refusal_is_told_in_whatever_form_it_comes(HttpStatusCode code, string body, string message)
     {
         using StubHandler gateway = Answers(code, body);
-        StoreRefusedException refused = await Assert.ThrowsAsync<StoreRefusedException>(() => Client(gateway).StoreAsync(Bytes, new StoreOrder(1)));
+        StoreRefusedException refused =
+            await Assert.ThrowsAsync<StoreRefusedException>(() => Client(gateway).StoreAsync(Bytes, new StoreOrder(1)));
         Assert.Equal(code, refused.Code);
         Assert.Contains(message, refused.Message, StringComparison.Ordinal);
     }
@@ -74,7 +82,8 @@ public sealed class PublisherClientTests
     [Fact]
     public async Task A_connection_that_breaks_half_way_leaves_the_outcome_open()
     {
-        using StubHandler unreachable = new((_, _) => throw new HttpRequestException("refused", new SocketException((int)SocketError.ConnectionRefused)));
+        using StubHandler unreachable =
+            new((_, _) => throw new HttpRequestException("refused", new SocketException((int)SocketError.ConnectionRefused)));
         await Assert.ThrowsAsync<GatewayUnreachableException>(() => Client(unreachable).StoreAsync(Bytes, new StoreOrder(1)));
         using StubHandler breaking = new(async (request, cancellation) =>
         {
@@ -96,7 +105,8 @@ public sealed class PublisherClientTests
         Assert.Equal("bad sector", failed.Message);
     }
 
-    private static PublisherClient Client(StubHandler gateway) => new(new HttpClient(gateway, disposeHandler: false) { BaseAddress = new Uri("http://gateway.test") });
+    private static PublisherClient Client(StubHandler gateway) =>
+        new(new HttpClient(gateway, disposeHandler: false) { BaseAddress = new Uri("http://gateway.test") });
 
     private static StubHandler Answers(HttpStatusCode code, string body) =>
         new((_, _) => Task.FromResult(new HttpResponseMessage(code) { Content = new StringContent(body, Encoding.UTF8) }));

@@ -34,12 +34,15 @@ public sealed class RelayClientTests
     [Theory]
     [InlineData(HttpStatusCode.BadRequest, "the body is blob X", "the body is blob X")]
     [InlineData(HttpStatusCode.OK, "{}", "'confirmation_certificate' is missing")]
-    [InlineData(HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[-1],"serialized_message":[],"signature":""}}""", "makes no sense")]
-    [InlineData(HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[1],"serialized_message":[],"signature":""}}""", "makes no sense")]
+    [InlineData(
+        HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[-1],"serialized_message":[],"signature":""}}""", "makes no sense")]
+    [InlineData(
+        HttpStatusCode.OK, """{"confirmation_certificate":{"signers":[1],"serialized_message":[],"signature":""}}""", "makes no sense")]
     public async Task Any_other_answer_is_a_refusal(HttpStatusCode code, string body, string message)
     {
         using StubHandler relay = new((_, _) => Task.FromResult(Answer(code, body)));
-        StoreRefusedException refused = await Assert.ThrowsAsync<StoreRefusedException>(() => Client(relay).UploadAsync(Bytes, Blob, deletable: null));
+        StoreRefusedException refused =
+            await Assert.ThrowsAsync<StoreRefusedException>(() => Client(relay).UploadAsync(Bytes, Blob, deletable: null));
         Assert.Contains(message, refused.Message, StringComparison.Ordinal);
     }
 
@@ -52,7 +55,9 @@ public sealed class RelayClientTests
         Assert.Equal(isFree, await Client(relay).IsFreeAsync());
     }
 
-    private static RelayClient Client(StubHandler relay) => new(new HttpClient(relay, disposeHandler: false) { BaseAddress = new Uri("http://relay.test") });
+    private static RelayClient Client(StubHandler relay) =>
+        new(new HttpClient(relay, disposeHandler: false) { BaseAddress = new Uri("http://relay.test") });
 
-    private static HttpResponseMessage Answer(HttpStatusCode code, string body) => new(code) { Content = new StringContent(body, Encoding.UTF8) };
+    private static HttpResponseMessage Answer(HttpStatusCode code, string body) =>
+        new(code) { Content = new StringContent(body, Encoding.UTF8) };
 }

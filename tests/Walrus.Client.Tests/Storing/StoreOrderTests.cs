@@ -15,7 +15,9 @@ public sealed class StoreOrderTests
     public void Without_a_wish_a_blob_lasts_for_seven_days_whenever_its_first_epoch_ends(int epochHours, uint mostEpochs, uint epochs)
     {
         LedgerInfo info = new(default, new Epoch(3), "ChangeDone", 7, mostEpochs, 1, 1, 1, []);
-        NetworkDetails network = new(info, DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch, TimeSpan.FromHours(epochHours), ImmutableArray<MemberDetails>.Empty, null);
+        NetworkDetails network = new(
+            info, DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch, TimeSpan.FromHours(epochHours),
+            ImmutableArray<MemberDetails>.Empty, null);
         Assert.Equal(epochs, StoreOrder.Usual(network).Epochs);
     }
 }

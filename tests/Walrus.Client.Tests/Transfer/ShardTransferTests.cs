@@ -35,7 +35,8 @@ public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, 
     private RecoveryTally? _tally;
 
     public ShardTransferTests() =>
-        _blobs = [.. Enumerable.Range(1, 4).Select(i => EncodedBlob.Encode(Parameters, EncodedBlob.Pattern(500 * i, i))).OrderBy(static blob => blob.Id)];
+        _blobs = [.. Enumerable.Range(1, 4).Select(i => EncodedBlob.Encode(Parameters, EncodedBlob.Pattern(500 * i, i)))
+            .OrderBy(static blob => blob.Id)];
 
     public BlsSecretKey Key { get; } = BlsSecretKey.FromSeed(new byte[32]);
 
@@ -45,7 +46,10 @@ public sealed class ShardTransferTests : IAsyncLifetime, IStorageNodeConnector, 
 
     private RecoveryTally Tally => _tally!;
 
-    private CommitteeMember Source { get; } = new(new ObjectId(new byte[32]), "node-0", new Uri("http://node-0.test/"), new byte[48], [Shard]);
+    private CommitteeMember Source
+    {
+        get;
+    } = new(new ObjectId(new byte[32]), "node-0", new Uri("http://node-0.test/"), new byte[48], [Shard]);
 
     public async ValueTask InitializeAsync()
     {

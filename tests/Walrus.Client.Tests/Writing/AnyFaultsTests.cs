@@ -28,7 +28,8 @@ public sealed class AnyFaultsTests
                     network.Ways[i].Fault = faults[i];
                 int correct = faults.Count(fault => fault == NodeFault.None);
                 Task<UploadResult> upload = uploader.UploadAsync(
-                    blob.Metadata, new MemoryBlobSource(blob.Bytes), network.Committee, BlobPersistence.Permanent, TestContext.Current.CancellationToken);
+                    blob.Metadata, new MemoryBlobSource(blob.Bytes), network.Committee,
+                    BlobPersistence.Permanent, TestContext.Current.CancellationToken);
                 try
                 {
                     RequireCertified(network, blob, await network.PumpAsync(upload));
@@ -48,8 +49,10 @@ public sealed class AnyFaultsTests
 
     private static void RequireCertified(MemoryNetwork network, EncodedBlob blob, UploadResult result)
     {
-        BlsPublicKey key = BlsPublicKey.Aggregate(result.Certificate.Signers.Select(signer => BlsPublicKey.Parse(network.Committee.Members[signer].PublicKey.Span)));
-        Assert.True(BlsVerifier.Verify(key, result.Certificate.SerializedMessage.Span, BlsSignature.Parse(result.Certificate.Signature.Span)));
+        BlsPublicKey key = BlsPublicKey.Aggregate(
+            result.Certificate.Signers.Select(signer => BlsPublicKey.Parse(network.Committee.Members[signer].PublicKey.Span)));
+        Assert.True(
+            BlsVerifier.Verify(key, result.Certificate.SerializedMessage.Span, BlsSignature.Parse(result.Certificate.Signature.Span)));
         Assert.All(result.Certificate.Signers, signer => Assert.True(network.Nodes[signer].HoldsAll(blob.Id)));
     }
 }

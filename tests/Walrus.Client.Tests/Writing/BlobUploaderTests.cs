@@ -27,7 +27,8 @@ public sealed class BlobUploaderTests : IAsyncLifetime
         new BlobUploader(Network.Clients, _memory!, Network.Work, Network.Time, options)
             .UploadAsync(blob.Metadata, new MemoryBlobSource(blob.Bytes), Network.Committee, persistence, Test);
 
-    private EncodedBlob Blob(int length = 20_000, int seed = 1) => EncodedBlob.Encode(Network.Parameters, EncodedBlob.Pattern(length, seed));
+    private EncodedBlob Blob(int length = 20_000, int seed = 1) =>
+        EncodedBlob.Encode(Network.Parameters, EncodedBlob.Pattern(length, seed));
 
     private static IEnumerable<int> Confirmed(IReadOnlyList<NodeUploadResult> nodes) =>
         Enumerable.Range(0, nodes.Count).Where(i => nodes[i].State == NodeUploadState.Confirmed);
@@ -120,7 +121,8 @@ public sealed class BlobUploaderTests : IAsyncLifetime
     public async Task Too_few_nodes_within_the_deadline_say_who_is_missing_and_why()
     {
         Network.Break(NodeFault.Refuse, 1, 2, 3, 4);
-        var failed = await Assert.ThrowsAsync<InsufficientConfirmationsException>(() => PumpAsync(UploadAsync(Blob(), new() { Deadline = TimeSpan.FromSeconds(20) })));
+        var failed = await Assert.ThrowsAsync<InsufficientConfirmationsException>(
+            () => PumpAsync(UploadAsync(Blob(), new() { Deadline = TimeSpan.FromSeconds(20) })));
         Assert.Equal(6, failed.ConfirmedWeight);
         Assert.Equal([0, 5, 6, 7, 8, 9], Confirmed(failed.Nodes));
         Assert.All([1, 2, 3, 4], i => Assert.IsType<NodeUnreachableException>(failed.Nodes[i].Failure));

@@ -156,13 +156,16 @@ public sealed class BundledUploadTests : IAsyncLifetime
         Assert.InRange(Holders(result).Count(), 3, 4);
     }
 
-    private BlobUploader Uploader(BlobUploaderOptions? options = null) => new(_network.Clients, _memory, _network.Work, _network.Time, options);
+    private BlobUploader Uploader(BlobUploaderOptions? options = null) =>
+        new(_network.Clients, _memory, _network.Work, _network.Time, options);
 
     private async Task<UploadResult> UploadAsync(BlobUploader uploader, int length = 20_000)
     {
         using var caller = CancellationTokenSource.CreateLinkedTokenSource(Test);
-        using PreparedBlob blob = await uploader.PrepareAsync(_network.Parameters, new MemoryBlobSource(EncodedBlob.Pattern(length, ++_seed)), Test);
-        UploadResult result = await uploader.UploadAsync(blob, _network.Committee, BlobPersistence.Permanent, uploader.Deadline, caller.Token);
+        using PreparedBlob blob =
+            await uploader.PrepareAsync(_network.Parameters, new MemoryBlobSource(EncodedBlob.Pattern(length, ++_seed)), Test);
+        UploadResult result =
+            await uploader.UploadAsync(blob, _network.Committee, BlobPersistence.Permanent, uploader.Deadline, caller.Token);
         await caller.CancelAsync();
         return result;
     }

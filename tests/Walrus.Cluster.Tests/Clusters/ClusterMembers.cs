@@ -75,7 +75,8 @@ internal sealed class ClusterMembers(Membership membership, string cluster, stri
             bool isDead = json.RootElement.GetProperty("Status") is { ValueKind: JsonValueKind.Number } number
                 ? number.GetInt32() == Dead
                 : json.RootElement.GetProperty("Status").GetString() == nameof(Dead);
-            members.Add(new ClusterMember(int.Parse(port, CultureInfo.InvariantCulture), int.Parse(generation, CultureInfo.InvariantCulture), isDead));
+            members.Add(new ClusterMember(
+                int.Parse(port, CultureInfo.InvariantCulture), int.Parse(generation, CultureInfo.InvariantCulture), isDead));
         }
 
         return members;

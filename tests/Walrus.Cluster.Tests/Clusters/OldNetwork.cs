@@ -50,8 +50,12 @@ internal sealed class OldNetwork : IAsyncDisposable
     /// <summary>Writes the journal of a network that has so many blocks.</summary>
     public static async Task<OldNetwork> CreateAsync(SharedJournal kind, long blocks, PostgresServer postgres, AzuriteServer azurite)
     {
-        string connection = kind == SharedJournal.Postgres ? await postgres.CreateDatabaseAsync($"old_{Guid.NewGuid():N}") : await azurite.GetConnectionStringAsync();
-        int port = kind == SharedJournal.Postgres ? new NpgsqlConnectionStringBuilder(connection).Port : new BlobServiceClient(connection).Uri.Port;
+        string connection = kind == SharedJournal.Postgres
+            ? await postgres.CreateDatabaseAsync($"old_{Guid.NewGuid():N}")
+            : await azurite.GetConnectionStringAsync();
+        int port = kind == SharedJournal.Postgres
+            ? new NpgsqlConnectionStringBuilder(connection).Port
+            : new BlobServiceClient(connection).Uri.Port;
         OldNetwork network = new(kind, connection, port);
         await using ILedgerJournal journal = kind == SharedJournal.Postgres
             ? new PostgresLedgerJournal(connection)
@@ -65,8 +69,16 @@ internal sealed class OldNetwork : IAsyncDisposable
     {
         long began = Stopwatch.GetTimestamp();
         _server = await ServerProcessHandle.StartAsync(
-            ServerProcessHandle.Arguments(_ports, Data, ["--keys", Keys, "--genesis", GenesisFile, "--journal", _kind == SharedJournal.Postgres ? "postgres" : "azure", .. options]),
-            new Dictionary<string, string> { [_kind == SharedJournal.Postgres ? "ConnectionStrings__walrusdb" : "ConnectionStrings__blobs"] = _connection },
+            ServerProcessHandle.Arguments(
+                _ports, Data,
+                [
+                    "--keys", Keys, "--genesis", GenesisFile, "--journal",
+                    _kind == SharedJournal.Postgres ? "postgres" : "azure", .. options,
+                ]),
+            new Dictionary<string, string>
+            {
+                [_kind == SharedJournal.Postgres ? "ConnectionStrings__walrusdb" : "ConnectionStrings__blobs"] = _connection,
+            },
             _ports.Gateway);
         return Stopwatch.GetElapsedTime(began);
     }

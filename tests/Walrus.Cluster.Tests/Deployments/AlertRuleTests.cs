@@ -6,7 +6,8 @@ namespace Walrus.Cluster.Tests.Deployments;
 /// <summary>The rules of <c>deploy/alerts.yml</c>, evaluated by Prometheus itself.</summary>
 public sealed partial class AlertRuleTests
 {
-    private static readonly string Tests = Path.Combine(ManualPage.Repository, "tests", "Walrus.Cluster.Tests", "Deployments", "alerts.test.yml");
+    private static readonly string Tests =
+        Path.Combine(ManualPage.Repository, "tests", "Walrus.Cluster.Tests", "Deployments", "alerts.test.yml");
 
     [Fact]
     public async Task Each_rule_fires_when_it_should_and_not_before()
@@ -18,7 +19,8 @@ public sealed partial class AlertRuleTests
         Assert.True(run.ExitCode == 0, run.Output + run.Error);
     }
 
-    private static string[] NamesIn(string file) => [.. Names().Matches(File.ReadAllText(file)).Select(static name => name.Groups["name"].Value)];
+    private static string[] NamesIn(string file) =>
+        [.. Names().Matches(File.ReadAllText(file)).Select(static name => name.Groups["name"].Value)];
 
     [GeneratedRegex("^ *- alert(name)?: (?<name>[A-Za-z0-9]+)$", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex Names();

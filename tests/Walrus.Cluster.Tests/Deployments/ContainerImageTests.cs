@@ -21,11 +21,18 @@ public sealed class ContainerImageTests
         Assert.Contains("/dotnet/aspnet:", Property("ContainerBaseImage"), StringComparison.Ordinal);
         Dictionary<string, string> named = Assert.Single(KubernetesFiles.ReadKustomization().Images);
         Assert.Equal((named["newName"], named["newTag"]), (Property("ContainerRepository"), Property("ContainerImageTag")));
-        using JsonDocument aspire = JsonDocument.Parse(await File.ReadAllTextAsync(Path.Combine(ManualPage.Repository, "aspire-manifest.json")));
-        Assert.Equal($"{Property("ContainerRepository")}:{Property("ContainerImageTag")}", aspire.RootElement.GetProperty("resources").GetProperty("gateway").GetProperty("image").GetString());
-        string[] ports = [.. image.RootElement.GetProperty("Items").GetProperty("ContainerPort").EnumerateArray().Select(static port => port.GetProperty("Identity").GetString()!).Order()];
-        V1PodSpec[] pods = [.. KubernetesFiles.Read().OfType<V1StatefulSet>().Select(static set => set.Spec.Template.Spec).Where(pod => pod.Containers[0].Image == named["name"])];
-        Assert.Equal(ports, pods.SelectMany(static pod => pod.Containers[0].Ports).Select(static port => $"{port.ContainerPort}").Distinct().Order());
+        using JsonDocument aspire =
+            JsonDocument.Parse(await File.ReadAllTextAsync(Path.Combine(ManualPage.Repository, "aspire-manifest.json")));
+        Assert.Equal(
+            $"{Property("ContainerRepository")}:{Property("ContainerImageTag")}",
+            aspire.RootElement.GetProperty("resources").GetProperty("gateway").GetProperty("image").GetString());
+        string[] ports = [.. image.RootElement.GetProperty("Items").GetProperty("ContainerPort").EnumerateArray()
+            .Select(static port => port.GetProperty("Identity").GetString()!).Order()];
+        V1PodSpec[] pods = [.. KubernetesFiles.Read().OfType<V1StatefulSet>().Select(static set => set.Spec.Template.Spec)
+            .Where(pod => pod.Containers[0].Image == named["name"])];
+        Assert.Equal(
+            ports,
+            pods.SelectMany(static pod => pod.Containers[0].Ports).Select(static port => $"{port.ContainerPort}").Distinct().Order());
         Assert.All(pods, pod => Assert.Equal($"{pod.SecurityContext.RunAsUser}", Property("ContainerUser")));
     }
 }

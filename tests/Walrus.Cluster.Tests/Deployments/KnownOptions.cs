@@ -9,7 +9,9 @@ internal static class KnownOptions
 
     public static IEnumerable<string> Missing(IEnumerable<string> arguments, IEnumerable<string> variables) =>
     [
-        .. arguments.Where(static argument => argument.StartsWith("--", StringComparison.Ordinal) && ServerOption.All.All(option => $"--{option.Name}" != argument)),
-        .. variables.Where(static variable => variable.StartsWith(Prefix, StringComparison.Ordinal) && ServerOption.All.All(option => option.Key.Replace(":", "__", StringComparison.Ordinal) != variable)),
+        .. arguments.Where(static argument =>
+            argument.StartsWith("--", StringComparison.Ordinal) && ServerOption.All.All(option => $"--{option.Name}" != argument)),
+        .. variables.Where(static variable => variable.StartsWith(Prefix, StringComparison.Ordinal)
+            && ServerOption.All.All(option => option.Key.Replace(":", "__", StringComparison.Ordinal) != variable)),
     ];
 }

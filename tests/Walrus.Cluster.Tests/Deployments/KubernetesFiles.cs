@@ -12,7 +12,8 @@ internal static class KubernetesFiles
 
     /// <summary>What is applied to a cluster of machines. A field that Kubernetes does not know fails.</summary>
     public static IReadOnlyList<object> Read() =>
-        [.. ReadKustomization().Resources.SelectMany(static file => KubernetesYaml.LoadAllFromString(File.ReadAllText(Path.Combine(Folder, file)), strict: true))];
+        [.. ReadKustomization().Resources.SelectMany(static file =>
+            KubernetesYaml.LoadAllFromString(File.ReadAllText(Path.Combine(Folder, file)), strict: true))];
 
     /// <summary>Which secrets are made of which files.</summary>
     public static Kustomization ReadKustomization() => new DeserializerBuilder()

@@ -23,9 +23,12 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
     {
         HashSet<string> pods = [.. _objects.OfType<V1StatefulSet>().Select(static set => set.Spec.Template.Metadata.Labels["app"])];
         Assert.Equal(["gateway", "node", "postgres"], pods.Order());
-        Assert.All(_objects.OfType<V1StatefulSet>(), static set => Assert.Equal(set.Spec.Selector.MatchLabels["app"], set.Spec.Template.Metadata.Labels["app"]));
+        Assert.All(_objects.OfType<V1StatefulSet>(), static set =>
+            Assert.Equal(set.Spec.Selector.MatchLabels["app"], set.Spec.Template.Metadata.Labels["app"]));
         Assert.All(_objects.OfType<V1Service>(), service => Assert.Contains(service.Spec.Selector["app"], pods));
-        Assert.Equal(["gateway", "node"], _objects.OfType<V1PodDisruptionBudget>().Select(static budget => budget.Spec.Selector.MatchLabels["app"]).Order());
+        Assert.Equal(
+            ["gateway", "node"],
+            _objects.OfType<V1PodDisruptionBudget>().Select(static budget => budget.Spec.Selector.MatchLabels["app"]).Order());
     }
 
     [Fact]
@@ -40,18 +43,21 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
         {
             (V1StatefulSet set, int ordinal) = index < nodeCount ? (nodes, index) : (gateways, index - nodeCount);
             int http = set.Spec.Template.Spec.Containers[0].Ports.Single(static port => port.Name == "http").ContainerPort;
-            Dictionary<int, int> ports = new() { [http] = first + index, [11111] = first + nodeCount + gatewayCount + index, [31417] = ServerPorts.FindRow(1) };
+            Dictionary<int, int> ports =
+                new() { [http] = first + index, [11111] = first + nodeCount + gatewayCount + index, [31417] = ServerPorts.FindRow(1) };
             pods.Add(new Pod(set, ordinal, _objects.OfType<V1ConfigMap>(), _folder.Path, ports));
         }
 
         Assert.All(pods, static pod => Assert.Empty(KnownOptions.Missing(pod.Arguments, pod.Environment.Keys)));
-        ServerProcessHandle[] processes = await Task.WhenAll(pods.Select(static pod => ServerProcessHandle.StartAsync(pod.Arguments, pod.Environment, pod.PortOf("http"))));
+        ServerProcessHandle[] processes = await Task.WhenAll(
+            pods.Select(static pod => ServerProcessHandle.StartAsync(pod.Arguments, pod.Environment, pod.PortOf("http"))));
         try
         {
             await AssertServesAsync(pods, processes[nodeCount..]);
             await AssertServesS3Async(pods[^2], pods[^1]);
             TimeSpan grace = TimeSpan.FromSeconds(nodes.Spec.Template.Spec.TerminationGracePeriodSeconds!.Value);
-            Assert.All(await Task.WhenAll(processes.Select(process => process.TerminateAsync().WaitAsync(grace))), static exitCode => Assert.Equal(0, exitCode));
+            Assert.All(await Task.WhenAll(processes.Select(process => process.TerminateAsync().WaitAsync(grace))), static exitCode =>
+                Assert.Equal(0, exitCode));
         }
         finally
         {
@@ -75,8 +81,10 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
         byte[] content = [.. Enumerable.Range(0, 50_000).Select(static index => (byte)(index * 7))];
         StoredBlob blob = await new WalrusTestClient(gateways[0].Gateway).StoreAsync(content, epochs: 2);
         Assert.Equal(content, await new WalrusTestClient(gateways[^1].Gateway).ReadAsync(blob.BlobId));
-        gateways[0].Gateway.DefaultRequestHeaders.Authorization = new("Bearer", (await File.ReadAllTextAsync(Path.Combine(_folder.Path, "secrets", "admin-token"))).Trim());
-        using JsonDocument answered = JsonDocument.Parse(await gateways[0].Gateway.GetStringAsync(new Uri("/admin/v1/nodes", UriKind.Relative)));
+        gateways[0].Gateway.DefaultRequestHeaders.Authorization =
+            new("Bearer", (await File.ReadAllTextAsync(Path.Combine(_folder.Path, "secrets", "admin-token"))).Trim());
+        using JsonDocument answered =
+            JsonDocument.Parse(await gateways[0].Gateway.GetStringAsync(new Uri("/admin/v1/nodes", UriKind.Relative)));
         JsonElement[] nodes = [.. answered.RootElement.GetProperty("nodes").EnumerateArray()];
         Assert.Equal(pods.Count - gateways.Length, nodes.Length);
         Assert.All(nodes, static node => Assert.Equal("running", node.GetProperty("state").GetString()));
@@ -100,7 +108,8 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
     private async Task WriteSecretsAsync(int firstNode, int nodes)
     {
         NpgsqlConnectionStringBuilder database = new(await postgres.CreateDatabaseAsync("kubernetes"));
-        Dictionary<string, string> places = Enumerable.Range(0, nodes).ToDictionary(static node => $"http://node-{node}.node:9185", node => $"http://127.0.0.1:{firstNode + node}");
+        Dictionary<string, string> places = Enumerable.Range(0, nodes)
+            .ToDictionary(static node => $"http://node-{node}.node:9185", node => $"http://127.0.0.1:{firstNode + node}");
         places["Host=postgres;Username=walrus"] = $"Host={database.Host};Port={database.Port};Username={database.Username}";
         places["Database=walrus"] = $"Database={database.Database}";
         await RunManualAsync("Kubernetes", places);

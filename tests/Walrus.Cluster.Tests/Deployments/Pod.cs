@@ -35,7 +35,8 @@ internal sealed class Pod
         Arguments = [.. Container.Args.Select(Exchange)];
         Environment = Container.EnvFrom
             .SelectMany(source => settings.Single(map => map.Metadata.Name == source.ConfigMapRef.Name).Data)
-            .Concat(Container.Env.Select(variable => KeyValuePair.Create(variable.Name, variable.Value ?? Resolve(variable.ValueFrom, secrets, folder))))
+            .Concat(Container.Env.Select(
+                variable => KeyValuePair.Create(variable.Name, variable.Value ?? Resolve(variable.ValueFrom, secrets, folder))))
             .ToDictionary(static setting => setting.Key, setting => Exchange(setting.Value));
     }
 

@@ -25,7 +25,8 @@ internal static partial class ManualPage
                 blocks.Add(new PageSection(heading, found.Groups["commands"].Value));
         }
 
-        return [.. blocks.GroupBy(static block => block.Heading, static (heading, parts) => new PageSection(heading, string.Concat(parts.Select(static part => part.Commands))))];
+        return [.. blocks.GroupBy(static block => block.Heading, static (heading, parts) =>
+            new PageSection(heading, string.Concat(parts.Select(static part => part.Commands))))];
     }
 
     private static string FindRepository()
@@ -36,6 +37,8 @@ internal static partial class ManualPage
         return folder?.FullName ?? throw new DirectoryNotFoundException($"{AppContext.BaseDirectory} is not in the repository.");
     }
 
-    [GeneratedRegex("^#+ (?<heading>[^\n]*)$|^```(ba)?sh\n(?<commands>.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        "^#+ (?<heading>[^\n]*)$|^```(ba)?sh\n(?<commands>.*?)^```$",
+        RegexOptions.Multiline | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]
     private static partial Regex HeadingOrBlock();
 }

@@ -19,12 +19,19 @@ internal sealed class PageShell(IReadOnlyDictionary<string, string> places, IRea
 
         """);
 
-    public void Paste(string commands) => _script.Append(places.Aggregate(commands, static (text, place) => text.Replace(place.Key, place.Value, StringComparison.Ordinal)));
+    public void Paste(string commands) =>
+        _script.Append(places.Aggregate(commands, static (text, place) => text.Replace(place.Key, place.Value, StringComparison.Ordinal)));
 
     /// <summary>Runs everything that was pasted.</summary>
     public async Task RunAsync()
     {
-        ProcessStartInfo start = new("bash") { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = ManualPage.Repository };
+        ProcessStartInfo start = new("bash")
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            WorkingDirectory = ManualPage.Repository,
+        };
         start.ArgumentList.Add("-c");
         start.ArgumentList.Add(_script.ToString());
         foreach ((string name, string value) in environment)

@@ -52,7 +52,8 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
     {
         await WriteAsync();
         await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => RepeatAsync(WriteAsync))
-            .Concat(Enumerable.Range(1, readers).Select(reader => new Random(seed + reader)).Select(dice => RepeatAsync(() => ReadAsync(dice)))));
+            .Concat(Enumerable.Range(1, readers).Select(reader => new Random(seed + reader))
+                .Select(dice => RepeatAsync(() => ReadAsync(dice)))));
     }
 
     /// <summary>Every client finishes what it does, and no more.</summary>
@@ -106,7 +107,8 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
             {
                 return await request(new WalrusTestClient(cluster.Gateway(gateway)));
             }
-            catch (Exception failure) when (ConnectionFailure.IsBroken(failure) || failure is WalrusRequestException or TaskCanceledException)
+            catch (Exception failure)
+                when (ConnectionFailure.IsBroken(failure) || failure is WalrusRequestException or TaskCanceledException)
             {
                 _failed.Enqueue(new FailedAttempt(what, gateway, begun, failure));
                 if (attempt == cluster.Gateways)
@@ -115,7 +117,8 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
         }
     }
 
-    private void Check(int blob, byte[] read) => Assert.True(BytesOf(blob).AsSpan().SequenceEqual(read), $"blob {blob} of seed {seed} reads back differently");
+    private void Check(int blob, byte[] read) =>
+        Assert.True(BytesOf(blob).AsSpan().SequenceEqual(read), $"blob {blob} of seed {seed} reads back differently");
 
     private byte[] BytesOf(int blob)
     {

@@ -19,13 +19,16 @@ internal static class ReleasedServer
             $"The history has no commit {commit}: this test needs a whole clone (git fetch --unshallow).",
             "git", "-C", ManualPage.Repository, "archive", "--output", archive, commit);
         await RunAsync($"The source of {commit} cannot be unpacked.", "tar", "-xf", archive, "-C", folder);
-        await RunAsync($"{commit} does not build.", "dotnet", "build", Path.Combine(folder, "src", "Walrus.Server"), "-c", "Release", "--nologo", "-v", "q", "-p:RunAnalyzers=false");
+        await RunAsync(
+            $"{commit} does not build.", "dotnet", "build", Path.Combine(folder, "src", "Walrus.Server"),
+            "-c", "Release", "--nologo", "-v", "q", "-p:RunAnalyzers=false");
         return program;
     }
 
     private static async Task RunAsync(string failure, string program, params string[] arguments)
     {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using Process process =
+            Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         Task<string> output = process.StandardOutput.ReadToEndAsync(), error = process.StandardError.ReadToEndAsync();
         await process.WaitForExitAsync();
         Assert.True(process.ExitCode == 0, $"{failure}\n{await output}{await error}");

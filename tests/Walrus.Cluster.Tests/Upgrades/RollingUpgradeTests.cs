@@ -78,7 +78,8 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     /// <summary>This release executes every block again, also those that the earlier one ordered, and comes to the same hashes.</summary>
     private static async Task VerifyLedgerAsync(Uri gateway)
     {
-        ToolRun run = await ToolRun.OfAsync("dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), "verify", "ledger", gateway.ToString().TrimEnd('/'));
+        ToolRun run = await ToolRun.OfAsync(
+            "dotnet", Path.Combine(AppContext.BaseDirectory, "walrus.dll"), "verify", "ledger", gateway.ToString().TrimEnd('/'));
         Assert.True(run.ExitCode == 0, run.Output + run.Error);
     }
 }

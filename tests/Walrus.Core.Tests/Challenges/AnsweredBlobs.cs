@@ -39,7 +39,8 @@ internal sealed class AnsweredBlobs
         .. Question.CellsOf(new ShardIndex(one), new ShardIndex(other)).SelectMany((cell, i) =>
         {
             EncodedBlob blob = _blobs[i / 2];
-            ReadOnlyMemory<byte> symbol = blob.Expand(Axis.Primary, cell.SymbolIn(Parameters).Primary.Value).Symbol(cell.SymbolIn(Parameters).Secondary).Data;
+            ReadOnlyMemory<byte> symbol =
+                blob.Expand(Axis.Primary, cell.SymbolIn(Parameters).Primary.Value).Symbol(cell.SymbolIn(Parameters).Secondary).Data;
             return cell.Blob.BlockOf(symbol.Span).ToArray();
         }),
     ];
@@ -50,7 +51,9 @@ internal sealed class AnsweredBlobs
         EncodedBlob blob = _blobs.Single(blob => blob.Metadata.BlobId == cell.Blob.Id);
         Axis axis = cell.AxisOf(prover);
         SymbolId symbol = cell.SymbolIn(Parameters);
-        (SliverIndex source, SliverIndex target) = axis == Axis.Primary ? (symbol.Primary, symbol.Secondary) : (symbol.Secondary, symbol.Primary);
+        (SliverIndex source, SliverIndex target) = axis == Axis.Primary
+            ? (symbol.Primary, symbol.Secondary)
+            : (symbol.Secondary, symbol.Primary);
         return new CellProof(blob.Expand(axis, source.Value).RecoverySymbol(target), blob.Metadata);
     }
 

@@ -20,7 +20,8 @@ public sealed class ChallengeVectorTests
         foreach (ChallengedBlobCase expected in Cases[number].Blobs.Where(blob => blob.Challenged))
         {
             ChallengedBlob blob = question.Blobs.Single(blob => blob.Id.Bytes.ToString() == expected.BlobIdHex);
-            Assert.Equal((expected.SymbolSize, expected.Block * 64, expected.BlockLength), (blob.SymbolSize, blob.BlockOffset, blob.BlockLength));
+            Assert.Equal(
+                (expected.SymbolSize, expected.Block * 64, expected.BlockLength), (blob.SymbolSize, blob.BlockOffset, blob.BlockLength));
         }
     }
 
@@ -46,7 +47,9 @@ public sealed class ChallengeVectorTests
             ValuesInMemory values = new(blobs.Question);
             Assert.Equal(pair.Answer, blobs.Answer(one, values)[new ShardIndex(other)].ToString());
             Assert.Equal(pair.ValuesHex, Convert.ToHexStringLower(values[other]));
-            Assert.Equal(pair.Answer, AnswerFormat.Answer(blobs.Question.Seed, new ShardIndex(one), new ShardIndex(other), values[other]).ToString());
+            Assert.Equal(
+                pair.Answer,
+                AnswerFormat.Answer(blobs.Question.Seed, new ShardIndex(one), new ShardIndex(other), values[other]).ToString());
         }
     }
 
@@ -58,7 +61,8 @@ public sealed class ChallengeVectorTests
         foreach (ValueCase expected in Cases[number].Values)
         {
             (ShardIndex row, ShardIndex column) = (new(expected.PrimaryShard), new(expected.SecondaryShard));
-            ChallengedCell cell = blobs.Question.CellsOf(row, column).First(cell => cell.Blob.Id.Bytes.ToString() == expected.BlobIdHex && cell.Row == row);
+            ChallengedCell cell =
+                blobs.Question.CellsOf(row, column).First(cell => cell.Blob.Id.Bytes.ToString() == expected.BlobIdHex && cell.Row == row);
             Assert.Equal(new SymbolId(new(expected.PrimaryIndex), new(expected.SecondaryIndex)), cell.SymbolIn(blobs.Question.Parameters));
             ValuesInMemory values = new(blobs.Question);
             blobs.Answer(expected.SecondaryShard, values);

@@ -37,8 +37,10 @@ public sealed class PairComparisonTests
         Assert.Equal(Known.BlobIdHex, blob.Metadata.BlobId.Bytes.ToString());
         SliverIndex source = new(Known.SourceIndex), target = new(Known.TargetIndex);
         VerifiedBlobMetadata metadata = WithRoot(blob.Metadata, source, new Bytes32(Convert.FromHexString(known.SourceSliverRoot)));
-        MerkleProof path = new([.. known.ProofPath.Select(node => node is null ? MerkleNode.Empty : new MerkleNode(new Bytes32(Convert.FromHexString(node))))]);
-        GeneralRecoverySymbol symbol = new(Axis.Secondary, new DecodingSymbol(source, Convert.FromHexString(known.SymbolHex)), target, path);
+        MerkleProof path = new([.. known.ProofPath.Select(
+            node => node is null ? MerkleNode.Empty : new MerkleNode(new Bytes32(Convert.FromHexString(node))))]);
+        GeneralRecoverySymbol symbol =
+            new(Axis.Secondary, new DecodingSymbol(source, Convert.FromHexString(known.SymbolHex)), target, path);
 
         ChallengedCell cell = CellAt(metadata, source, target);
         Assert.NotEqual(known.OwnHex, known.ClaimedHex);
@@ -85,9 +87,11 @@ public sealed class PairComparisonTests
     }
 
     private PairVerdict Judge(
-        Bytes32 theirAnswer, byte[]? theirValues, Func<ChallengedCell, CellProof?>? proofs = null, BlobId? excused = null, Bytes32? ownAnswer = null) =>
+        Bytes32 theirAnswer, byte[]? theirValues, Func<ChallengedCell, CellProof?>? proofs = null,
+        BlobId? excused = null, Bytes32? ownAnswer = null) =>
         new PairComparison(_blobs.Question, Own, Other, blob => blob == excused).Judge(
-            ownAnswer ?? _ownAnswer, theirAnswer, () => _own[Other.Value], theirValues is null ? null : theirValues.AsMemory(), proofs ?? (_ => null));
+            ownAnswer ?? _ownAnswer, theirAnswer, () => _own[Other.Value],
+            theirValues is null ? null : theirValues.AsMemory(), proofs ?? (_ => null));
 
     private CellProof ProofOf(ChallengedCell cell) => _blobs.Prove(cell, Other);
 
@@ -108,13 +112,15 @@ public sealed class PairComparisonTests
         RedStuffParameters parameters = metadata.Parameters;
         ChallengedBlob blob = new(metadata.BlobId, metadata.SymbolSize, Known.Block * 64, 64);
         return new ChallengedCell(
-            blob, parameters.ShardOf(parameters.PairOf(row, Axis.Primary), blob.Id), parameters.ShardOf(parameters.PairOf(column, Axis.Secondary), blob.Id), 0);
+            blob, parameters.ShardOf(parameters.PairOf(row, Axis.Primary), blob.Id),
+            parameters.ShardOf(parameters.PairOf(column, Axis.Secondary), blob.Id), 0);
     }
 
     private static VerifiedBlobMetadata WithRoot(VerifiedBlobMetadata metadata, SliverIndex row, Bytes32 root)
     {
         SliverPairMetadata[] pairs = [.. metadata.Metadata.Pairs];
         pairs[row.Value] = pairs[row.Value] with { PrimaryRoot = root };
-        return VerifiedBlobMetadata.FromEncoding(new BlobMetadata(EncodingType.RS2, metadata.Metadata.UnencodedLength, [.. pairs]), metadata.Parameters);
+        return VerifiedBlobMetadata.FromEncoding(
+            new BlobMetadata(EncodingType.RS2, metadata.Metadata.UnencodedLength, [.. pairs]), metadata.Parameters);
     }
 }

@@ -68,7 +68,8 @@ public sealed class ShardAnsweringTests
         answering.Add(new byte[6], new byte[4]);
         Assert.Throws<InvalidOperationException>(() => answering.Add(new byte[6], new byte[4]));
         Assert.Throws<ArgumentOutOfRangeException>(() => new ShardAnswering(question, new ShardIndex(4)));
-        Assert.Throws<ArgumentException>(() => new ChallengeQuestion(question.Parameters, Seed, [(question.Blobs[0].Id, 2), (question.Blobs[0].Id, 2)]));
+        Assert.Throws<ArgumentException>(
+            () => new ChallengeQuestion(question.Parameters, Seed, [(question.Blobs[0].Id, 2), (question.Blobs[0].Id, 2)]));
     }
 
     private static IEnumerable<byte[]> Contents(int count, int maxSize)

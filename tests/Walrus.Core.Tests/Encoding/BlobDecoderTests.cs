@@ -17,7 +17,8 @@ public sealed class BlobDecoderTests
     public void Any_sufficient_set_of_slivers_gives_the_blob() => Cases.Sample(
         test =>
         {
-            EncodedBlob blob = new(test.Shards, RandomBytes((int)Math.Min(test.Size, new RedStuffParameters(test.Shards).MaxBlobSize), test.Seed));
+            EncodedBlob blob =
+                new(test.Shards, RandomBytes((int)Math.Min(test.Size, new RedStuffParameters(test.Shards).MaxBlobSize), test.Seed));
             Sliver[] slivers = RandomSlivers(blob, test.Axis, test.Seed);
             EncodingOptions options = new() { MaxDegreeOfParallelism = 1 + Math.Abs(test.Seed % 3) };
             foreach (ConsistencyCheck check in Enum.GetValues<ConsistencyCheck>())
@@ -126,7 +127,8 @@ public sealed class BlobDecoderTests
         Assert.Throws<InconsistentBlobException>(() => { decoder.Decode(rows, ConsistencyCheck.Strict); });
     }
 
-    private static byte[] Decode(IReadOnlyCollection<Sliver> slivers) => new BlobDecoder(Blob.Metadata).Decode(slivers, ConsistencyCheck.Default);
+    private static byte[] Decode(IReadOnlyCollection<Sliver> slivers) =>
+        new BlobDecoder(Blob.Metadata).Decode(slivers, ConsistencyCheck.Default);
 
     private static Sliver[] RandomSlivers(EncodedBlob blob, Axis axis, int seed)
     {

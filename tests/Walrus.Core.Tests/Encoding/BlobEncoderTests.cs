@@ -8,12 +8,13 @@ namespace Walrus.Core.Tests.Encoding;
 public sealed class BlobEncoderTests
 {
     private static readonly Gen<(int Shards, byte[] Bytes)> Blobs =
-        Gen.Select(Gen.Int[4, 40], Gen.OneOf(Gen.Int[0, 60], Gen.Int[0, 9000], Gen.Int[30_000, 90_000]), Gen.Int).Select((shards, size, seed) =>
-        {
-            byte[] bytes = new byte[Math.Min(size, new RedStuffParameters(shards).MaxBlobSize)];
-            new Random(seed).NextBytes(bytes);
-            return (shards, bytes);
-        });
+        Gen.Select(Gen.Int[4, 40], Gen.OneOf(Gen.Int[0, 60], Gen.Int[0, 9000], Gen.Int[30_000, 90_000]), Gen.Int)
+            .Select((shards, size, seed) =>
+            {
+                byte[] bytes = new byte[Math.Min(size, new RedStuffParameters(shards).MaxBlobSize)];
+                new Random(seed).NextBytes(bytes);
+                return (shards, bytes);
+            });
 
     [Fact]
     public void The_regression_blob_has_its_id()
@@ -69,7 +70,9 @@ public sealed class BlobEncoderTests
             foreach (int pair in pairs)
             {
                 Assert.Equal(all.Sliver(Axis.Primary, pair).Data.ToArray(), some[new SliverPairIndex(pair)].Primary.Data.ToArray());
-                Assert.Equal(all.Sliver(Axis.Secondary, blob.Shards - 1 - pair).Data.ToArray(), some[new SliverPairIndex(pair)].Secondary.Data.ToArray());
+                Assert.Equal(
+                    all.Sliver(Axis.Secondary, blob.Shards - 1 - pair).Data.ToArray(),
+                    some[new SliverPairIndex(pair)].Secondary.Data.ToArray());
             }
         },
         iter: 40);

@@ -51,7 +51,8 @@ public sealed class BlobVectorTests
     private static void CheckSlivers(BlobCase blob, RedStuffParameters parameters, MemorySliverSink slivers)
     {
         Sliver[] primary = [.. Enumerable.Range(0, blob.NShards).Select(p => slivers[new SliverPairIndex(p), Axis.Primary])];
-        Sliver[] secondary = [.. Enumerable.Range(0, blob.NShards).Select(j => slivers[parameters.PairOf(new SliverIndex(j), Axis.Secondary), Axis.Secondary])];
+        Sliver[] secondary = [.. Enumerable.Range(0, blob.NShards)
+            .Select(j => slivers[parameters.PairOf(new SliverIndex(j), Axis.Secondary), Axis.Secondary])];
         for (int i = 0; i < blob.PrimarySliversHex?.Length; i++)
         {
             Assert.True(blob.PrimarySliversHex[i] == Convert.ToHexStringLower(primary[i].Data.Span), $"{blob}: primary sliver {i}");
@@ -60,7 +61,9 @@ public sealed class BlobVectorTests
 
         Assert.True(blob.AllPrimaryDataSha256 == Sha256(primary.Select(s => s.Data.ToArray())), $"{blob}: primary slivers");
         Assert.True(blob.AllSecondaryDataSha256 == Sha256(secondary.Select(s => s.Data.ToArray())), $"{blob}: secondary slivers");
-        Assert.Equal(blob.AllPairsBcsSha256, Sha256(Enumerable.Range(0, blob.NShards).Select(p => BcsFormat.ToBytes(slivers[new SliverPairIndex(p)]))));
+        Assert.Equal(
+            blob.AllPairsBcsSha256,
+            Sha256(Enumerable.Range(0, blob.NShards).Select(p => BcsFormat.ToBytes(slivers[new SliverPairIndex(p)]))));
         if (blob.Pair0PrimaryBcsHex is not null)
         {
             Assert.Equal(blob.Pair0PrimaryBcsHex, Convert.ToHexStringLower(primary[0].ToBytes()));
@@ -72,8 +75,11 @@ public sealed class BlobVectorTests
     {
         for (int i = 0; i < blob.PrimarySliverRoots?.Length; i++)
         {
-            Assert.True(blob.PrimarySliverRoots[i] == encoded.RootOf(new SliverIndex(i), Axis.Primary).ToString(), $"{blob}: primary root {i}");
-            Assert.True(blob.SecondarySliverRoots![i] == encoded.RootOf(new SliverIndex(i), Axis.Secondary).ToString(), $"{blob}: secondary root {i}");
+            Assert.True(
+                blob.PrimarySliverRoots[i] == encoded.RootOf(new SliverIndex(i), Axis.Primary).ToString(), $"{blob}: primary root {i}");
+            Assert.True(
+                blob.SecondarySliverRoots![i] == encoded.RootOf(new SliverIndex(i), Axis.Secondary).ToString(),
+                $"{blob}: secondary root {i}");
         }
 
         byte[] bcs = BcsFormat.ToBytes(encoded.Metadata);

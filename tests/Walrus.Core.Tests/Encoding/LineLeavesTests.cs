@@ -61,7 +61,9 @@ public sealed class LineLeavesTests
     {
         leaves.Add(line, 1, slice, Segment(0, shape.Sources, SymbolSize + 7), states);
         for (int first = 0; first < shape.Recoveries; first += shape.ChunkSize)
-            leaves.Add(line, 1, slice, Segment(shape.Sources + first, Math.Min(shape.ChunkSize, shape.Recoveries - first), Packing.SliceSize), states);
+            leaves.Add(
+                line, 1, slice,
+                Segment(shape.Sources + first, Math.Min(shape.ChunkSize, shape.Recoveries - first), Packing.SliceSize), states);
 
         SymbolSegment Segment(int first, int count, int stride)
         {

@@ -24,7 +24,8 @@ public sealed class SlabTests
 
             VerifiedBlobMetadata metadata = encoder.Encode(new MemoryBlobSource(data), slabs, options);
             new BlobEncoder(parameters).Encode(new MemoryBlobSource(data), whole, options);
-            encoder.EncodeSlivers(new MemoryBlobSource(data), Enumerable.Range(0, blob.NShards).Select(p => new SliverPairIndex(p)), chosen, options);
+            encoder.EncodeSlivers(
+                new MemoryBlobSource(data), Enumerable.Range(0, blob.NShards).Select(p => new SliverPairIndex(p)), chosen, options);
 
             Assert.True(blob.BlobId == metadata.BlobId.ToString(), blob.ToString());
             for (int p = 0; p < blob.NShards; p++)
@@ -33,7 +34,8 @@ public sealed class SlabTests
                 {
                     ReadOnlySpan<byte> expected = whole[new SliverPairIndex(p), axis].Data.Span;
                     Assert.True(expected.SequenceEqual(slabs[new SliverPairIndex(p), axis].Data.Span), $"{blob}: {axis} of pair {p}");
-                    Assert.True(expected.SequenceEqual(chosen[new SliverPairIndex(p), axis].Data.Span), $"{blob}: {axis} of pair {p}, chosen");
+                    Assert.True(
+                        expected.SequenceEqual(chosen[new SliverPairIndex(p), axis].Data.Span), $"{blob}: {axis} of pair {p}, chosen");
                 }
             }
         }

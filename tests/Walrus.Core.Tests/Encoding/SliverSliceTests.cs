@@ -16,7 +16,8 @@ public sealed class SliverSliceTests
             int offset = Math.Min(from, size), length = Math.Min(count, size - offset);
             EncodedBlob blob = new(shards, bytes);
             IReadOnlyList<SliverSlice> slices = SliverSlice.Covering(blob.Parameters, size, offset, length);
-            byte[] read = [.. slices.SelectMany(slice => blob.Sliver(Axis.Primary, slice.Sliver.Value).Data.Slice(slice.Offset, slice.Length).ToArray())];
+            byte[] read = [.. slices.SelectMany(
+                slice => blob.Sliver(Axis.Primary, slice.Sliver.Value).Data.Slice(slice.Offset, slice.Length).ToArray())];
             Assert.Equal(bytes[offset..(offset + length)], read);
             Assert.All(slices, slice => Assert.True(slice.Length > 0 && slice.Sliver.Value < blob.Parameters.PrimarySymbols));
         }, iter: 100);

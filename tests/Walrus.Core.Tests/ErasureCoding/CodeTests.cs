@@ -16,7 +16,8 @@ public sealed class CodeTests
     [InlineData(334, 666, 665, 333, 0x5073)]
     [InlineData(334, 666, 100, 200, 0x8ac1)]
     [InlineData(667, 333, 332, 666, 0xfb96)]
-    public void The_closed_form_has_the_coefficients_of_the_specification(int sources, int recoveries, int recovery, int source, int expected) =>
+    public void The_closed_form_has_the_coefficients_of_the_specification(
+        int sources, int recoveries, int recovery, int source, int expected) =>
         Assert.Equal(expected, ClosedForm.Coefficient(sources, recoveries, recovery, source));
 
     [Theory]
@@ -123,7 +124,9 @@ public sealed class CodeTests
                 sum ^= CantorField.Multiply(coefficient, ClosedForm.Element(symbols[i], 0));
             }
 
-            Assert.True(sum == ClosedForm.Element(symbols[shape.Sources + recovery], 0), $"recovery {recovery} of {shape.Sources}+{shape.Recoveries}");
+            Assert.True(
+                sum == ClosedForm.Element(symbols[shape.Sources + recovery], 0),
+                $"recovery {recovery} of {shape.Sources}+{shape.Recoveries}");
         }
 
         int[] indices = [.. Enumerable.Range(0, shape.Symbols)];

@@ -55,7 +55,8 @@ public sealed unsafe class TransformEdgeTests
         }
     }
 
-    private static void Fill(byte* planes, int positions, int seed) => new Random(seed).NextBytes(new Span<byte>(planes, positions * Layout.Stride));
+    private static void Fill(byte* planes, int positions, int seed) =>
+        new Random(seed).NextBytes(new Span<byte>(planes, positions * Layout.Stride));
 
     private static void AssertSame(byte* expected, byte* actual, int positions)
     {

@@ -33,6 +33,8 @@ public sealed class DurableFileTests : IDisposable
     [Trait("Needs", "Unix")]
     public void A_folder_that_is_not_there_cannot_be_synced()
     {
-        Assert.Contains("missing", Assert.Throws<IOException>(() => DurableFile.SyncFolder(Path.Combine(_folder, "missing"))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "missing", Assert.Throws<IOException>(() => DurableFile.SyncFolder(Path.Combine(_folder, "missing"))).Message,
+            StringComparison.Ordinal);
     }
 }

@@ -59,7 +59,8 @@ internal static class BinaryForms
         yield return Of(symbol.Proof);
         yield return Of(MerkleNode.Empty);
         yield return Of(symbol.Proof.Path[0], "digest node");
-        InconsistencyProof proof = new(Axis.Secondary, new SliverIndex(2), [new(symbol.Symbol, symbol.Proof), new(symbol.Symbol, symbol.Proof)]);
+        InconsistencyProof proof =
+            new(Axis.Secondary, new SliverIndex(2), [new(symbol.Symbol, symbol.Proof), new(symbol.Symbol, symbol.Proof)]);
         yield return new("inconsistency proof", proof.ToBytes(), bytes => InconsistencyProof.FromBytes(bytes, Axis.Primary).ToBytes());
         yield return new("tagged inconsistency proof", Tagged(proof.WriteTagged), bytes =>
         {
@@ -132,7 +133,8 @@ internal static class BinaryForms
             SymbolVerifier.Verify(read, read.TargetAxis, read.TargetIndex, Blob.Metadata);
             return BcsFormat.ToBytes(read);
         });
-        yield return new("secret key", [.. new byte[31], 7], bytes => Convert.FromBase64String(BlsSecretKey.FromBytes(bytes).ToKeyText())[1..]);
+        yield return new(
+            "secret key", [.. new byte[31], 7], bytes => Convert.FromBase64String(BlsSecretKey.FromBytes(bytes).ToKeyText())[1..]);
     }
 
     private static BinaryForm Of<T>(T value, string? name = null) where T : IBcs<T> =>

@@ -20,8 +20,10 @@ public sealed class FuzzTests
     private static readonly Gen<byte> EdgeByte = Gen.Int[0, 4].Select(i => (byte)new[] { 0, 1, 0x7f, 0x80, 0xff }[i]);
 
     private static readonly Gen<Func<byte[], byte[]>> Damage = Gen.OneOf(
-        Gen.Select(Gen.Int[0, 4000], Gen.Byte).Array[1, 4].Select<(int, byte)[], Func<byte[], byte[]>>(changes => bytes => Change(bytes, changes)),
-        Gen.Select(Gen.Int[0, 20], EdgeByte).Array[1, 6].Select<(int, byte)[], Func<byte[], byte[]>>(changes => bytes => Change(bytes, changes)),
+        Gen.Select(Gen.Int[0, 4000], Gen.Byte).Array[1, 4]
+            .Select<(int, byte)[], Func<byte[], byte[]>>(changes => bytes => Change(bytes, changes)),
+        Gen.Select(Gen.Int[0, 20], EdgeByte).Array[1, 6]
+            .Select<(int, byte)[], Func<byte[], byte[]>>(changes => bytes => Change(bytes, changes)),
         Gen.Int[0, 4000].Select<int, Func<byte[], byte[]>>(length => bytes => bytes[..(length % (bytes.Length + 1))]),
         Gen.Byte.Array[1, 40].Select<byte[], Func<byte[], byte[]>>(more => bytes => [.. bytes, .. more]),
         Gen.Byte.Array[0, 200].Select<byte[], Func<byte[], byte[]>>(random => _ => random));
@@ -75,7 +77,8 @@ public sealed class FuzzTests
     public void Every_type_with_a_canonical_form_is_among_those_that_are_tried()
     {
         IEnumerable<string> types = typeof(ProtocolException).Assembly.GetTypes()
-            .Where(type => !type.IsInterface && type.GetInterfaces().Any(i => i.IsGenericType && i.GetGenericTypeDefinition() == typeof(IBcs<>)))
+            .Where(type =>
+                !type.IsInterface && type.GetInterfaces().Any(i => i.IsGenericType && i.GetGenericTypeDefinition() == typeof(IBcs<>)))
             .Select(type => type.Name);
         Assert.Empty(types.Except(Binary.Keys));
     }

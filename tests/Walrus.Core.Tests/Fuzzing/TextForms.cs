@@ -29,10 +29,13 @@ internal static class TextForms
         QuiltPatchId patch = new(Blob, new QuiltColumns(new SliverIndex(1), new SliverIndex(3)));
         yield return new("blob id", Blob.ToString(), text => BlobId.TryParse(text, out BlobId id) ? id.ToString() : null);
         yield return new("blob id or error", Blob.ToString(), text => BlobId.Parse(text).ToString());
-        yield return new("ledger number", Blob.ToLedgerNumber().ToString(), text => BlobId.TryParseLedgerNumber(text, out BlobId id) ? id.ToLedgerNumber().ToString() : null);
-        yield return new("object id", new ObjectId(Blob.Bytes).ToString(), text => ObjectId.TryParse(text, out ObjectId id) ? id.ToString() : null);
+        yield return new("ledger number", Blob.ToLedgerNumber().ToString(), text =>
+            BlobId.TryParseLedgerNumber(text, out BlobId id) ? id.ToLedgerNumber().ToString() : null);
+        yield return new(
+            "object id", new ObjectId(Blob.Bytes).ToString(), text => ObjectId.TryParse(text, out ObjectId id) ? id.ToString() : null);
         yield return new("object id or error", new ObjectId(Blob.Bytes).ToString(), text => ObjectId.Parse(text).ToString());
-        yield return new("address", new Address(Blob.Bytes).ToString(), text => Address.TryParse(text, out Address id) ? id.ToString() : null);
+        yield return new(
+            "address", new Address(Blob.Bytes).ToString(), text => Address.TryParse(text, out Address id) ? id.ToString() : null);
         yield return new("address or error", new Address(Blob.Bytes).ToString(), text => Address.Parse(text).ToString());
         yield return new("symbol id", "999-32", text => SymbolId.TryParse(text, out SymbolId id) ? id.ToString() : null);
         yield return new("symbol id or error", "999-32", text => SymbolId.Parse(text).ToString());

@@ -47,7 +47,8 @@ public unsafe class LaneHasherTests
     public void Runs_of_equal_leaves_hash_as_one_by_one(string width) =>
         Gen.Select(Gen.Int[0, 200], Gen.Int[1, 60].Array[1, 4], Gen.UInt).Sample((size, runs, seed) =>
         {
-            byte[] symbols = [.. runs.SelectMany((run, i) => Enumerable.Repeat(MerkleHasherTests.Bytes(seed + (uint)i, size), run)).SelectMany(s => s)];
+            byte[] symbols =
+                [.. runs.SelectMany((run, i) => Enumerable.Repeat(MerkleHasherTests.Bytes(seed + (uint)i, size), run)).SelectMany(s => s)];
             AssertLeaves(Hasher(width), symbols, size, size, runs.Sum());
         });
 
@@ -67,7 +68,8 @@ public unsafe class LaneHasherTests
     public void Runs_of_equal_inner_nodes_hash_as_one_by_one(string width) =>
         Gen.Select(Gen.Int[1, 60].Array[1, 4], Gen.UInt).Sample((runs, seed) =>
         {
-            byte[] pairs = [.. runs.SelectMany((run, i) => Enumerable.Repeat(MerkleHasherTests.Bytes(seed + (uint)i, 64), run)).SelectMany(s => s)];
+            byte[] pairs =
+                [.. runs.SelectMany((run, i) => Enumerable.Repeat(MerkleHasherTests.Bytes(seed + (uint)i, 64), run)).SelectMany(s => s)];
             Assert.Equal(NaiveParents(pairs), HashPairs(Hasher(width), pairs));
         });
 
@@ -105,7 +107,8 @@ public unsafe class LaneHasherTests
     private static void AssertMessages(LaneHasher hasher, int size, int count)
     {
         int whole = SingleMessage.WholeBlocks(size), stride = whole + 128;
-        byte[] messages = new byte[count * stride], states = new byte[LeafStateLayout.Size(count)], digests = new byte[count * Bytes32.Length];
+        byte[] messages = new byte[count * stride], states = new byte[LeafStateLayout.Size(count)],
+            digests = new byte[count * Bytes32.Length];
         for (int i = 0; i < count; i++)
             MerkleHasherTests.Bytes((uint)i, size).CopyTo(messages, i * stride);
         fixed (byte* memory = messages, kept = states, target = digests)
@@ -115,7 +118,8 @@ public unsafe class LaneHasherTests
             hasher.FinishBlocks(new SymbolBatch(memory + whole, messages.Length - whole, size - whole, count, stride), whole, kept, target);
         }
 
-        Assert.Equal(NaiveTree.ToBytes(Enumerable.Range(0, count).Select(i => Blake2b256.Hash(messages.AsSpan(i * stride, size)))), digests);
+        Assert.Equal(
+            NaiveTree.ToBytes(Enumerable.Range(0, count).Select(i => Blake2b256.Hash(messages.AsSpan(i * stride, size)))), digests);
     }
 
     private static LaneHasher Hasher(string width) => LaneHasher.Available.Single(hasher => hasher.Name == width);
@@ -148,6 +152,7 @@ public unsafe class LaneHasherTests
     private static byte[] NaiveParents(byte[] pairs)
     {
         Bytes32[] children = NaiveTree.FromBytes(pairs);
-        return NaiveTree.ToBytes(Enumerable.Range(0, children.Length / 2).Select(i => NaiveTree.Inner(children[2 * i], children[2 * i + 1])));
+        return NaiveTree.ToBytes(
+            Enumerable.Range(0, children.Length / 2).Select(i => NaiveTree.Inner(children[2 * i], children[2 * i + 1])));
     }
 }

@@ -49,7 +49,8 @@ public class MerkleProofTests
     {
         MerkleProof proof = Tree.Proof(Leaves - 1);
         Assert.Equal(MerkleNode.Empty, proof.Path[0]);
-        Assert.True(new MerkleProof(proof.Path.SetItem(0, new MerkleNode(default))).Verify(Tree.Root, Leaf(Leaves - 1), Leaves - 1, Leaves));
+        Assert.True(
+            new MerkleProof(proof.Path.SetItem(0, new MerkleNode(default))).Verify(Tree.Root, Leaf(Leaves - 1), Leaves - 1, Leaves));
     }
 
     [Fact]

@@ -152,7 +152,8 @@ public sealed class ConfirmationAggregatorTests
     {
         public List<string> Asked { get; } = [];
 
-        public bool IsSignedBy(CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
+        public bool IsSignedBy(
+            CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
         {
             Asked.Add(Convert.ToHexString(signature));
             return new BlsAggregateVerifier().IsSignedBy(committee, signers, message, signature);

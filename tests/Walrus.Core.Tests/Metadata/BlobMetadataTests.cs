@@ -49,9 +49,11 @@ public sealed class BlobMetadataTests
         BlobId other = new(new Bytes32(new byte[32]));
         Assert.Equal(MetadataFault.BlobIdMismatch, Refused(other, Blob.Metadata.Metadata, Blob.Parameters));
         ImmutableArray<SliverPairMetadata> swapped = Blob.Metadata.Metadata.Pairs.Reverse().ToImmutableArray();
-        Assert.Equal(MetadataFault.BlobIdMismatch, Refused(Blob.Metadata.BlobId, new BlobMetadata(EncodingType.RS2, 3, swapped), Blob.Parameters));
         Assert.Equal(
-            MetadataFault.BlobIdMismatch, Refused(Blob.Metadata.BlobId, new BlobMetadata(EncodingType.RS2, 4, Blob.Metadata.Metadata.Pairs), Blob.Parameters));
+            MetadataFault.BlobIdMismatch, Refused(Blob.Metadata.BlobId, new BlobMetadata(EncodingType.RS2, 3, swapped), Blob.Parameters));
+        Assert.Equal(
+            MetadataFault.BlobIdMismatch,
+            Refused(Blob.Metadata.BlobId, new BlobMetadata(EncodingType.RS2, 4, Blob.Metadata.Metadata.Pairs), Blob.Parameters));
     }
 
     [Fact]

@@ -63,7 +63,8 @@ public sealed class QuiltFuzzTests
         foreach ((int place, byte value) in changes)
             bytes[place % bytes.Length] = value;
         int length = slivers[0].Data.Length;
-        return [.. slivers.Select((sliver, i) => new Sliver(sliver.Axis, sliver.Index, sliver.SymbolSize, bytes.AsMemory(i * length, length)))];
+        return [.. slivers.Select(
+            (sliver, i) => new Sliver(sliver.Axis, sliver.Index, sliver.SymbolSize, bytes.AsMemory(i * length, length)))];
     }
 
     private static void AssertBounded(int input, Action read)

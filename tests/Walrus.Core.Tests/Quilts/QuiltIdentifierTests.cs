@@ -44,5 +44,6 @@ public sealed class QuiltIdentifierTests
     }
 
     private static void AssertRefused(string identifier) =>
-        Assert.Equal(QuiltRefusal.InvalidIdentifier, Assert.Throws<QuiltRefusedException>(() => QuiltIdentifier.RequireBytes(identifier)).Reason);
+        Assert.Equal(
+            QuiltRefusal.InvalidIdentifier, Assert.Throws<QuiltRefusedException>(() => QuiltIdentifier.RequireBytes(identifier)).Reason);
 }

@@ -48,7 +48,8 @@ public sealed class QuiltPackingTests
     public void There_is_a_column_for_each_patch_and_one_for_the_index(int shards, int most)
     {
         Assert.True(QuiltPacking.SymbolSize(new(shards), 6, [.. Enumerable.Repeat(7L, most)]) > 0);
-        Assert.Equal(QuiltRefusal.TooManyPatches, Refusal(() => QuiltPacking.SymbolSize(new(shards), 6, [.. Enumerable.Repeat(7L, most + 1)])));
+        Assert.Equal(
+            QuiltRefusal.TooManyPatches, Refusal(() => QuiltPacking.SymbolSize(new(shards), 6, [.. Enumerable.Repeat(7L, most + 1)])));
     }
 
     private static QuiltRefusal Refusal(Func<int> pack) => Assert.Throws<QuiltRefusedException>(() => pack()).Reason;

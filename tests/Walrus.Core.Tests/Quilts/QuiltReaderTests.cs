@@ -114,7 +114,8 @@ public sealed class QuiltReaderTests
     }
 
     // In columns of fourteen bytes.
-    private static QuiltPatchData Read(string hex) => QuiltPatchFormat.Read(new MemoryBlobSource(Convert.FromHexString(hex.PadRight(2 * 14, '0'))));
+    private static QuiltPatchData Read(string hex) =>
+        QuiltPatchFormat.Read(new MemoryBlobSource(Convert.FromHexString(hex.PadRight(2 * 14, '0'))));
 
     private static QuiltInput Input(string name, int size) => new(name, new MemoryBlobSource(new byte[size]), Tags);
 

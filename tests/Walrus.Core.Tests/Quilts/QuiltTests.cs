@@ -13,7 +13,8 @@ public sealed class QuiltTests
 
     private static readonly Gen<(int Shards, QuiltInput[] Inputs)> Quilts =
         from shards in Gen.Int[4, 22]
-        from inputs in Gen.Select(Name, Gen.Byte.Array[0, 400], Tags, (name, bytes, tags) => new QuiltInput(name, new MemoryBlobSource(bytes), tags))
+        from inputs in Gen.Select(
+            Name, Gen.Byte.Array[0, 400], Tags, (name, bytes, tags) => new QuiltInput(name, new MemoryBlobSource(bytes), tags))
             .Array[0, new RedStuffParameters(shards).SecondarySymbols - 1]
         select (shards, inputs.DistinctBy(input => input.Identifier).ToArray());
 
@@ -42,7 +43,8 @@ public sealed class QuiltTests
         {
             QuiltInput[] shuffled = [.. quilt.Inputs];
             new Random((int)seed).Shuffle(shuffled);
-            Assert.Equal(QuiltBytes.Of(Quilt.Build(new(quilt.Shards), quilt.Inputs)), QuiltBytes.Of(Quilt.Build(new(quilt.Shards), shuffled)));
+            Assert.Equal(
+                QuiltBytes.Of(Quilt.Build(new(quilt.Shards), quilt.Inputs)), QuiltBytes.Of(Quilt.Build(new(quilt.Shards), shuffled)));
         },
         iter: 100);
 
@@ -67,7 +69,8 @@ public sealed class QuiltTests
             Quilt built = Quilt.Build(new(quilt.Shards), quilt.Inputs);
             EncodedQuilt encoded = new(quilt.Shards, built);
             for (int column = 0; column < encoded.Metadata.Parameters.SecondarySymbols; column++)
-                Assert.Equal(encoded.Column(column).Data.ToArray(), encoded.Reader.ReadColumn(built, new SliverIndex(column)).Data.ToArray());
+                Assert.Equal(
+                    encoded.Column(column).Data.ToArray(), encoded.Reader.ReadColumn(built, new SliverIndex(column)).Data.ToArray());
         },
         iter: 20);
 

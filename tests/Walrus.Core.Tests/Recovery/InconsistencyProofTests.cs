@@ -13,7 +13,8 @@ public sealed class InconsistencyProofTests
     private static readonly SliverIndex Target = new(1);
 
     private static readonly ImmutableArray<RecoverySymbol> Symbols =
-        [.. Enumerable.Range(2, 5).Select(j => Honest.Expand(Axis.Secondary, j).RecoverySymbol(Target)).Select(s => new RecoverySymbol(s.Symbol, s.Proof))];
+        [.. Enumerable.Range(2, 5).Select(j => Honest.Expand(Axis.Secondary, j).RecoverySymbol(Target))
+            .Select(s => new RecoverySymbol(s.Symbol, s.Proof))];
 
     [Fact]
     public void The_proof_convinces() => new InconsistencyProof(Axis.Primary, Target, Symbols).Verify(Blob.Metadata);
@@ -28,7 +29,8 @@ public sealed class InconsistencyProofTests
         Reject(new InconsistencyProof(Axis.Secondary, Target, Symbols));
         Assert.Throws<ArgumentException>(() => new InconsistencyProof(Axis.Primary, Target, default));
 
-        static void Reject(InconsistencyProof proof) => Assert.Throws<InvalidInconsistencyProofException>(() => proof.Verify(Blob.Metadata));
+        static void Reject(InconsistencyProof proof) =>
+            Assert.Throws<InvalidInconsistencyProofException>(() => proof.Verify(Blob.Metadata));
     }
 
     [Fact]

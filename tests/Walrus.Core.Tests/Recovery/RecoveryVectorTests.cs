@@ -98,7 +98,8 @@ public sealed class RecoveryVectorTests
     }
 
     private static GeneralRecoverySymbol[] Symbols(SliverRecoveryCase recovery) =>
-        [.. recovery.Symbols.Select(symbol => BcsFormat.FromBytes<GeneralRecoverySymbol>(Convert.FromHexString(symbol.GeneralRecoverySymbolBcs)))];
+        [.. recovery.Symbols.Select(
+            symbol => BcsFormat.FromBytes<GeneralRecoverySymbol>(Convert.FromHexString(symbol.GeneralRecoverySymbolBcs)))];
 
     private static VerifiedBlobMetadata Metadata(string hex, string blobId, RedStuffParameters parameters) =>
         VerifiedBlobMetadata.Verify(BlobId.Parse(blobId), BcsFormat.FromBytes<BlobMetadata>(Convert.FromHexString(hex)), parameters);

@@ -44,7 +44,8 @@ public sealed class SliverRecoveryTests
         DecodingSymbol[] good = [.. Enumerable.Range(1, 3).Select(i => blob.Expand(Axis.Primary, i).Symbol(target))];
         DecodingSymbol tooLong = new(new SliverIndex(0), new byte[4]), nowhere = new(new SliverIndex(7), new byte[2]);
         DecodingSymbol again = new(good[0].Index, new byte[2]);
-        Sliver sliver = SliverRecovery.Decode([tooLong, good[0], nowhere, again, good[1], good[2]], Axis.Secondary, target, 2, blob.Parameters);
+        Sliver sliver =
+            SliverRecovery.Decode([tooLong, good[0], nowhere, again, good[1], good[2]], Axis.Secondary, target, 2, blob.Parameters);
         Assert.Equal(blob.Sliver(Axis.Secondary, 5).Data.ToArray(), sliver.Data.ToArray());
         NotEnoughSymbolsException error = Assert.Throws<NotEnoughSymbolsException>(
             () => { SliverRecovery.Decode([tooLong, nowhere, again, good[0], good[1]], Axis.Secondary, target, 2, blob.Parameters); });

@@ -31,7 +31,9 @@ public sealed class SliverVerifierTests
     public void The_data_of_a_good_sliver_do_not_pass_for_the_next_one()
     {
         Sliver good = Blob.Sliver(Axis.Primary, 0), copy = new(Axis.Primary, new SliverIndex(1), good.SymbolSize, good.Data);
-        Assert.Equal([SliverFault.None, SliverFault.RootMismatch, SliverFault.None], SliverVerifier.Check([good, copy, Blob.Sliver(Axis.Primary, 2)], Blob.Metadata));
+        Assert.Equal(
+            [SliverFault.None, SliverFault.RootMismatch, SliverFault.None],
+            SliverVerifier.Check([good, copy, Blob.Sliver(Axis.Primary, 2)], Blob.Metadata));
     }
 
     [Fact]

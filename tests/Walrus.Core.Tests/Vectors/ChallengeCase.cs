@@ -20,7 +20,8 @@ internal sealed record ChallengedBlobCase(
     int Size, Content Generator, string BlobIdHex, int SymbolSize, bool Challenged, int Block, int BlockLength);
 
 /// <summary>One value, with the indices of the slivers that cross there.</summary>
-internal sealed record ValueCase(string BlobIdHex, int PrimaryShard, int SecondaryShard, int PrimaryIndex, int SecondaryIndex, string ValueHex);
+internal sealed record ValueCase(
+    string BlobIdHex, int PrimaryShard, int SecondaryShard, int PrimaryIndex, int SecondaryIndex, string ValueHex);
 
 /// <summary>The values of two shards and their answer.</summary>
 internal sealed record PairCase(int Shard, int With, string ValuesHex, string Answer);
@@ -33,7 +34,8 @@ internal sealed record WrongValuesCase(string Why, string ValuesHex);
 
 /// <summary>A value that two shards disagree about.</summary>
 internal sealed record DisputeFile(
-    int NShards, int Size, Content Generator, string BlobIdHex, int Shard, int With, int SourceIndex, int TargetIndex, int Block, DisputeCase[] Cases);
+    int NShards, int Size, Content Generator, string BlobIdHex, int Shard, int With,
+    int SourceIndex, int TargetIndex, int Block, DisputeCase[] Cases);
 
 /// <summary>What the prover shows, and whether it proves the claim.</summary>
 internal sealed record DisputeCase(

@@ -21,7 +21,8 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     [InlineData(ulong.MaxValue, Level.Good, "over 100 years")]
     public void The_balance_warns_below_14_days(ulong? hours, Level level, string words)
     {
-        BalanceOutlook outlook = BalanceOutlook.Of(new S3StatusBody(Key: null!, "", Balance: 1, CostPerEpoch: 1, hours, LastSnapshot: null, []), epochMs: 3_600_000);
+        BalanceOutlook outlook = BalanceOutlook.Of(
+            new S3StatusBody(Key: null!, "", Balance: 1, CostPerEpoch: 1, hours, LastSnapshot: null, []), epochMs: 3_600_000);
         Assert.Equal(level, outlook.Level);
         Assert.Contains(words, outlook.Sentence, StringComparison.Ordinal);
     }
@@ -32,7 +33,11 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     [InlineData(0, Level.Alarm, "2/3 nodes")]
     public void Safety_counts_shards_and_not_just_nodes(int present, Level level, string label)
     {
-        NodeSlivers[] nodes = [new(default, "a", [.. Enumerable.Range(0, 7)], [.. Enumerable.Range(0, present)]), new(default, "b", [7, 8], [7, 8]), new(default, "c", [9], [9])];
+        NodeSlivers[] nodes =
+        [
+            new(default, "a", [.. Enumerable.Range(0, 7)], [.. Enumerable.Range(0, present)]),
+            new(default, "b", [7, 8], [7, 8]), new(default, "c", [9], [9]),
+        ];
         ObjectSafety safety = ObjectSafety.Of(default, nodes, shardsToRead: 4);
         Assert.Equal((level, label), (safety.Level, safety.Label));
         Assert.EndsWith("Any 3 can rebuild it.", safety.Explanation, StringComparison.Ordinal);
@@ -55,7 +60,11 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     [InlineData("https://s3.example", null, "could read your key")]
     public async Task The_page_says_why_it_has_no_sign_in(string? url, string? obstacle, string words)
     {
-        Use(new DashboardOptions(GatewayPort: null) { Gateway = new("http://localhost/files"), S3 = new(url is null ? null : new Uri(url), obstacle) });
+        Use(new DashboardOptions(GatewayPort: null)
+        {
+            Gateway = new("http://localhost/files"),
+            S3 = new(url is null ? null : new Uri(url), obstacle),
+        });
         IRenderedComponent<BucketsPage> page = await ShowAsync<BucketsPage>();
         Assert.Contains(words, page.Find(".empty").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll("form"));
@@ -69,7 +78,8 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
         await page.Find("input").ChangeAsync(new ChangeEventArgs { Value = Live.Network.S3.AccessKey });
         await page.Find("[type=password]").ChangeAsync(new ChangeEventArgs { Value = Live.Network.S3.SecretKey });
         await page.Find("form").SubmitAsync();
-        Assert.Matches("^walrus send-wal --to 0x[0-9a-f]{64} ", (await page.WaitForElementAsync(".cost pre", TimeSpan.FromSeconds(30))).TextContent);
+        Assert.Matches(
+            "^walrus send-wal --to 0x[0-9a-f]{64} ", (await page.WaitForElementAsync(".cost pre", TimeSpan.FromSeconds(30))).TextContent);
     }
 
     [Fact]

@@ -17,7 +17,8 @@ public sealed class BlobInsightTests
     public void Pictures_are_known_by_their_first_bytes()
     {
         byte[] png = [0x89, (byte)'P', (byte)'N', (byte)'G', 13, 10, 26, 10];
-        Assert.StartsWith("data:image/png;base64,", Assert.IsType<BlobInsight.Picture>(BlobInsight.Of(png, png.Length)).Source, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "data:image/png;base64,", Assert.IsType<BlobInsight.Picture>(BlobInsight.Of(png, png.Length)).Source, StringComparison.Ordinal);
         Assert.IsType<BlobInsight.Nothing>(BlobInsight.Of(png, 10_000_000));
     }
 

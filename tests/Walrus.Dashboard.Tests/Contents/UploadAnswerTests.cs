@@ -13,7 +13,8 @@ public sealed class UploadAnswerTests
         Assert.Equal(new UploadAnswer(null, false, trouble), UploadAnswer.Read(status, body));
 
     [Theory]
-    [InlineData("""{"newlyCreated":{"blobObject":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","storage":{"endEpoch":9}}}}""", false)]
+    [InlineData(
+        """{"newlyCreated":{"blobObject":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","storage":{"endEpoch":9}}}}""", false)]
     [InlineData("""{"alreadyCertified":{"blobId":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","endEpoch":9}}""", true)]
     public void What_is_stored_has_an_end(string body, bool wasKnown)
     {

@@ -7,5 +7,6 @@ public sealed class FaultTests
 {
     [Fact]
     public void They_are_those_of_the_development_controls() =>
-        Assert.Equal(NodeFault.Names.Order(StringComparer.Ordinal), Fault.All.Select(static fault => fault.Name).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            NodeFault.Names.Order(StringComparer.Ordinal), Fault.All.Select(static fault => fault.Name).Order(StringComparer.Ordinal));
 }

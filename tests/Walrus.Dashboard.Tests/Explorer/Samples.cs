@@ -17,7 +17,8 @@ internal static class Samples
 
     private static object Create(Type type)
     {
-        ConstructorInfo constructor = type.GetConstructors(BindingFlags.Instance | BindingFlags.Public).MaxBy(static candidate => candidate.GetParameters().Length)!;
+        ConstructorInfo constructor =
+            type.GetConstructors(BindingFlags.Instance | BindingFlags.Public).MaxBy(static candidate => candidate.GetParameters().Length)!;
         return constructor.Invoke([.. constructor.GetParameters().Select(static parameter => Value(parameter.ParameterType))]);
     }
 

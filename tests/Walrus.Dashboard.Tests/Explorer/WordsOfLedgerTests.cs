@@ -10,11 +10,13 @@ public sealed class WordsOfLedgerTests
 {
     [Fact]
     public void Every_command_has_words_of_its_own() =>
-        Assert.DoesNotContain(Samples.Of<Command>(), static command => CommandWords.Describe(command).ToString() == Names.Spaced(command.GetType().Name));
+        Assert.DoesNotContain(
+            Samples.Of<Command>(), static command => CommandWords.Describe(command).ToString() == Names.Spaced(command.GetType().Name));
 
     [Fact]
     public void Every_event_has_words_of_its_own() =>
-        Assert.DoesNotContain(Samples.Of<EventBody>(), static body => EventWords.Describe(body).ToString() == Names.Spaced(body.GetType().Name));
+        Assert.DoesNotContain(
+            Samples.Of<EventBody>(), static body => EventWords.Describe(body).ToString() == Names.Spaced(body.GetType().Name));
 
     [Fact]
     public void Names_in_a_sentence_lead_somewhere()

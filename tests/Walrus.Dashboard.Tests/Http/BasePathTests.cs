@@ -20,10 +20,14 @@ public sealed class BasePathTests(LiveNetwork live)
         {
             using HttpResponseMessage page = await browser.GetAsync(new Uri(path, UriKind.Relative), Test);
             Assert.Contains("<base href=\"/walrus/\"", await page.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
-            Assert.EndsWith("connect-src 'self' https://gateway.example", page.Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
+            Assert.EndsWith(
+                "connect-src 'self' https://gateway.example", page.Headers.GetValues("Content-Security-Policy").Single(),
+                StringComparison.Ordinal);
         }
 
-        Assert.Equal(HttpStatusCode.OK, (await browser.GetAsync(new Uri($"/walrus/{EmbeddedFiles.UrlOf("dashboard.css")}", UriKind.Relative), Test)).StatusCode);
+        Assert.Equal(
+            HttpStatusCode.OK,
+            (await browser.GetAsync(new Uri($"/walrus/{EmbeddedFiles.UrlOf("dashboard.css")}", UriKind.Relative), Test)).StatusCode);
         Assert.Equal("/walrus/", (await browser.GetAsync(new Uri("/walrus", UriKind.Relative), Test)).Headers.Location?.ToString());
     }
 
@@ -45,7 +49,9 @@ public sealed class BasePathTests(LiveNetwork live)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseTestServer();
-        builder.Services.AddWalrusDashboard(live.Network.Services(0), new DashboardOptions(GatewayPort: 31415) { BasePath = "/walrus/", Gateway = new Uri("https://gateway.example/files") });
+        builder.Services.AddWalrusDashboard(
+            live.Network.Services(0),
+            new DashboardOptions(GatewayPort: 31415) { BasePath = "/walrus/", Gateway = new Uri("https://gateway.example/files") });
         WebApplication app = builder.Build();
         app.MapWalrusDashboard();
         await app.StartAsync(Test);

@@ -24,14 +24,21 @@ public sealed class BlobInsideTests(LiveNetwork live) : PageContext(live)
     [Fact]
     public async Task A_quilt_lists_its_files_and_gives_them_out()
     {
-        Quilt quilt = Quilt.Build(new RedStuffParameters(10), [new QuiltInput("a.txt", new MemoryBlobSource("one"u8.ToArray())), new QuiltInput("b.txt", new MemoryBlobSource("two"u8.ToArray()))]);
+        Quilt quilt = Quilt.Build(
+            new RedStuffParameters(10),
+            [
+                new QuiltInput("a.txt", new MemoryBlobSource("one"u8.ToArray())),
+                new QuiltInput("b.txt", new MemoryBlobSource("two"u8.ToArray())),
+            ]);
         byte[] bytes = new byte[quilt.Length];
         quilt.Read(0, bytes);
         BlobId blob = (await Live.Network.Client.StoreAsync(bytes, epochs: 3)).BlobId;
         IRenderedComponent<BlobInside> part = await OpenAsync(blob);
         await part.WaitForElementAsync("table", Limit);
         Assert.Equal(["a.txt", "b.txt"], part.FindAll("tbody th").Select(static cell => cell.TextContent));
-        Assert.Equal("two"u8.ToArray(), await Services.GetRequiredService<BlobContents>().ReadFileAsync(blob, quilt.Index.Patches[1], CancellationToken.None));
+        Assert.Equal(
+            "two"u8.ToArray(),
+            await Services.GetRequiredService<BlobContents>().ReadFileAsync(blob, quilt.Index.Patches[1], CancellationToken.None));
     }
 
     private async Task<IRenderedComponent<BlobInside>> OpenAsync(BlobId blob)

@@ -16,7 +16,8 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     [Fact]
     public async Task The_certificate_leads_to_its_transaction()
     {
-        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()), until: "[aria-labelledby=proof] a.id");
+        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(
+            parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()), until: "[aria-labelledby=proof] a.id");
         // A quorum is enough; who came later is not in it.
         Assert.Matches("Confirmed by *([789]|10) nodes in epoch 1", page.Find("[aria-labelledby=proof]").TextContent);
         Assert.StartsWith("ledger/transactions/", page.Find("[aria-labelledby=proof] a.id").GetAttribute("href"), StringComparison.Ordinal);
@@ -38,12 +39,14 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     [Fact]
     public async Task Its_story_leads_to_the_blocks()
     {
-        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()));
+        IRenderedComponent<BlobPage> page =
+            await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Blob.BlobId.ToString()));
         IElement[] story = [.. page.FindAll("[aria-labelledby=life] .events li")];
         Assert.Equal(2, story.Length);
         Assert.Contains("was registered through epoch 20.", story[0].TextContent, StringComparison.Ordinal);
         Assert.Contains("was certified through epoch 20.", story[1].TextContent, StringComparison.Ordinal);
-        Assert.All(story, static item => Assert.StartsWith("ledger/blocks/", item.QuerySelector(".source")!.GetAttribute("href"), StringComparison.Ordinal));
+        Assert.All(story, static item =>
+            Assert.StartsWith("ledger/blocks/", item.QuerySelector(".source")!.GetAttribute("href"), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -82,11 +85,16 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
         string mark = $"{Guid.NewGuid()}";
         using MultipartFormDataContent form = new() { { new ByteArrayContent("<h1>hello</h1>"u8.ToArray()), $"{mark}.html" } };
         await SendAsync("/v1/quilts?epochs=3", form);
-        using ByteArrayContent shared = new(System.Text.Encoding.ASCII.GetBytes(mark)) { Headers = { ContentType = new("text/plain"), ContentDisposition = new("inline") { FileNameStar = $"grüße {mark}.txt" } } };
+        using ByteArrayContent shared = new(System.Text.Encoding.ASCII.GetBytes(mark))
+        {
+            Headers = { ContentType = new("text/plain"), ContentDisposition = new("inline") { FileNameStar = $"grüße {mark}.txt" } },
+        };
         await SendAsync("/v1/blobs?epochs=3&share=true", shared);
 
         IReadOnlyList<StoredFile> found = await files.ListAsync(ulong.MaxValue, mark.ToUpperInvariant(), 20, CancellationToken.None);
-        Assert.Equal([new FileLabel($"grüße {mark}.txt", "text/plain"), new FileLabel(Name: null, FileLabel.Quilt)], found.Select(static file => file.Blob.Label));
+        Assert.Equal(
+            [new FileLabel($"grüße {mark}.txt", "text/plain"), new FileLabel(Name: null, FileLabel.Quilt)],
+            found.Select(static file => file.Blob.Label));
         Assert.Equal((ulong)mark.Length, found[0].Blob.Size);
         Assert.NotNull(found[0].Stored);
         Assert.Equal([$"{mark}.html"], found[1].Files);
@@ -103,7 +111,8 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     [Fact]
     public async Task A_blob_whose_time_is_over_says_when_that_was()
     {
-        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(parameters => parameters.Add(static page => page.Id, Live.Ended.BlobId.ToString()), until: ".empty h2");
+        IRenderedComponent<BlobPage> page = await ShowAsync<BlobPage>(
+            parameters => parameters.Add(static page => page.Id, Live.Ended.BlobId.ToString()), until: ".empty h2");
         Assert.Matches("^Expired at *[0-9]+ [A-Z][a-z]+ [0-9:]+ UTC$", page.Find(".empty h2").TextContent.Trim());
     }
 }

@@ -15,10 +15,15 @@ public sealed class ChallengesTests(LiveNetwork live) : PageContext(live)
         Assert.All(page.FindAll(".proofs tbody td:nth-child(2)"), static cell => Assert.Equal("1 of 1", cell.TextContent.Trim()));
         await page.Find(".actions button").ClickAsync(new());
         await page.WaitForElementAsync(".verdict", Limit);
-        Assert.StartsWith("Verified. The seed, samples, answers and disputes match: 10 of 10 shards proven in ", page.Find(".verdict").TextContent.Trim(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Verified. The seed, samples, answers and disputes match: 10 of 10 shards proven in ",
+            page.Find(".verdict").TextContent.Trim(), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task An_epoch_to_come_has_none() =>
-        Assert.Contains("has not started", (await ShowAsync<Challenges>(parameters => parameters.Add(static page => page.Number, 999))).Find("header").TextContent, StringComparison.Ordinal);
+        Assert.Contains(
+            "has not started",
+            (await ShowAsync<Challenges>(parameters => parameters.Add(static page => page.Number, 999))).Find("header").TextContent,
+            StringComparison.Ordinal);
 }

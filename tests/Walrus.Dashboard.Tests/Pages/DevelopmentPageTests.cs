@@ -13,7 +13,8 @@ public sealed class DevelopmentPageTests(LiveNetwork live) : PageContext(live, i
     {
         IRenderedComponent<DevelopmentPage> page = await ShowAsync<DevelopmentPage>();
         await page.Find("button[aria-label='Stop node-7']").ClickAsync(new());
-        await page.WaitForAssertionAsync(() => Assert.Equal("Stopping node-7: done.", page.Find("[role=status]").TextContent.Trim()), Limit);
+        await page.WaitForAssertionAsync(
+            () => Assert.Equal("Stopping node-7: done.", page.Find("[role=status]").TextContent.Trim()), Limit);
         Walrus.Grains.Contracts.Nodes.INodeControlGrain node = ((IGrainFactory)Live.Network.Services(0).GetService(typeof(IGrainFactory))!)
             .GetGrain<Walrus.Grains.Contracts.Nodes.INodeControlGrain>("node-7");
         Assert.False(await node.IsRunningAsync());
@@ -23,7 +24,8 @@ public sealed class DevelopmentPageTests(LiveNetwork live) : PageContext(live, i
         await choices[0].ChangeAsync("node-8");
         await page.FindAll("select")[1].ChangeAsync("wipe");
         await page.Find("form").SubmitAsync(EventArgs.Empty);
-        await page.WaitForAssertionAsync(() => Assert.Equal("Disk wipe on node-8: done.", page.Find("[role=status]").TextContent.Trim()), Limit);
+        await page.WaitForAssertionAsync(
+            () => Assert.Equal("Disk wipe on node-8: done.", page.Find("[role=status]").TextContent.Trim()), Limit);
     }
 }
 

@@ -9,7 +9,8 @@ public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
     public async Task Figures_lead_to_the_blocks_that_changed_them()
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
-        Assert.All(page.FindAll("a.source"), static link => Assert.StartsWith("ledger/blocks/", link.GetAttribute("href"), StringComparison.Ordinal));
+        Assert.All(page.FindAll("a.source"), static link =>
+            Assert.StartsWith("ledger/blocks/", link.GetAttribute("href"), StringComparison.Ordinal));
         Assert.Equal(11, page.FindAll("[aria-labelledby=prices] a.source").Count);
     }
 

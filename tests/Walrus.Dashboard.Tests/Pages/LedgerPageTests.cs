@@ -23,7 +23,8 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
             await Live.Network.Client.StoreAsync(new byte[] { (byte)i, 25 }, epochs: 1);
         Services.GetRequiredService<NavigationManager>().NavigateTo("ledger?empty=true");
         IRenderedComponent<LedgerPage> page = await ShowAsync<LedgerPage>(until: ".blocks tbody tr");
-        long[] heights = [.. page.FindAll(".blocks tbody th").Select(static cell => long.Parse(cell.TextContent, System.Globalization.NumberStyles.AllowThousands, System.Globalization.CultureInfo.InvariantCulture))];
+        long[] heights = [.. page.FindAll(".blocks tbody th").Select(static cell => long.Parse(
+            cell.TextContent, System.Globalization.NumberStyles.AllowThousands, System.Globalization.CultureInfo.InvariantCulture))];
         Assert.Equal(Enumerable.Range(0, 20).Select(step => heights[0] - step), heights);
         Assert.Equal($"ledger?before={heights[^1]}&empty=true", page.Find("nav a").GetAttribute("href"));
     }
@@ -32,7 +33,8 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     public async Task A_block_says_what_was_asked_and_what_changed()
     {
         Block block = await FindAsync<CertifyBlob>();
-        IRenderedComponent<BlockPage> page = await ShowAsync<BlockPage>(parameters => parameters.Add(static page => page.Height, (long)block.Header.Height), until: ".events li");
+        IRenderedComponent<BlockPage> page = await ShowAsync<BlockPage>(
+            parameters => parameters.Add(static page => page.Height, (long)block.Header.Height), until: ".events li");
         Assert.Contains("certifies blob object", page.Find(".transactions").TextContent, StringComparison.Ordinal);
         IElement link = page.Find($".events a[href='blobs/{Live.Blob.BlobId}']");
         Assert.Contains("was certified through epoch", link.ParentElement!.TextContent, StringComparison.Ordinal);
@@ -42,10 +44,12 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     public async Task A_past_block_shows_the_network_as_it_was()
     {
         Block block = await FindAsync<CertifyBlob>();
-        IRenderedComponent<BlockPage> page = await ShowAsync<BlockPage>(parameters => parameters.Add(static page => page.Height, (long)block.Header.Height - 1), until: ".actions button");
+        IRenderedComponent<BlockPage> page = await ShowAsync<BlockPage>(
+            parameters => parameters.Add(static page => page.Height, (long)block.Header.Height - 1), until: ".actions button");
         await page.Find(".actions button").ClickAsync(new());
         await page.WaitForElementAsync("[aria-labelledby=then] table", Limit);
-        string[] blobs = [.. page.FindAll("[aria-labelledby=then] tbody tr").Single(static row => row.Children[0].TextContent == "Blobs").Children.Select(static cell => cell.TextContent)];
+        string[] blobs = [.. page.FindAll("[aria-labelledby=then] tbody tr")
+            .Single(static row => row.Children[0].TextContent == "Blobs").Children.Select(static cell => cell.TextContent)];
         Assert.Equal("0", blobs[1]);
         // Other tests store in the same network.
         Assert.InRange(int.Parse(blobs[2], CultureInfo.InvariantCulture), 1, int.MaxValue);
@@ -55,11 +59,14 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     public async Task A_transaction_is_found_by_its_digest_and_by_its_block()
     {
         Block block = await FindAsync<CertifyBlob>();
-        TransactionDigest digest = block.Transactions.Single(static signed => signed.Transaction.Commands.Any(static command => command is CertifyBlob)).Digest;
+        TransactionDigest digest =
+            block.Transactions.Single(static signed => signed.Transaction.Commands.Any(static command => command is CertifyBlob)).Digest;
         Services.GetRequiredService<NavigationManager>().NavigateTo($"ledger/transactions/{digest}?block={block.Header.Height}");
-        IRenderedComponent<TransactionPage> page = await ShowAsync<TransactionPage>(parameters => parameters.Add(static page => page.Digest, digest.ToString()), until: ".commands li");
+        IRenderedComponent<TransactionPage> page = await ShowAsync<TransactionPage>(
+            parameters => parameters.Add(static page => page.Digest, digest.ToString()), until: ".commands li");
         Assert.Equal("Success", page.Find(".state").TextContent.Trim());
-        IRenderedComponent<TransactionPage> unknown = await ShowAsync<TransactionPage>(parameters => parameters.Add(static page => page.Digest, "nothing"), until: ".empty");
+        IRenderedComponent<TransactionPage> unknown =
+            await ShowAsync<TransactionPage>(parameters => parameters.Add(static page => page.Digest, "nothing"), until: ".empty");
         Assert.Contains("Invalid transaction digest", unknown.Find(".empty").TextContent, StringComparison.Ordinal);
     }
 
@@ -67,8 +74,10 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     public async Task An_account_shows_its_balance_and_objects()
     {
         await Live.Network.Holder.StakeAsync(Live.Network.Nodes[2], 5_000_000_000);
-        IRenderedComponent<AccountPage> page = await ShowAsync<AccountPage>(parameters => parameters.Add(static page => page.Id, Live.Network.Holder.Address.ToString()));
-        Assert.Contains(page.FindAll(".events li"), static item => item.TextContent.StartsWith("5 WAL staked with node-2", StringComparison.Ordinal));
+        IRenderedComponent<AccountPage> page =
+            await ShowAsync<AccountPage>(parameters => parameters.Add(static page => page.Id, Live.Network.Holder.Address.ToString()));
+        Assert.Contains(
+            page.FindAll(".events li"), static item => item.TextContent.StartsWith("5 WAL staked with node-2", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -113,10 +122,12 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     /// <summary>The first block with a command of this kind.</summary>
     private async Task<Block> FindAsync<TCommand>() where TCommand : Command
     {
-        Walrus.Grains.Ledger.LedgerArchive archive = (Walrus.Grains.Ledger.LedgerArchive)Live.Network.Services(0).GetService(typeof(Walrus.Grains.Ledger.LedgerArchive))!;
+        Walrus.Grains.Ledger.LedgerArchive archive =
+            (Walrus.Grains.Ledger.LedgerArchive)Live.Network.Services(0).GetService(typeof(Walrus.Grains.Ledger.LedgerArchive))!;
         for (ulong height = 1; ; height++)
         {
-            Block block = await archive.FindAsync(height) ?? throw new InvalidOperationException($"No block has a {typeof(TCommand).Name}.");
+            Block block = await archive.FindAsync(height)
+                ?? throw new InvalidOperationException($"No block has a {typeof(TCommand).Name}.");
             if (block.Transactions.SelectMany(static signed => signed.Transaction.Commands).OfType<TCommand>().Any())
                 return block;
         }

@@ -29,7 +29,8 @@ public sealed class LiveNetwork : IAsyncLifetime
             await Network.Clock.AdvanceEpochsAsync(1);
             await Network.Clock.AdvanceAsync(TimeSpan.FromMinutes(58));
         }
-        while (replica.Read(static machine => machine.Challenge.Answered.Count < machine.CurrentCommittee.Members.Count && machine.Epoch.Value < LastTry));
+        while (replica.Read(
+            static machine => machine.Challenge.Answered.Count < machine.CurrentCommittee.Members.Count && machine.Epoch.Value < LastTry));
     }
 
     public ValueTask DisposeAsync() => Network.DisposeAsync();

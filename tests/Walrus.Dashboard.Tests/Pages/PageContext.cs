@@ -28,7 +28,8 @@ public abstract class PageContext : BunitContext
     protected async Task<NetworkView> LookAsync() => await Services.GetRequiredService<NetworkWatch>().LookAsync().WaitAsync(Limit);
 
     /// <summary>Shows a page, and waits until it has read what it wants.</summary>
-    protected async Task<IRenderedComponent<TPage>> ShowAsync<TPage>(Action<ComponentParameterCollectionBuilder<TPage>>? parameters = null, string? until = null)
+    protected async Task<IRenderedComponent<TPage>> ShowAsync<TPage>(
+        Action<ComponentParameterCollectionBuilder<TPage>>? parameters = null, string? until = null)
         where TPage : IComponent
     {
         NetworkView view = await LookAsync();

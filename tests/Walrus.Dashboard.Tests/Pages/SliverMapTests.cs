@@ -24,7 +24,10 @@ public sealed class SliverMapTests(LiveNetwork live) : PageContext(live)
         try
         {
             IRenderedComponent<SliverMap> map = await OpenAsync();
-            Assert.Equal("down", map.FindAll(".holders li").Single(static item => item.TextContent.Contains("node-6", StringComparison.Ordinal)).QuerySelector("span")!.TextContent);
+            Assert.Equal(
+                "down",
+                map.FindAll(".holders li").Single(static item => item.TextContent.Contains("node-6", StringComparison.Ordinal))
+                    .QuerySelector("span")!.TextContent);
             Assert.Equal("node-6", Assert.Single(map.FindAll(".slivers .away")).ParentElement!.QuerySelector("title")!.TextContent);
         }
         finally

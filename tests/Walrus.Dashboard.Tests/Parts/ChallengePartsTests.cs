@@ -37,14 +37,17 @@ public sealed class ChallengePartsTests : BunitContext
         _bench.Ok(Node(1), _bench.Dispute(Node(1), Node(2)));
         IRenderedComponent<DisputeTable> table = ShowDisputes();
         Assert.Equal(["Disputed by", "node-2", "node-3"], table.FindAll("thead th").Select(static cell => cell.TextContent));
-        Assert.Equal(["node-0", "·", "10", "node-1", "10", "·"], table.FindAll("tbody th, tbody td").Select(static cell => cell.TextContent));
+        Assert.Equal(
+            ["node-0", "·", "10", "node-1", "10", "·"], table.FindAll("tbody th, tbody td").Select(static cell => cell.TextContent));
     }
 
     private ObjectId Node(int index) => _bench.Ledger.IdOf(index);
 
     private ChallengeView Challenge => ChallengeView.Of(_bench.Ledger.Take(), 1)!;
 
-    private IRenderedComponent<RoundCard> Show(int round = 0) => Render<RoundCard>(parameters => parameters.Add(static card => card.Round, Challenge.Rounds[round]));
+    private IRenderedComponent<RoundCard> Show(int round = 0) =>
+        Render<RoundCard>(parameters => parameters.Add(static card => card.Round, Challenge.Rounds[round]));
 
-    private IRenderedComponent<DisputeTable> ShowDisputes() => Render<DisputeTable>(parameters => parameters.Add(static table => table.Matrix, Challenge.Disputes));
+    private IRenderedComponent<DisputeTable> ShowDisputes() =>
+        Render<DisputeTable>(parameters => parameters.Add(static table => table.Matrix, Challenge.Disputes));
 }

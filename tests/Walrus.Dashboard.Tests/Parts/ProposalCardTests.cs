@@ -33,6 +33,7 @@ public sealed class ProposalCardTests : BunitContext
     {
         NetworkView view = new(_ledger.Take());
         (Proposal proposal, ProposalTally tally) = Assert.Single(view.Moment.Ledger.Proposals);
-        return Render<ProposalCard>(parameters => parameters.AddCascadingValue(view).Add(static card => card.Proposal, proposal).Add(static card => card.Tally, tally));
+        return Render<ProposalCard>(parameters =>
+            parameters.AddCascadingValue(view).Add(static card => card.Proposal, proposal).Add(static card => card.Tally, tally));
     }
 }

@@ -27,7 +27,8 @@ public sealed class PictureTests : BunitContext
         Assert.Single(ring.QuerySelectorAll("circle.hand"));
         Assert.Equal("Epoch 1: Next committee chosen. 24 min left.", ring.GetAttribute("aria-label"));
 
-        IElement Render(EpochClock clock) => Render<EpochRing>(parameters => parameters.Add(static picture => picture.Clock, clock)).Find("svg");
+        IElement Render(EpochClock clock) =>
+            Render<EpochRing>(parameters => parameters.Add(static picture => picture.Clock, clock)).Find("svg");
     }
 
     [Fact]
@@ -45,14 +46,16 @@ public sealed class PictureTests : BunitContext
     {
         ShardMap map = ShardMap.Of(_ledger.Take(3));
         IElement picture = Render<ShardMapPicture>(parameters => parameters.Add(static picture => picture.Map, map)).Find("svg");
-        Assert.Equal(100, picture.QuerySelectorAll("path").Sum(static path => path.GetAttribute("d")!.Count(static letter => letter == 'z')));
+        Assert.Equal(
+            100, picture.QuerySelectorAll("path").Sum(static path => path.GetAttribute("d")!.Count(static letter => letter == 'z')));
         Assert.Equal("node-3: 10 shards", Assert.Single(picture.QuerySelectorAll("path.away")).TextContent);
     }
 
     [Fact]
     public void The_life_line_ends_where_the_blob_does()
     {
-        IElement line = Render<LifeLine>(parameters => parameters.Add(static line => line.First, 2u).Add(static line => line.Now, 4.5).Add(static line => line.Last, 7u)).Find("svg");
+        IElement line = Render<LifeLine>(parameters =>
+            parameters.Add(static line => line.First, 2u).Add(static line => line.Now, 4.5).Add(static line => line.Last, 7u)).Find("svg");
         Assert.Equal("50%", line.QuerySelector("circle")!.GetAttribute("cx"));
         Assert.Equal("Stored in epoch 2, ends with epoch 6; now is epoch 4.", line.GetAttribute("aria-label"));
     }
@@ -60,12 +63,14 @@ public sealed class PictureTests : BunitContext
     [Fact]
     public void The_sliver_map_tells_what_is_there_from_what_is_missing()
     {
-        NodeSlivers[] nodes = [new(default, "whole", [0, 1], [0, 1]), new(default, "lacks one", [2, 3], [3]), new(default, "away", [4], null)];
+        NodeSlivers[] nodes =
+            [new(default, "whole", [0, 1], [0, 1]), new(default, "lacks one", [2, 3], [3]), new(default, "away", [4], null)];
         IElement map = Render<SliverMapPicture>(parameters => parameters.Add(static map => map.Nodes, nodes)).Find("svg");
         Assert.Equal((3, 1, 1), (Count(".present"), Count(".missing"), Count(".away")));
         Assert.StartsWith("3 of 5 pairs", map.GetAttribute("aria-label"), StringComparison.Ordinal);
 
-        int Count(string kind) => map.QuerySelectorAll(kind).Sum(static path => path.GetAttribute("d")!.Count(static letter => letter == 'z'));
+        int Count(string kind) =>
+            map.QuerySelectorAll(kind).Sum(static path => path.GetAttribute("d")!.Count(static letter => letter == 'z'));
     }
 
     [Fact]
@@ -77,7 +82,8 @@ public sealed class PictureTests : BunitContext
         Assert.Equal(["height:0px", "height:32.5px"], bars.FindAll(".burned").Select(static bar => bar.GetAttribute("style")));
         Assert.Equal(["height:130px", "height:32.5px"], bars.FindAll(".paid").Select(static bar => bar.GetAttribute("style")));
 
-        static PastEpoch Past(uint epoch, ulong bucket, ulong burned) => new(new EpochRewardsPaid(new Epoch(epoch), bucket, burned, [], Carried: 0), Challenge: null, Ended: null);
+        static PastEpoch Past(uint epoch, ulong bucket, ulong burned) =>
+            new(new EpochRewardsPaid(new Epoch(epoch), bucket, burned, [], Carried: 0), Challenge: null, Ended: null);
     }
 
     [Fact]
@@ -92,7 +98,8 @@ public sealed class PictureTests : BunitContext
     public void The_vote_bar_says_how_the_votes_are()
     {
         IRenderedComponent<VoteBar> bar = Render<VoteBar>(parameters =>
-            parameters.Add(static bar => bar.Title, "Nodes").Add(static bar => bar.For, 30).Add(static bar => bar.Against, 10).Add(static bar => bar.All, 100).Add(static bar => bar.Needed, 0.5));
+            parameters.Add(static bar => bar.Title, "Nodes").Add(static bar => bar.For, 30).Add(static bar => bar.Against, 10)
+                .Add(static bar => bar.All, 100).Add(static bar => bar.Needed, 0.5));
         Assert.Equal("Nodes: 30% for, 10% against", bar.Find("figcaption").TextContent);
         Assert.Equal(("30%", "50%"), (bar.Find(".for").GetAttribute("width"), bar.Find("line").GetAttribute("x1")));
     }
@@ -100,7 +107,9 @@ public sealed class PictureTests : BunitContext
     [Fact]
     public void Amounts_have_their_unit_in_small_type()
     {
-        Assert.Equal("<b>1,500<small> WAL</small></b>", Render<Amount>(parameters => parameters.Add(static amount => amount.Text, "1,500 WAL")).Markup.Trim());
+        Assert.Equal(
+            "<b>1,500<small> WAL</small></b>",
+            Render<Amount>(parameters => parameters.Add(static amount => amount.Text, "1,500 WAL")).Markup.Trim());
         Assert.Equal("<b>0/s</b>", Render<Amount>(parameters => parameters.Add(static amount => amount.Text, "0/s")).Markup.Trim());
     }
 
@@ -115,5 +124,6 @@ public sealed class PictureTests : BunitContext
 
     [Fact]
     public void Nothing_to_do_is_said_as_well() =>
-        Assert.Equal("No alerts.", Render<NoticeList>(parameters => parameters.Add(static list => list.Notices, [])).Find("p").TextContent.Trim());
+        Assert.Equal(
+            "No alerts.", Render<NoticeList>(parameters => parameters.Add(static list => list.Notices, [])).Find("p").TextContent.Trim());
 }

@@ -49,7 +49,9 @@ public sealed class ChallengeViewTests
         _bench.Hold(0);
         _bench.Ok(Node(0), _bench.Dispute(Node(0), Node(3)));
         DisputeMatrix alone = See(1).Disputes;
-        Assert.Equal([("node-0", "node-3", 10)], alone.Shards.Select(pair => (NameOf(alone.By, pair.Key.By), NameOf(alone.Against, pair.Key.Against), pair.Value)));
+        Assert.Equal(
+            [("node-0", "node-3", 10)],
+            alone.Shards.Select(pair => (NameOf(alone.By, pair.Key.By), NameOf(alone.Against, pair.Key.Against), pair.Value)));
         Assert.Null(ProofOf(3).Reason);
 
         _bench.Ok(Node(1), _bench.Dispute(Node(1), Node(3)));
@@ -66,5 +68,6 @@ public sealed class ChallengeViewTests
 
     private NodeProof ProofOf(int node) => See(1).Nodes.Single(proof => proof.Node == Node(node));
 
-    private static string NameOf(IEnumerable<(ObjectId Node, string Name)> nodes, ObjectId id) => nodes.Single(node => node.Node == id).Name;
+    private static string NameOf(IEnumerable<(ObjectId Node, string Name)> nodes, ObjectId id) =>
+        nodes.Single(node => node.Node == id).Name;
 }

@@ -14,7 +14,9 @@ public sealed class EpochClockTests
     {
         EpochClock moving = EpochClock.Of(_ledger.Take());
         Assert.Equal(("Moving shards", null), (moving.Title, moving.Ends));
-        Assert.EndsWith("0 of 100 shards are confirmed by their new nodes. Waiting for node-0, node-1 and 8 more.", moving.Meaning, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "0 of 100 shards are confirmed by their new nodes. Waiting for node-0, node-1 and 8 more.",
+            moving.Meaning, StringComparison.Ordinal);
         _ledger.Sync();
         EpochClock begun = EpochClock.Of(_ledger.Take());
         Assert.Equal(("Voting", 0, TimeSpan.FromHours(1)), (begun.Title, begun.Fraction, begun.Left));

@@ -35,5 +35,6 @@ internal static class Moments
     }
 
     /// <summary>The id of the node with this number.</summary>
-    public static ObjectId IdOf(this TestLedger ledger, int node) => ledger.Machine.Nodes().Single((StorageNode item) => item.Name == $"node-{node}").Id;
+    public static ObjectId IdOf(this TestLedger ledger, int node) =>
+        ledger.Machine.Nodes().Single((StorageNode item) => item.Name == $"node-{node}").Id;
 }

@@ -30,13 +30,16 @@ public sealed class NoticesTests
         IReadOnlyList<Notice> notices = Notices.Of(moment);
         Assert.Equal([Level.Alarm, Level.Warning, Level.Warning, Level.Notice], notices.Select(static notice => notice.Level));
         Assert.Equal(($"nodes/{behind}", "node-1 is repairing 7 blobs."), (notices[^1].Link, notices[^1].Text));
-        Assert.Contains(notices, notice => notice.Link == $"nodes/{damaged}" && notice.Text.Contains("1 damaged entry ", StringComparison.Ordinal));
+        Assert.Contains(
+            notices, notice => notice.Link == $"nodes/{damaged}" && notice.Text.Contains("1 damaged entry ", StringComparison.Ordinal));
     }
 
     [Fact]
     public void An_epoch_that_does_not_end_is_noticed()
     {
         NetworkMoment moment = _ledger.Take();
-        Assert.StartsWith("Epoch 2 is 5 min", Assert.Single(Notices.Of(moment with { Now = moment.Now + TimeSpan.FromMinutes(65) })).Text, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Epoch 2 is 5 min", Assert.Single(Notices.Of(moment with { Now = moment.Now + TimeSpan.FromMinutes(65) })).Text,
+            StringComparison.Ordinal);
     }
 }

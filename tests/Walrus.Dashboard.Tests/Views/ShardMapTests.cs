@@ -54,7 +54,8 @@ public sealed class ShardMapTests
         moment = moment with
         {
             Now = moment.Now + TimeSpan.FromMinutes(3),
-            Nodes = moment.Nodes!.SetItem(_ledger.IdOf(3), new NodeSign(Answers: true, new NodeReport("Active", moment.Ledger.Status.Epoch, arrived, 0, 0, []))),
+            Nodes = moment.Nodes!.SetItem(
+                _ledger.IdOf(3), new NodeSign(Answers: true, new NodeReport("Active", moment.Ledger.Status.Epoch, arrived, 0, 0, []))),
             History = moment.History with { Epochs = [moment.History.Epochs[0] with { Ended = moment.Now }] },
         };
         Assert.Equal(TimeSpan.FromMinutes(3) / (arriving.Length - 1), ShardMap.Of(moment).Left);

@@ -33,7 +33,8 @@ public sealed class WordsTests
     [InlineData(12.3, "12.3 ms")]
     [InlineData(999, "999 ms")]
     [InlineData(1250, "1.25 s")]
-    public void Short_times_are_in_milliseconds(double milliseconds, string text) => Assert.Equal(text, Words.Moment(TimeSpan.FromMilliseconds(milliseconds)));
+    public void Short_times_are_in_milliseconds(double milliseconds, string text) =>
+        Assert.Equal(text, Words.Moment(TimeSpan.FromMilliseconds(milliseconds)));
 
     [Fact]
     public void Lists_end_with_how_many_there_are_more()

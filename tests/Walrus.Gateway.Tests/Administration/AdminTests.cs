@@ -17,7 +17,8 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
     [InlineData("Basic a-token-of-this-test")]
     public async Task Without_the_token_nothing_is_shown_or_done(string? authorization)
     {
-        foreach ((HttpMethod method, string path) in new[] { (HttpMethod.Get, "nodes"), (HttpMethod.Post, "nodes/1/drain"), (HttpMethod.Post, "gateway/drain") })
+        foreach ((HttpMethod method, string path) in
+            new[] { (HttpMethod.Get, "nodes"), (HttpMethod.Post, "nodes/1/drain"), (HttpMethod.Post, "gateway/drain") })
         {
             using HttpResponseMessage answer = await SendAsync(method, path, authorization);
             Assert.Equal(HttpStatusCode.Unauthorized, answer.StatusCode);
@@ -63,7 +64,8 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
     [InlineData("nodes/99/scrub", HttpStatusCode.NotFound)]
     [InlineData("nodes/1/drain?force=maybe", HttpStatusCode.BadRequest)]
     [InlineData("nodes/1/drain?forced=true", HttpStatusCode.BadRequest)]
-    public async Task What_does_not_exist_or_parse_is_refused(string path, HttpStatusCode expected) => await AssertAnswerAsync(expected, path);
+    public async Task What_does_not_exist_or_parse_is_refused(string path, HttpStatusCode expected) =>
+        await AssertAnswerAsync(expected, path);
 
     [Fact]
     public async Task A_drained_gateway_is_unhealthy_and_still_answers()
@@ -86,12 +88,14 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
 
     /// <summary>What does not change from one moment to the next.</summary>
     private static string[] Nodes(string answer) => [.. JsonDocument.Parse(answer).RootElement.GetProperty("nodes").EnumerateArray()
-        .Select(static node => $"{node.GetProperty("id")} {node.GetProperty("name")} {node.GetProperty("url")} {node.GetProperty("shards")}")];
+        .Select(
+            static node => $"{node.GetProperty("id")} {node.GetProperty("name")} {node.GetProperty("url")} {node.GetProperty("shards")}")];
 
     private async Task<string?> StateOfAsync(int index)
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, "nodes");
-        return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement.GetProperty("nodes")[index].GetProperty("state").GetString();
+        return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement.GetProperty("nodes")[index]
+            .GetProperty("state").GetString();
     }
 
     private async Task<HttpStatusCode> HealthAsync()

@@ -46,7 +46,8 @@ public sealed class AggregatorTests(GatewayFixture fixture)
         Assert.Equal(HttpStatusCode.PartialContent, answer.StatusCode);
         Assert.Equal($"bytes {start}-{start + length - 1}/{Blob.Length}", answer.Content.Headers.NonValidated["Content-Range"].ToString());
         Assert.Equal(length, answer.Content.Headers.ContentLength);
-        Assert.Equal(Blob.AsSpan(start, length).ToArray(), await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
+        Assert.Equal(
+            Blob.AsSpan(start, length).ToArray(), await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
     }
 
     [Theory]
@@ -119,7 +120,8 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     public async Task An_unchanged_blob_is_304_however_the_tag_is_quoted()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
-        foreach (string tag in (string[])[$"{stored.BlobId}", $"\"{stored.BlobId}\"", $"W/\"{stored.BlobId}\"", $"\"x\", \"{stored.BlobId}\""])
+        foreach (string tag in
+            (string[])[$"{stored.BlobId}", $"\"{stored.BlobId}\"", $"W/\"{stored.BlobId}\"", $"\"x\", \"{stored.BlobId}\""])
         {
             using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}", ("If-None-Match", tag));
             Assert.Equal(HttpStatusCode.NotModified, answer.StatusCode);
@@ -175,7 +177,8 @@ public sealed class AggregatorTests(GatewayFixture fixture)
     public async Task Contradictory_checks_are_400()
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
-        using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{stored.BlobId}?strict_consistency_check=true&skip_consistency_check=true");
+        using HttpResponseMessage answer =
+            await GetAsync($"/v1/blobs/{stored.BlobId}?strict_consistency_check=true&skip_consistency_check=true");
         await AssertErrorAsync(answer, HttpStatusCode.BadRequest, "INVALID_CONSISTENCY_CHECK");
     }
 
@@ -201,7 +204,8 @@ public sealed class AggregatorTests(GatewayFixture fixture)
         Assert.Equal(reason, error.Reason);
     }
 
-    private Task<HttpResponseMessage> GetAsync(string path, params (string Name, string? Value)[] headers) => SendAsync(HttpMethod.Get, path, headers);
+    private Task<HttpResponseMessage> GetAsync(string path, params (string Name, string? Value)[] headers) =>
+        SendAsync(HttpMethod.Get, path, headers);
 
     private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, params (string Name, string? Value)[] headers)
     {

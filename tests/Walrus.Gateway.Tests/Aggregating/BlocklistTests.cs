@@ -70,22 +70,28 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
     {
         (string Name, byte[] Contents)[] files = [("a", GatewayFixture.Bytes(93, 500))];
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, files, query: "?epochs=5");
-        string id = quilt.Answer.GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("id").GetString()!;
+        string id = quilt.Answer.GetProperty("blobStoreResult").GetProperty("newlyCreated")
+            .GetProperty("blobObject").GetProperty("id").GetString()!;
         await File.WriteAllTextAsync(_file, $"{quilt.Id}\n", TestContext.Current.CancellationToken);
-        await using SocketGateway gateway = await SocketGateway.StartAsync(fixture.Network, options => options with { Reading = options.Reading with { Blocklist = _file } });
+        await using SocketGateway gateway = await SocketGateway.StartAsync(
+            fixture.Network, options => options with { Reading = options.Reading with { Blocklist = _file } });
         string[] paths =
         [
-            $"/v1/blobs/{quilt.Id}", $"/v1/blobs/by-object-id/{id}", $"/v1/blobs/{quilt.Id}/byte-range?start=0&length=1", $"/v1alpha/blobs/{quilt.Id}/stream",
-            $"/v1alpha/blobs/concat?ids={id}", $"/v1/blobs/by-quilt-patch-id/{quilt.Patches["a"]}", $"/v1/blobs/by-quilt-id/{quilt.Id}/a", $"/v1/quilts/{quilt.Id}/patches",
+            $"/v1/blobs/{quilt.Id}", $"/v1/blobs/by-object-id/{id}",
+            $"/v1/blobs/{quilt.Id}/byte-range?start=0&length=1", $"/v1alpha/blobs/{quilt.Id}/stream",
+            $"/v1alpha/blobs/concat?ids={id}", $"/v1/blobs/by-quilt-patch-id/{quilt.Patches["a"]}",
+            $"/v1/blobs/by-quilt-id/{quilt.Id}/a", $"/v1/quilts/{quilt.Id}/patches",
         ];
         foreach (string path in paths)
         {
-            using HttpResponseMessage read = await gateway.Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
+            using HttpResponseMessage read =
+                await gateway.Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
             await AggregatorTests.AssertErrorAsync(read, HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB");
         }
 
         using HttpContent form = StoredQuilt.Form(files);
-        using HttpResponseMessage stored = await gateway.Http.PutAsync(new Uri("/v1/quilts?epochs=5", UriKind.Relative), form, TestContext.Current.CancellationToken);
+        using HttpResponseMessage stored =
+            await gateway.Http.PutAsync(new Uri("/v1/quilts?epochs=5", UriKind.Relative), form, TestContext.Current.CancellationToken);
         await AggregatorTests.AssertErrorAsync(stored, HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB");
     }
 
@@ -104,6 +110,8 @@ public sealed class BlocklistTests(GatewayFixture fixture) : IDisposable
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => Lines.Add(formatter(state, exception));
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Lines.Add(formatter(state, exception));
     }
 }

@@ -20,7 +20,8 @@ public sealed class ByteRangeTests(GatewayFixture fixture)
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.Equal($"{stored.BlobId}-{start}-{length}", answer.Headers.NonValidated["ETag"].ToString());
         Assert.False(answer.Content.Headers.NonValidated.Contains("Content-Range"));
-        Assert.Equal(Blob.AsSpan(start, length).ToArray(), await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
+        Assert.Equal(
+            Blob.AsSpan(start, length).ToArray(), await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
     }
 
     [Theory]
@@ -66,5 +67,6 @@ public sealed class ByteRangeTests(GatewayFixture fixture)
         await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");
     }
 
-    private Task<HttpResponseMessage> GetAsync(string path) => fixture.Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
+    private Task<HttpResponseMessage> GetAsync(string path) =>
+        fixture.Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
 }

@@ -20,7 +20,8 @@ public sealed class ConcatTests(GatewayFixture fixture)
     {
         StoredBlob first = await fixture.Network.Client.StoreAsync(First), second = await fixture.Network.Client.StoreAsync(Second);
         await new Publishing.TestPublisher(fixture.Network).SubmitAsync(new SetAttribute(second.Object!.Value, "content-type", "text/csv"));
-        using HttpResponseMessage answer = await GetAsync($"ids= {second.Object} ,,{first.BlobId},{second.BlobId}&skip_consistency_check=true");
+        using HttpResponseMessage answer =
+            await GetAsync($"ids= {second.Object} ,,{first.BlobId},{second.BlobId}&skip_consistency_check=true");
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.Equal("text/csv", answer.Content.Headers.NonValidated["Content-Type"].ToString());
         byte[] names = Encoding.UTF8.GetBytes($"{second.Object},{first.BlobId},{second.BlobId}");
@@ -41,8 +42,11 @@ public sealed class ConcatTests(GatewayFixture fixture)
         }
 
         await using SocketGateway gateway = await SocketGateway.StartAsync(fixture.Network, look: request =>
-            request.RequestUri!.AbsolutePath.StartsWith($"/v1/blobs/{second.BlobId}/slivers/", StringComparison.Ordinal) ? new HttpResponseMessage(HttpStatusCode.NotFound) : null);
-        using HttpResponseMessage answer = await gateway.Http.GetAsync(path, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
+            request.RequestUri!.AbsolutePath.StartsWith($"/v1/blobs/{second.BlobId}/slivers/", StringComparison.Ordinal)
+                ? new HttpResponseMessage(HttpStatusCode.NotFound)
+                : null);
+        using HttpResponseMessage answer =
+            await gateway.Http.GetAsync(path, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         await Assert.ThrowsAsync<HttpRequestException>(() => answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
     }
@@ -51,7 +55,8 @@ public sealed class ConcatTests(GatewayFixture fixture)
     public async Task The_list_can_be_posted()
     {
         StoredBlob first = await fixture.Network.Client.StoreAsync(First), second = await fixture.Network.Client.StoreAsync(Second);
-        using HttpResponseMessage answer = await PostAsync($$"""{"ids":["{{first.BlobId}}","{{second.BlobId}}"],"strict_consistency_check":true}""");
+        using HttpResponseMessage answer =
+            await PostAsync($$"""{"ids":["{{first.BlobId}}","{{second.BlobId}}"],"strict_consistency_check":true}""");
         byte[] expected = [.. First, .. Second];
         Assert.Equal(expected, await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
     }
@@ -60,7 +65,8 @@ public sealed class ConcatTests(GatewayFixture fixture)
     [InlineData("ids=me", HttpStatusCode.BadRequest, "INVALID_ID_FORMAT")]
     [InlineData("ids=0x77", HttpStatusCode.NotFound, "OBJECT_ID_RESOLUTION_FAILED")]
     [InlineData($"ids={Unknown}", HttpStatusCode.NotFound, "BLOB_NOT_FOUND")]
-    [InlineData($"ids={Unknown}&strict_consistency_check=true&skip_consistency_check=true", HttpStatusCode.BadRequest, "INVALID_CONSISTENCY_CHECK")]
+    [InlineData(
+        $"ids={Unknown}&strict_consistency_check=true&skip_consistency_check=true", HttpStatusCode.BadRequest, "INVALID_CONSISTENCY_CHECK")]
     public async Task What_cannot_be_sent_is_refused_before_the_first_byte(string query, HttpStatusCode code, string reason)
     {
         using HttpResponseMessage answer = await GetAsync(query);
@@ -105,6 +111,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     private async Task<HttpResponseMessage> PostAsync(string body, string type = "application/json")
     {
         using StringContent content = new(body, Encoding.UTF8, type);
-        return await fixture.Http.PostAsync(new Uri("/v1alpha/blobs/concat", UriKind.Relative), content, TestContext.Current.CancellationToken);
+        return await fixture.Http.PostAsync(
+            new Uri("/v1alpha/blobs/concat", UriKind.Relative), content, TestContext.Current.CancellationToken);
     }
 }

@@ -19,9 +19,11 @@ public sealed class DeniedBlobTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 9 });
         WalrusTestNode proposer = network.Nodes[0];
-        await proposer.SubmitAsync(new ProposeChange(proposer.Id, new GovernedChange.Activate(Feature.DeniedBlobsEnd), network.Clock.Read().Epoch.Plus(2)));
+        await proposer.SubmitAsync(
+            new ProposeChange(proposer.Id, new GovernedChange.Activate(Feature.DeniedBlobsEnd), network.Clock.Read().Epoch.Plus(2)));
         foreach (WalrusTestNode node in network.Nodes)
-            await node.SubmitAsync(new VoteOnChange(node.Id, network.Ledger.Read(static machine => machine.Proposals().Single().Id), Support: true));
+            await node.SubmitAsync(
+                new VoteOnChange(node.Id, network.Ledger.Read(static machine => machine.Proposals().Single().Id), Support: true));
         await network.Clock.AdvanceEpochsAsync(2, Test);
 
         byte[] bytes = GatewayFixture.Bytes(91, 500);
@@ -30,7 +32,8 @@ public sealed class DeniedBlobTests
         await network.Ledger.CatchUpAsync(Test);
         using HttpResponseMessage read = await network.Gateway.GetAsync(new Uri($"/v1/blobs/{blob.BlobId}", UriKind.Relative), Test);
         await AggregatorTests.AssertErrorAsync(read, HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB");
-        using HttpResponseMessage stored = await network.Gateway.PutAsync(new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent(bytes), Test);
+        using HttpResponseMessage stored =
+            await network.Gateway.PutAsync(new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent(bytes), Test);
         Assert.Equal(HttpStatusCode.UnavailableForLegalReasons, stored.StatusCode);
     }
 
@@ -39,12 +42,15 @@ public sealed class DeniedBlobTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 11 });
         StoredBlob blob = await network.Client.StoreAsync(GatewayFixture.Bytes(92, 500), epochs: 5);
-        ErrorEnvelope blocked = new(ErrorStatus.UnavailableForLegalReasons, StorageNodeReason.ForbiddenBlob.WireName(), ErrorDomains.Storage, "blocked");
-        await using SocketGateway gateway = await SocketGateway.StartAsync(network, look: _ => new HttpResponseMessage(HttpStatusCode.UnavailableForLegalReasons)
-        {
-            Content = new ByteArrayContent(blocked.ToJsonUtf8()) { Headers = { { "Content-Type", WalrusJson.MediaType } } },
-        });
-        foreach (string path in (string[])[$"/v1/blobs/{blob.BlobId}", $"/v1/blobs/{blob.BlobId}/byte-range?start=0&length=1", $"/v1alpha/blobs/{blob.BlobId}/stream", $"/v1alpha/blobs/concat?ids={blob.BlobId}"])
+        ErrorEnvelope blocked =
+            new(ErrorStatus.UnavailableForLegalReasons, StorageNodeReason.ForbiddenBlob.WireName(), ErrorDomains.Storage, "blocked");
+        await using SocketGateway gateway = await SocketGateway.StartAsync(
+            network, look: _ => new HttpResponseMessage(HttpStatusCode.UnavailableForLegalReasons)
+            {
+                Content = new ByteArrayContent(blocked.ToJsonUtf8()) { Headers = { { "Content-Type", WalrusJson.MediaType } } },
+            });
+        foreach (string path in (string[])[$"/v1/blobs/{blob.BlobId}", $"/v1/blobs/{blob.BlobId}/byte-range?start=0&length=1",
+            $"/v1alpha/blobs/{blob.BlobId}/stream", $"/v1alpha/blobs/concat?ids={blob.BlobId}"])
         {
             using HttpResponseMessage read = await gateway.Http.GetAsync(new Uri(path, UriKind.Relative), Test);
             await AggregatorTests.AssertErrorAsync(read, HttpStatusCode.UnavailableForLegalReasons, "FORBIDDEN_BLOB");

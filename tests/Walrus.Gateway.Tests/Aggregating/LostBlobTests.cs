@@ -34,8 +34,10 @@ public sealed class LostBlobTests : IAsyncLifetime
     {
         TestPublisher failing = new(_network, static request => Task.FromResult<HttpResponseMessage?>(
             request.Method == HttpMethod.Put ? new HttpResponseMessage(HttpStatusCode.BadRequest) : null));
-        await Assert.ThrowsAsync<Client.Writing.InsufficientConfirmationsException>(() => failing.StoreAsync(GatewayFixture.Bytes(110, 500)));
-        BlobObject registered = _network.Ledger.Read(machine => machine.OwnedObjects(failing.Account.Address).Select(machine.FindObject).OfType<BlobObject>().Single());
+        await Assert.ThrowsAsync<Client.Writing.InsufficientConfirmationsException>(
+            () => failing.StoreAsync(GatewayFixture.Bytes(110, 500)));
+        BlobObject registered = _network.Ledger.Read(
+            machine => machine.OwnedObjects(failing.Account.Address).Select(machine.FindObject).OfType<BlobObject>().Single());
         await AssertLostAsync(registered.BlobId);
     }
 
@@ -60,9 +62,11 @@ public sealed class LostBlobTests : IAsyncLifetime
     {
         byte[] bytes = GatewayFixture.Bytes(113, 500);
         StoredBlob blob = await _network.Client.StoreAsync(bytes, epochs: 5);
-        await new TestPublisher(_network).SubmitAsync(new InvalidateBlobId(TestCertificate.Of(_network, new InvalidBlobIdMessage(blob.BlobId))));
+        await new TestPublisher(_network)
+            .SubmitAsync(new InvalidateBlobId(TestCertificate.Of(_network, new InvalidBlobIdMessage(blob.BlobId))));
         await AssertLostAsync(blob.BlobId);
-        using HttpResponseMessage answer = await _gateway.Http.PutAsync(new Uri("/v1/blobs?epochs=5", UriKind.Relative), new ByteArrayContent(bytes), Test);
+        using HttpResponseMessage answer =
+            await _gateway.Http.PutAsync(new Uri("/v1/blobs?epochs=5", UriKind.Relative), new ByteArrayContent(bytes), Test);
         Assert.Equal(HttpStatusCode.InternalServerError, answer.StatusCode);
         using JsonDocument json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(Test));
         JsonElement invalid = json.RootElement.GetProperty("markedInvalid");
@@ -72,7 +76,8 @@ public sealed class LostBlobTests : IAsyncLifetime
 
     private async Task AssertLostAsync(BlobId blob)
     {
-        foreach (string path in (string[])[$"/v1/blobs/{blob}", $"/v1/blobs/{blob}/byte-range?start=0&length=1", $"/v1alpha/blobs/{blob}/stream", $"/v1alpha/blobs/concat?ids={blob}", $"/v1/quilts/{blob}/patches"])
+        foreach (string path in (string[])[$"/v1/blobs/{blob}", $"/v1/blobs/{blob}/byte-range?start=0&length=1",
+            $"/v1alpha/blobs/{blob}/stream", $"/v1alpha/blobs/concat?ids={blob}", $"/v1/quilts/{blob}/patches"])
         {
             using HttpResponseMessage answer = await _gateway.Http.GetAsync(new Uri(path, UriKind.Relative), Test);
             await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.NotFound, "BLOB_NOT_FOUND");

@@ -15,7 +15,8 @@ public sealed class ObjectTests(GatewayFixture fixture)
     public async Task Attributes_that_are_allowed_and_valid_become_headers()
     {
         ObjectId id = await StoreAsync(
-            ("Content-Type", "text/markdown"), ("content-disposition", "attachment; filename=\"größe.md\""), ("content-language", "en\r\nX-Evil: 1"),
+            ("Content-Type", "text/markdown"), ("content-disposition", "attachment; filename=\"größe.md\""),
+            ("content-language", "en\r\nX-Evil: 1"),
             ("x-colour", "blue"), ("content-length", "1"), ("link", "</next>; rel=next"));
         using HttpResponseMessage answer = await GetAsync($"/v1/blobs/by-object-id/{id}");
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
@@ -33,7 +34,8 @@ public sealed class ObjectTests(GatewayFixture fixture)
     {
         ObjectId id = await StoreAsync(("content-type", "text/markdown"), ("content-disposition", "attachment"));
         string blob = fixture.Network.Ledger.Read(machine => machine.FindBlobObject(id)!.BlobId.ToString());
-        using HttpResponseMessage part = await GetAsync($"/v1/blobs/by-object-id/{id}?strict_consistency_check=true", ("Range", "bytes=10-19"), ("Accept", "image/png"));
+        using HttpResponseMessage part =
+            await GetAsync($"/v1/blobs/by-object-id/{id}?strict_consistency_check=true", ("Range", "bytes=10-19"), ("Accept", "image/png"));
         Assert.Equal(HttpStatusCode.PartialContent, part.StatusCode);
         Assert.Equal(blob, part.Headers.NonValidated["ETag"].ToString());
         Assert.Equal("image/png", part.Content.Headers.NonValidated["Content-Type"].ToString());
@@ -46,7 +48,8 @@ public sealed class ObjectTests(GatewayFixture fixture)
     [Fact]
     public async Task A_shared_blob_is_found_by_its_object()
     {
-        using HttpResponseMessage stored = await fixture.Http.PutAsync(new Uri("/v1/blobs?share=true", UriKind.Relative), new ByteArrayContent(Blob), TestContext.Current.CancellationToken);
+        using HttpResponseMessage stored = await fixture.Http.PutAsync(
+            new Uri("/v1/blobs?share=true", UriKind.Relative), new ByteArrayContent(Blob), TestContext.Current.CancellationToken);
         string body = await stored.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         using System.Text.Json.JsonDocument json = System.Text.Json.JsonDocument.Parse(body);
         string shared = json.RootElement.GetProperty("newlyCreated").GetProperty("sharedBlobObject").GetString()!;

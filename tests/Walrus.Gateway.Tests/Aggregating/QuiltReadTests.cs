@@ -21,9 +21,11 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     public async Task A_file_is_read_by_any_name_and_by_its_patch_id(string name)
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [(name, Contents), ("other", [1])]);
-        foreach (string path in (string[])[$"by-quilt-id/{quilt.Id}/{Uri.EscapeDataString(name)}", $"by-quilt-patch-id/{quilt.Patches[name]}"])
+        foreach (string path in
+            (string[])[$"by-quilt-id/{quilt.Id}/{Uri.EscapeDataString(name)}", $"by-quilt-patch-id/{quilt.Patches[name]}"])
         {
-            using HttpResponseMessage answer = await fixture.Socket.Http.GetAsync(new Uri($"/v1/blobs/{path}", UriKind.Relative), TestContext.Current.CancellationToken);
+            using HttpResponseMessage answer =
+                await fixture.Socket.Http.GetAsync(new Uri($"/v1/blobs/{path}", UriKind.Relative), TestContext.Current.CancellationToken);
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
             Assert.Equal(quilt.Id, answer.Headers.NonValidated["ETag"].ToString());
             Assert.Equal(name, answer.Headers.NonValidated["X-Quilt-Patch-Identifier"].ToString());
@@ -54,7 +56,8 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
         foreach (string path in (string[])[$"by-quilt-id/{quilt.Id}/film.mp4", $"by-quilt-patch-id/{quilt.Patches["film.mp4"]}"])
         {
             using HttpResponseMessage answer = await GetAsync($"/v1/blobs/{path}", ("Range", header));
-            Assert.Equal((HttpStatusCode.PartialContent, "bytes"), (answer.StatusCode, answer.Headers.NonValidated["Accept-Ranges"].ToString()));
+            Assert.Equal(
+                (HttpStatusCode.PartialContent, "bytes"), (answer.StatusCode, answer.Headers.NonValidated["Accept-Ranges"].ToString()));
             Assert.Equal($"bytes {first}-{last}/2000", answer.Content.Headers.NonValidated["Content-Range"].ToString());
             Assert.Equal(Contents[first..(last + 1)], await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
         }
@@ -93,7 +96,9 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     public async Task The_rest_of_the_path_is_the_name(string name, string path)
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [(name, Contents), ("other", [1])]);
-        Uri uri = new($"{fixture.Http.BaseAddress}v1/blobs/by-quilt-id/{quilt.Id}/{path}", new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
+        Uri uri = new(
+            $"{fixture.Http.BaseAddress}v1/blobs/by-quilt-id/{quilt.Id}/{path}",
+            new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
         Assert.Equal(Contents, await fixture.Http.GetByteArrayAsync(uri, TestContext.Current.CancellationToken));
     }
 
@@ -107,7 +112,8 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
         using JsonDocument list = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
         JsonElement[] patches = [.. list.RootElement.EnumerateArray()];
         Assert.Equal(["a", "b", "ä"], patches.Select(static patch => patch.GetProperty("identifier").GetString()));
-        Assert.All(patches, patch => Assert.Equal(quilt.Patches[patch.GetProperty("identifier").GetString()!], patch.GetProperty("patch_id").GetString()));
+        Assert.All(patches, patch =>
+            Assert.Equal(quilt.Patches[patch.GetProperty("identifier").GetString()!], patch.GetProperty("patch_id").GetString()));
         Assert.Equal("""{"k":"v","n":"1"}""", patches[1].GetProperty("tags").GetRawText());
     }
 
@@ -119,7 +125,8 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
         (string Path, string Reason)[] missing =
         [
             ($"/v1/blobs/by-quilt-id/{quilt.Id}/b", "QUILT_PATCH_NOT_FOUND"),
-            ($"/v1/blobs/by-quilt-patch-id/{new Core.Quilts.QuiltPatchId(Core.Identifiers.BlobId.Parse(quilt.Id), new(new(0), new(1)))}", "QUILT_PATCH_NOT_FOUND"),
+            ($"/v1/blobs/by-quilt-patch-id/{new Core.Quilts.QuiltPatchId(Core.Identifiers.BlobId.Parse(quilt.Id), new(new(0), new(1)))}",
+                "QUILT_PATCH_NOT_FOUND"),
             ($"/v1/blobs/by-quilt-id/{unknown}/a", "BLOB_NOT_FOUND"),
             ($"/v1/quilts/{unknown}/patches", "BLOB_NOT_FOUND"),
         ];
@@ -152,7 +159,8 @@ public sealed class QuiltReadTests(GatewayFixture fixture)
     public async Task An_unchanged_file_is_304_and_a_missing_one_is_not()
     {
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a", Contents)]);
-        foreach ((string name, HttpStatusCode code) in ((string, HttpStatusCode)[])[("a", HttpStatusCode.NotModified), ("b", HttpStatusCode.NotFound)])
+        foreach ((string name, HttpStatusCode code) in
+            ((string, HttpStatusCode)[])[("a", HttpStatusCode.NotModified), ("b", HttpStatusCode.NotFound)])
         {
             using HttpRequestMessage request = new(HttpMethod.Get, $"/v1/blobs/by-quilt-id/{quilt.Id}/{name}");
             request.Headers.TryAddWithoutValidation("If-None-Match", quilt.Id);

@@ -37,7 +37,8 @@ public sealed class UnavailableTests : IAsyncLifetime
             await AggregatorTests.AssertErrorAsync(answer, code, reason);
         }
 
-        using HttpResponseMessage stored = await _network.Gateway.PutAsync(new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
+        using HttpResponseMessage stored = await _network.Gateway.PutAsync(
+            new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
         await AggregatorTests.AssertErrorAsync(stored, HttpStatusCode.GatewayTimeout, "INSUFFICIENT_CONFIRMATIONS");
     }
 
@@ -53,5 +54,6 @@ public sealed class UnavailableTests : IAsyncLifetime
         return await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken);
     }
 
-    private Task<HttpResponseMessage> GetAsync(string path) => _network.Gateway.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
+    private Task<HttpResponseMessage> GetAsync(string path) =>
+        _network.Gateway.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
 }

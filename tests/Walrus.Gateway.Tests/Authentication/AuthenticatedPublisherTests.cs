@@ -21,7 +21,8 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync() => _strict = await StartAsync(new TokenOptions { Key = Key, ExpiringSeconds = 100, VerifiesUpload = true });
+    public async ValueTask InitializeAsync() =>
+        _strict = await StartAsync(new TokenOptions { Key = Key, ExpiringSeconds = 100, VerifiesUpload = true });
 
     public ValueTask DisposeAsync() => _strict.DisposeAsync();
 
@@ -30,7 +31,8 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     [InlineData($"{Claims},\"epochs\":2,\"size\":3,\"send_object_to\":\"0x77\"")]
     [InlineData($"{Claims},\"max_epochs\":2,\"max_size\":3")]
     [InlineData("\"iat\":{-130},\"exp\":{-30}")]
-    public async Task Who_has_a_token_for_it_stores(string claims) => await AssertAsync(HttpStatusCode.OK, null, _strict, Token(claims), Aim);
+    public async Task Who_has_a_token_for_it_stores(string claims) =>
+        await AssertAsync(HttpStatusCode.OK, null, _strict, Token(claims), Aim);
 
     [Theory]
     [InlineData("\"iat\":{-200},\"exp\":{-100}", 504, "EXPIRED_SIGNATURE")]
@@ -85,7 +87,8 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     public async Task Without_comparison_only_the_size_counts_and_without_a_key_anybody_signs()
     {
         await using SocketGateway trusting = await StartAsync(new TokenOptions { ExpiringSeconds = 100 });
-        await AssertAsync(HttpStatusCode.OK, null, trusting, Token($"{Claims},\"epochs\":9,\"send_object_to\":\"0x78\"", "another key"), "");
+        await AssertAsync(
+            HttpStatusCode.OK, null, trusting, Token($"{Claims},\"epochs\":9,\"send_object_to\":\"0x78\"", "another key"), "");
         await AssertAsync(HttpStatusCode.BadRequest, "INVALID_SIZE", trusting, Token($"{Claims},\"max_size\":2"), "");
     }
 
@@ -100,11 +103,13 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
         Assert.Equal(code, answer.StatusCode);
     }
 
-    private Task<SocketGateway> StartAsync(TokenOptions tokens) => SocketGateway.StartAsync(fixture.Network, options => options with { Tokens = tokens });
+    private Task<SocketGateway> StartAsync(TokenOptions tokens) =>
+        SocketGateway.StartAsync(fixture.Network, options => options with { Tokens = tokens });
 
     private string Token(string claims, string key = "key")
     {
-        string dated = System.Text.RegularExpressions.Regex.Replace(claims, @"\{(-?\d+)\}", match => $"{_now + long.Parse(match.Groups[1].Value, System.Globalization.CultureInfo.InvariantCulture)}");
+        string dated = System.Text.RegularExpressions.Regex.Replace(claims, @"\{(-?\d+)\}", match =>
+            $"{_now + long.Parse(match.Groups[1].Value, System.Globalization.CultureInfo.InvariantCulture)}");
         return $"Bearer {TestToken.Create($$"""{"jti":"{{_token++}}",{{dated}}}""", bytes => HMACSHA256.HashData(System.Text.Encoding.UTF8.GetBytes(key), bytes))}";
     }
 

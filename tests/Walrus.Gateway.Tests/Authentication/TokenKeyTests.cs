@@ -33,7 +33,9 @@ public sealed class TokenKeyTests
     public void Only_the_chosen_algorithm_counts(string claimed)
     {
         (string secret, Func<byte[], byte[]> sign) = KeyFor(TokenAlgorithm.HS256);
-        Refused("INVALID_TOKEN", ErrorStatus.FailedPrecondition, TestToken.Create(Claims, sign, claimed), TokenKey.Parse(TokenAlgorithm.HS256, secret));
+        Refused(
+            "INVALID_TOKEN", ErrorStatus.FailedPrecondition, TestToken.Create(Claims, sign, claimed),
+            TokenKey.Parse(TokenAlgorithm.HS256, secret));
     }
 
     [Fact]
@@ -50,7 +52,8 @@ public sealed class TokenKeyTests
     [InlineData(TokenAlgorithm.RS256, "no hex")]
     [InlineData(TokenAlgorithm.ES256, "0x00")]
     [InlineData(TokenAlgorithm.EdDSA, "0x00")]
-    public void What_is_no_key_is_refused(TokenAlgorithm algorithm, string secret) => Assert.Throws<FormatException>(() => TokenKey.Parse(algorithm, secret));
+    public void What_is_no_key_is_refused(TokenAlgorithm algorithm, string secret) =>
+        Assert.Throws<FormatException>(() => TokenKey.Parse(algorithm, secret));
 
     [Theory]
     [InlineData("""{"exp":4000000000}""", "INVALID_TOKEN")]
@@ -81,7 +84,12 @@ public sealed class TokenKeyTests
 
     private static (string Secret, Func<byte[], byte[]> Sign) KeyFor(TokenAlgorithm algorithm)
     {
-        HashAlgorithmName hash = algorithm.ToString()[^3..] switch { "256" => HashAlgorithmName.SHA256, "384" => HashAlgorithmName.SHA384, _ => HashAlgorithmName.SHA512 };
+        HashAlgorithmName hash = algorithm.ToString()[^3..] switch
+        {
+            "256" => HashAlgorithmName.SHA256,
+            "384" => HashAlgorithmName.SHA384,
+            _ => HashAlgorithmName.SHA512,
+        };
         switch (algorithm)
         {
             case <= TokenAlgorithm.HS512:
@@ -92,7 +100,9 @@ public sealed class TokenKeyTests
                 return ($"0x{Convert.ToHexString(rsa.ExportSubjectPublicKeyInfo())}", bytes => rsa.SignData(bytes, hash, padding));
             case TokenAlgorithm.EdDSA:
                 Key key = Key.Create(SignatureAlgorithm.Ed25519);
-                return ($"0x{Convert.ToHexString(key.PublicKey.Export(KeyBlobFormat.PkixPublicKey))}", bytes => SignatureAlgorithm.Ed25519.Sign(key, bytes));
+                return (
+                    $"0x{Convert.ToHexString(key.PublicKey.Export(KeyBlobFormat.PkixPublicKey))}",
+                    bytes => SignatureAlgorithm.Ed25519.Sign(key, bytes));
             default:
                 ECDsa curve = ECDsa.Create(algorithm == TokenAlgorithm.ES256 ? ECCurve.NamedCurves.nistP256 : ECCurve.NamedCurves.nistP384);
                 return (Convert.ToHexString(curve.ExportSubjectPublicKeyInfo()), bytes => curve.SignData(bytes, hash));

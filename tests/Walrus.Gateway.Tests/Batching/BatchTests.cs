@@ -13,7 +13,10 @@ public sealed class BatchTests(GatewayFixture fixture)
         byte[][] files = [.. Enumerable.Range(0, 24).Select(static seed => GatewayFixture.Bytes(9_000 + seed, 100 + seed))];
         BatchedFile[] stored = await Task.WhenAll(files.Select(file => StoreAsync(file)));
         foreach ((byte[] file, BatchedFile place) in files.Zip(stored))
-            Assert.Equal(file, await fixture.Http.GetByteArrayAsync(new Uri($"/v1/blobs/by-quilt-patch-id/{place.Patch}", UriKind.Relative), TestContext.Current.CancellationToken));
+            Assert.Equal(
+                file,
+                await fixture.Http.GetByteArrayAsync(
+                    new Uri($"/v1/blobs/by-quilt-patch-id/{place.Patch}", UriKind.Relative), TestContext.Current.CancellationToken));
         // This network has room for six files in a quilt.
         Assert.InRange(stored.DistinctBy(static file => file.Quilt).Count(), 4, 12);
     }
@@ -32,7 +35,8 @@ public sealed class BatchTests(GatewayFixture fixture)
     public async Task What_is_malformed_is_refused(string query, string reason)
     {
         using ByteArrayContent body = new([1]);
-        using HttpResponseMessage answer = await fixture.Http.PutAsync(new Uri($"/v1/blobs?{query}", UriKind.Relative), body, TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer =
+            await fixture.Http.PutAsync(new Uri($"/v1/blobs?{query}", UriKind.Relative), body, TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
         Assert.Contains(reason, await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
@@ -46,8 +50,11 @@ public sealed class BatchTests(GatewayFixture fixture)
         string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(answer.IsSuccessStatusCode, body);
         using JsonDocument json = JsonDocument.Parse(body);
-        string quilt = json.RootElement.GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("id").GetString()!;
-        return new BatchedFile(quilt, Assert.Single(json.RootElement.GetProperty("storedQuiltBlobs").EnumerateArray()).GetProperty("quiltPatchId").GetString()!);
+        string quilt = json.RootElement.GetProperty("blobStoreResult").GetProperty("newlyCreated")
+            .GetProperty("blobObject").GetProperty("id").GetString()!;
+        return new BatchedFile(
+            quilt,
+            Assert.Single(json.RootElement.GetProperty("storedQuiltBlobs").EnumerateArray()).GetProperty("quiltPatchId").GetString()!);
     }
 
     private sealed record BatchedFile(string Quilt, string Patch);

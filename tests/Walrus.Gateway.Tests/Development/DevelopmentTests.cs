@@ -49,7 +49,9 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     {
         using HttpResponseMessage refused = await PostAsync("/dev/v1/faucet", new { address = "0xabc", amount = ulong.MaxValue });
         Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
-        Assert.Contains("EInsufficientBalance", await refused.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        Assert.Contains(
+            "EInsufficientBalance", await refused.Content.ReadAsStringAsync(TestContext.Current.CancellationToken),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -59,7 +61,8 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
         using HttpResponseMessage wipe = await PostAsync("/dev/v1/nodes/7/faults", new { kind = "wipe" });
         Assert.Equal(HttpStatusCode.OK, wipe.StatusCode);
         Assert.NotEqual(before, fixture.Network.Nodes[7].Store.StoreId);
-        foreach (string kind in (string[])["bit-rot", "lie", "slow", "refuse-writes", "drop-slivers", "stay-silent", "answer-wrongly", "dispute-all", "none"])
+        foreach (string kind in
+            (string[])["bit-rot", "lie", "slow", "refuse-writes", "drop-slivers", "stay-silent", "answer-wrongly", "dispute-all", "none"])
         {
             using HttpResponseMessage injected = await PostAsync("/dev/v1/nodes/7/faults", new { kind, rate = 0.5, seed = 3 });
             Assert.Equal(HttpStatusCode.OK, injected.StatusCode);
@@ -81,7 +84,8 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     [InlineData("/dev/v1/faucet", "{\"address\":\"0x1\",\"amount\":-1}")]
     public async Task A_malformed_body_is_400(string path, string body)
     {
-        using HttpResponseMessage answer = await _http.PostAsync(new Uri(path, UriKind.Relative), new StringContent(body), TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer =
+            await _http.PostAsync(new Uri(path, UriKind.Relative), new StringContent(body), TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
     }
 
@@ -97,10 +101,12 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     }
 
     private Task<HttpResponseMessage> PostAsync(string path, object? body = null) =>
-        _http.PostAsync(new Uri(path, UriKind.Relative), body is null ? null : JsonContent.Create(body), TestContext.Current.CancellationToken);
+        _http.PostAsync(
+            new Uri(path, UriKind.Relative), body is null ? null : JsonContent.Create(body), TestContext.Current.CancellationToken);
 
     private async Task<JsonElement> InfoAsync() =>
-        JsonDocument.Parse(await _http.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative), TestContext.Current.CancellationToken)).RootElement;
+        JsonDocument.Parse(
+            await _http.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative), TestContext.Current.CancellationToken)).RootElement;
 
     private async Task<string?> StateOfAsync(int index)
     {
@@ -115,7 +121,8 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     {
         public WalrusNetwork Network { get; private set; } = null!;
 
-        public async ValueTask InitializeAsync() => Network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 2, Seed = 4 });
+        public async ValueTask InitializeAsync() =>
+            Network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 2, Seed = 4 });
 
         public async ValueTask DisposeAsync() => await Network.DisposeAsync();
     }

@@ -16,7 +16,8 @@ public sealed class ProxyTests(GatewayFixture fixture)
     {
         await using NginxServer nginx = await NginxServer.StartAsync(fixture.Http.BaseAddress!, more);
         using HttpClient stranger = new() { BaseAddress = nginx.Url };
-        using HttpResponseMessage stored = await stranger.PutAsync(new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent(GatewayFixture.Bytes(seed: more.Length, length: 100)));
+        using HttpResponseMessage stored = await stranger.PutAsync(
+            new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent(GatewayFixture.Bytes(seed: more.Length, length: 100)));
         Assert.Equal(HttpStatusCode.OK, stored.StatusCode);
 
         // A proxy that speaks like a local tool is known by its user alone.

@@ -37,7 +37,8 @@ internal sealed class ApiContract(JsonNode document)
         .Where(answer => !_seen.Contains(answer));
 
     /// <summary>Calls of the document, such as <c>GET /v1/health</c>, in order.</summary>
-    public IEnumerable<string> Calls => Operations.Select(static operation => $"{operation.Method.ToUpperInvariant()} {string.Join('/', operation.Path)}").Order(StringComparer.Ordinal);
+    public IEnumerable<string> Calls => Operations.Select(
+        static operation => $"{operation.Method.ToUpperInvariant()} {string.Join('/', operation.Path)}").Order(StringComparer.Ordinal);
 
     /// <summary>Parameters whose example their own schema refuses.</summary>
     public IEnumerable<string> WrongExamples => Operations.SelectMany(operation => operation.Parameters
@@ -46,9 +47,12 @@ internal sealed class ApiContract(JsonNode document)
 
     /// <summary>Calls that are mapped, but for those of every web server of the product and the parts of the document's own page.</summary>
     public static IEnumerable<string> CallsOf(IEnumerable<Endpoint> routes) => routes.OfType<RouteEndpoint>()
-        .Where(static route => route.RoutePattern.RawText is { } path && (path == "/status" || (path.StartsWith("/v1", StringComparison.Ordinal) && !path.StartsWith("/v1/api/", StringComparison.Ordinal))))
+        .Where(static route => route.RoutePattern.RawText is { } path
+            && (path == "/status"
+                || (path.StartsWith("/v1", StringComparison.Ordinal) && !path.StartsWith("/v1/api/", StringComparison.Ordinal))))
         // The name of a file takes the rest of its path, for which the document has no sign.
-        .SelectMany(static route => route.Metadata.GetMetadata<HttpMethodMetadata>()!.HttpMethods.Select(method => $"{method} {route.RoutePattern.RawText!.Replace("{**file}", "{quilt_id}/{identifier}", StringComparison.Ordinal)}"))
+        .SelectMany(static route => route.Metadata.GetMetadata<HttpMethodMetadata>()!.HttpMethods.Select(method =>
+            $"{method} {route.RoutePattern.RawText!.Replace("{**file}", "{quilt_id}/{identifier}", StringComparison.Ordinal)}"))
         .Order(StringComparer.Ordinal);
 
     /// <summary>Parameters that the page puts into the sample of a call.</summary>
@@ -68,10 +72,12 @@ internal sealed class ApiContract(JsonNode document)
     public async Task CheckAsync(int status, HttpResponseMessage answer)
     {
         HttpRequestMessage request = answer.RequestMessage!;
-        Operation operation = Find(request.Method, PathOf(request.RequestUri!)) ?? throw new InvalidOperationException($"The document has no {request.Method} {request.RequestUri}.");
+        Operation operation = Find(request.Method, PathOf(request.RequestUri!))
+            ?? throw new InvalidOperationException($"The document has no {request.Method} {request.RequestUri}.");
         _seen.Add($"{operation.Id} {(int)answer.StatusCode}");
         if (status != (int)answer.StatusCode)
-            _faults.Add($"{operation.Id} {(int)answer.StatusCode}: the status should be {status}\n{request.Method} {request.RequestUri!.PathAndQuery}");
+            _faults.Add($"{operation.Id} {(int)answer.StatusCode}: the status should be {status}\n"
+                + $"{request.Method} {request.RequestUri!.PathAndQuery}");
         else if (await FindFaultsAsync(answer) is { } faults)
             _faults.Add(faults);
     }
@@ -87,7 +93,8 @@ internal sealed class ApiContract(JsonNode document)
 
     /// <summary>Refusals of what is no request: the web server gives them by itself, without a body.</summary>
     private static bool IsOfWebServer(HttpResponseMessage answer) =>
-        answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.RequestUriTooLong or HttpStatusCode.RequestHeaderFieldsTooLarge && answer.Content.Headers.ContentLength == 0;
+        answer.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.RequestUriTooLong or HttpStatusCode.RequestHeaderFieldsTooLarge
+        && answer.Content.Headers.ContentLength == 0;
 
     /// <summary>What of an answer is not as the document says; null if there is nothing, or the document does not have the call.</summary>
     private async Task<string?> FindFaultsAsync(HttpResponseMessage answer)
@@ -96,22 +103,27 @@ internal sealed class ApiContract(JsonNode document)
         if (Find(request.Method, PathOf(request.RequestUri!)) is not { } operation)
             return null;
         // Others may be long, or never end.
-        byte[] json = IsJson(answer.Content.Headers.ContentType) ? await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken) : [];
+        byte[] json = IsJson(answer.Content.Headers.ContentType)
+            ? await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken)
+            : [];
         string[] faults = operation.Answers[$"{(int)answer.StatusCode}"] is { } promised
             ? [.. HeaderFaults(promised["headers"], answer), .. BodyFaults(promised["content"], answer, json)]
             : ["the document does not have this status"];
         return faults.Length == 0 ? null
-            : $"{operation.Id} {(int)answer.StatusCode}: {string.Join("; ", faults)}\n{request.Method} {request.RequestUri!.PathAndQuery}\n{Encoding.UTF8.GetString(json)}";
+            : $"{operation.Id} {(int)answer.StatusCode}: {string.Join("; ", faults)}\n"
+                + $"{request.Method} {request.RequestUri!.PathAndQuery}\n{Encoding.UTF8.GetString(json)}";
     }
 
     private static IEnumerable<string> HeaderFaults(JsonNode? promised, HttpResponseMessage answer)
     {
         foreach ((string name, JsonNode? header) in promised?.AsObject() ?? [])
         {
-            bool isThere = answer.Headers.NonValidated.TryGetValues(name, out HeaderStringValues values) || answer.Content.Headers.NonValidated.TryGetValues(name, out values);
+            bool isThere = answer.Headers.NonValidated.TryGetValues(name, out HeaderStringValues values)
+                || answer.Content.Headers.NonValidated.TryGetValues(name, out values);
             if (!isThere && header!["required"] is not null)
                 yield return $"{name} is missing";
-            if (isThere && (string?)header!["schema"]!["type"] == "integer" && !ulong.TryParse(values.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out _))
+            if (isThere && (string?)header!["schema"]!["type"] == "integer"
+                && !ulong.TryParse(values.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out _))
                 yield return $"{name} is not a number: {values}";
         }
     }
@@ -120,7 +132,9 @@ internal sealed class ApiContract(JsonNode document)
     {
         HttpContentHeaders headers = answer.Content.Headers;
         if (promised is null)
-            return headers.ContentLength is null or 0 || answer.RequestMessage!.Method == HttpMethod.Head ? [] : ["the document promises no body"];
+            return headers.ContentLength is null or 0 || answer.RequestMessage!.Method == HttpMethod.Head
+                ? []
+                : ["the document promises no body"];
         if (promised[headers.ContentType?.MediaType ?? ""] is { } content)
             return IsJson(headers.ContentType) ? Faults(content["schema"]!, JsonNode.Parse(json)) : [];
         return promised["*/*"] is not null ? [] : [$"the document does not have the content type '{headers.ContentType}'"];
@@ -135,7 +149,8 @@ internal sealed class ApiContract(JsonNode document)
         return compiled.Evaluate(value, _strict) is { IsValid: false } results ? Explain(results) : [];
     }
 
-    private JsonSchema Compile(JsonNode schema) => JsonSchema.FromText(Close(schema.DeepClone()).ToJsonString().Replace(Reference, $"{Schemas}#/$defs/", StringComparison.Ordinal));
+    private JsonSchema Compile(JsonNode schema) =>
+        JsonSchema.FromText(Close(schema.DeepClone()).ToJsonString().Replace(Reference, $"{Schemas}#/$defs/", StringComparison.Ordinal));
 
     private static EvaluationOptions Register(JsonNode schemas)
     {
@@ -170,7 +185,9 @@ internal sealed class ApiContract(JsonNode document)
 
     /// <summary>The path of a request; that of an upload may be a query.</summary>
     private static string PathOf(Uri request) =>
-        request.Query.StartsWith("?upload=", StringComparison.Ordinal) ? $"/v1/uploads/{request.Query.Split('=')[1]}" : request.AbsolutePath;
+        request.Query.StartsWith("?upload=", StringComparison.Ordinal)
+            ? $"/v1/uploads/{request.Query.Split('=')[1]}"
+            : request.AbsolutePath;
 
     /// <summary>The call whose path fits with the fewest variables.</summary>
     private Operation? Find(HttpMethod method, string path) => Operations

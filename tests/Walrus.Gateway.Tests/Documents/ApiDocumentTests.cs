@@ -16,7 +16,9 @@ public sealed class ApiDocumentTests(GatewayFixture fixture)
     public void The_document_and_the_routes_agree()
     {
         WebApplication application = fixture.Network.Services(0).GetRequiredService<GatewayHost>().Application;
-        Assert.Equal(ApiContract.CallsOf(((IEndpointRouteBuilder)application).DataSources.SelectMany(static source => source.Endpoints)), new ApiContract(GatewayDocument.Create()).Calls);
+        Assert.Equal(
+            ApiContract.CallsOf(((IEndpointRouteBuilder)application).DataSources.SelectMany(static source => source.Endpoints)),
+            new ApiContract(GatewayDocument.Create()).Calls);
     }
 
     [Fact]
@@ -36,7 +38,8 @@ public sealed class ApiDocumentTests(GatewayFixture fixture)
         string page = await TextAsync("/v1/api", "text/html");
         using JsonDocument document = await DocumentAsync();
         foreach (JsonProperty path in document.RootElement.GetProperty("paths").EnumerateObject())
-            Assert.All(path.Value.EnumerateObject(), operation => Assert.Contains($"{operation.Name.ToUpperInvariant()} {path.Name}", page, StringComparison.Ordinal));
+            Assert.All(path.Value.EnumerateObject(), operation =>
+                Assert.Contains($"{operation.Name.ToUpperInvariant()} {path.Name}", page, StringComparison.Ordinal));
         Match[] loaded = Regex.Matches(page, "(?:src|href)=\"([^\"]+)\"|from '([^']+)'").ToArray();
         Assert.NotEmpty(loaded);
         Assert.All(loaded, static link => Assert.DoesNotContain("//", link.Value, StringComparison.Ordinal));
@@ -58,7 +61,8 @@ public sealed class ApiDocumentTests(GatewayFixture fixture)
 
     private async Task<string> TextAsync(string path, string type)
     {
-        using HttpResponseMessage answer = await fixture.Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer =
+            await fixture.Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
         Assert.Equal((HttpStatusCode.OK, type), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
         return await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
     }

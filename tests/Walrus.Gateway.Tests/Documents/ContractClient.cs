@@ -22,7 +22,8 @@ internal sealed class ContractClient(HttpClient http, ApiContract contract)
     /// <summary>Asks for several at once, since each answer takes its time.</summary>
     public async Task ReadTogetherAsync(int status, IEnumerable<string> paths)
     {
-        foreach (HttpResponseMessage answer in await Task.WhenAll(paths.Select(path => http.GetAsync(new Uri(path, UriKind.Relative), Test))))
+        foreach (HttpResponseMessage answer in await Task.WhenAll(
+            paths.Select(path => http.GetAsync(new Uri(path, UriKind.Relative), Test))))
         {
             using (answer)
                 await contract.CheckAsync(status, answer);
@@ -31,7 +32,8 @@ internal sealed class ContractClient(HttpClient http, ApiContract contract)
 
     /// <summary>Sends a request that must be answered with this status.</summary>
     /// <returns>Where the answer points to.</returns>
-    public async Task<string?> SendAsync(int status, HttpMethod method, string path, HttpContent? body, params (string Name, string Value)[] headers)
+    public async Task<string?> SendAsync(
+        int status, HttpMethod method, string path, HttpContent? body, params (string Name, string Value)[] headers)
     {
         using HttpRequestMessage request = new(method, path) { Content = body };
         // A body that is refused is not sent: the connection would end in the middle of it.

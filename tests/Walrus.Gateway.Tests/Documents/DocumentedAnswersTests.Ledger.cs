@@ -25,7 +25,8 @@ public sealed partial class DocumentedAnswersTests
         uint ended = session.Replica.Read(static machine => machine.Epoch.Value) - 1;
         string[] paths =
         [
-            "/v1/ledger/info", $"/v1/ledger/accounts/{session.Account.Address}", $"/v1/ledger/objects/{blob.Object}", "/v1/ledger/checkpoint", "/v1/ledger/events", "/v1/ledger/blocks/1",
+            "/v1/ledger/info", $"/v1/ledger/accounts/{session.Account.Address}", $"/v1/ledger/objects/{blob.Object}",
+            "/v1/ledger/checkpoint", "/v1/ledger/events", "/v1/ledger/blocks/1",
             "/v1/ledger/genesis", $"/v1/ledger/handovers/{ended}", $"/v1/ledger/proofs/blobs/{blob.BlobId}", $"/v1/challenges/{ended}",
             "/v1/ledger/nodes", "/v1/network/status", "/v1/ledger/members", "/v1/ledger/blocks?from=1",
         ];
@@ -39,7 +40,8 @@ public sealed partial class DocumentedAnswersTests
         await _client.ReadTogetherAsync(503, paths.Select(static path => $"{path.Split('?')[0]}?minHeight=99999999999"));
         string[] missing =
         [
-            $"/v1/ledger/accounts/{UnknownObject}", $"/v1/ledger/objects/{UnknownObject}", "/v1/ledger/blocks/99999999999", "/v1/ledger/handovers/4000", "/v1/challenges/4000",
+            $"/v1/ledger/accounts/{UnknownObject}", $"/v1/ledger/objects/{UnknownObject}",
+            "/v1/ledger/blocks/99999999999", "/v1/ledger/handovers/4000", "/v1/challenges/4000",
         ];
         foreach (string path in missing)
             await _client.ReadAsync(404, path);

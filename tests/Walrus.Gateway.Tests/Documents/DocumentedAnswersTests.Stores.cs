@@ -14,7 +14,8 @@ public sealed partial class DocumentedAnswersTests
     private async Task StoreAsync(ContractClient small)
     {
         // The second of the same is there already, by its event or, with reuse_resources, by its object.
-        foreach (string query in (string[])["", "?share=true", "?batch=true", "?permanent=true", "?permanent=true", "?permanent=true&reuse_resources=true"])
+        foreach (string query in
+            (string[])["", "?share=true", "?batch=true", "?permanent=true", "?permanent=true", "?permanent=true&reuse_resources=true"])
             await _client.SendAsync(200, HttpMethod.Put, $"/v1/blobs{query}", ContractClient.Body([1, 2, 3]));
         await _client.SendAsync(200, HttpMethod.Put, "/v1/quilts", Form(1));
         await small.SendAsync(413, HttpMethod.Put, "/v1/blobs", ContractClient.Body(new byte[SmallBody + 1]));
@@ -29,11 +30,14 @@ public sealed partial class DocumentedAnswersTests
     private async Task StoreWithTokensAsync()
     {
         await using SocketGateway guarded = await SocketGateway.StartAsync(
-            fixture.Network, static options => options with { Tokens = new TokenOptions { Key = TokenKey.Parse(TokenAlgorithm.HS256, "key") } });
+            fixture.Network,
+            static options => options with { Tokens = new TokenOptions { Key = TokenKey.Parse(TokenAlgorithm.HS256, "key") } });
         foreach ((int status, string key, long expiry) in ((int, string, long)[])[(401, "other", 9_000_000_000), (504, "key", 1)])
         {
-            string token = TestToken.Create($$"""{"jti":"1","exp":{{expiry}}}""", bytes => HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), bytes));
-            await _client.Of(guarded.Http).SendAsync(status, HttpMethod.Put, "/v1/blobs", ContractClient.Body([1]), ("Authorization", $"Bearer {token}"));
+            string token =
+                TestToken.Create($$"""{"jti":"1","exp":{{expiry}}}""", bytes => HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), bytes));
+            await _client.Of(guarded.Http)
+                .SendAsync(status, HttpMethod.Put, "/v1/blobs", ContractClient.Body([1]), ("Authorization", $"Bearer {token}"));
             await _client.Of(guarded.Http).SendAsync(status, HttpMethod.Put, "/v1/quilts", Form(1), ("Authorization", $"Bearer {token}"));
         }
     }
@@ -60,12 +64,16 @@ public sealed partial class DocumentedAnswersTests
 
     private static async Task<string> BeginAsync(ContractClient client, int? length)
     {
-        (string, string)[] headers = length is null ? [("Upload-Complete", "?0")] : [("Upload-Complete", "?0"), ("Upload-Length", $"{length}")];
+        (string, string)[] headers = length is null
+            ? [("Upload-Complete", "?0")]
+            : [("Upload-Complete", "?0"), ("Upload-Length", $"{length}")];
         return (await client.SendAsync(201, HttpMethod.Put, "/v1/blobs", ContractClient.Body([]), headers)) ?? "/v1/uploads/none";
     }
 
-    private static async Task AppendAsync(ContractClient client, int status, string upload, int length, int offset, bool isLast) => await client.SendAsync(
-        status, HttpMethod.Patch, upload, ContractClient.Body(new byte[length], "application/partial-upload"), ("Upload-Offset", $"{offset}"), ("Upload-Complete", isLast ? "?1" : "?0"));
+    private static async Task AppendAsync(ContractClient client, int status, string upload, int length, int offset, bool isLast) =>
+        await client.SendAsync(
+            status, HttpMethod.Patch, upload, ContractClient.Body(new byte[length], "application/partial-upload"),
+            ("Upload-Offset", $"{offset}"), ("Upload-Complete", isLast ? "?1" : "?0"));
 
     private async Task RelayAsync(StoredBlob blob, ContractClient small)
     {
@@ -80,7 +88,8 @@ public sealed partial class DocumentedAnswersTests
     private async Task StoreWithoutPlacesAsync(StoredBlob blob)
     {
         string upload = await BeginAsync(_client, null);
-        await using SocketGateway full = await SocketGateway.StartAsync(fixture.Network, static options => options with { Limits = new GatewayLimits { Uploads = 0 } });
+        await using SocketGateway full =
+            await SocketGateway.StartAsync(fixture.Network, static options => options with { Limits = new GatewayLimits { Uploads = 0 } });
         ContractClient client = _client.Of(full.Http);
         await client.SendAsync(429, HttpMethod.Put, "/v1/blobs", ContractClient.Body([1]));
         await client.SendAsync(429, HttpMethod.Put, "/v1/quilts", Form(1));

@@ -29,15 +29,18 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
     [Fact]
     public async Task Every_answer_is_as_the_document_says()
     {
-        await using GatewayHost gateway = new(fixture.Network.Services(0), new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
+        await using GatewayHost gateway =
+            new(fixture.Network.Services(0), new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
         await gateway.StartAsync(Test);
         using HttpClient http = new() { BaseAddress = new Uri(gateway.Application.Urls.Single()) };
         ApiContract contract = new(JsonNode.Parse(await http.GetStringAsync(new Uri("/openapi/v1.json", UriKind.Relative), Test))!);
         _client = new ContractClient(http, contract);
         await using SocketGateway small = await SocketGateway.StartAsync(
-            fixture.Network, static options => options with { MaxBodySize = SmallBody, Reading = options.Reading with { MaxBlobSize = 10 } });
+            fixture.Network,
+            static options => options with { MaxBodySize = SmallBody, Reading = options.Reading with { MaxBlobSize = 10 } });
         StoredBlob blob = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(1, 1000), epochs: 20);
-        StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a.txt", [1, 2, 3])], """[{"identifier":"a.txt","tags":{"k":"v"}}]""", "?epochs=20");
+        StoredQuilt quilt = await StoredQuilt.StoreAsync(
+            fixture.Http, [("a.txt", [1, 2, 3])], """[{"identifier":"a.txt","tags":{"k":"v"}}]""", "?epochs=20");
         string[] reads = Reads($"{blob.BlobId}", $"{blob.Object}", quilt.Id, quilt.Patches["a.txt"]);
 
         await ReadAsync(reads, _client.Of(small.Http));
@@ -56,7 +59,8 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         await _client.ReadAsync(200, "/v1/api");
         await _client.ReadAsync(200, "/status");
 
-        IEnumerable<string> unseen = contract.Unseen.Except(OfTheNetwork).Where(static answer => !IsOfTheService(answer)).Select(static answer => $"{answer}: no request here gets this answer");
+        IEnumerable<string> unseen = contract.Unseen.Except(OfTheNetwork).Where(static answer => !IsOfTheService(answer))
+            .Select(static answer => $"{answer}: no request here gets this answer");
         string[] faults = [.. contract.Found, .. unseen];
         Assert.True(faults.Length == 0, string.Join("\n\n", faults));
     }

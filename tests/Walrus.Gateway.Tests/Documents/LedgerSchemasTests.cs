@@ -26,7 +26,8 @@ public sealed class LedgerSchemasTests
     [InlineData("""{"pair":1}""")]
     [InlineData("""{"command":"DeleteBlob","blob":"0x1"}""")]
     [InlineData("""{"kind":"DeleteBlob","blob":"0x1","more":1}""")]
-    public void Another_value_is_refused(string value) => Assert.NotEmpty(_contract.Faults(new JsonObject { ["$ref"] = "#/components/schemas/Command" }, JsonNode.Parse(value)));
+    public void Another_value_is_refused(string value) =>
+        Assert.NotEmpty(_contract.Faults(new JsonObject { ["$ref"] = "#/components/schemas/Command" }, JsonNode.Parse(value)));
 
     private void Check<T>(Action<Utf8JsonWriter, T> write)
     {

@@ -53,7 +53,9 @@ public sealed class CredentialTests(GatewayFixture fixture)
     {
         Assert.True(AdminToken.TryCreate("the-operator's-token", out AdminToken? admin));
         await using SocketGateway gateway = await SocketGateway.StartAsync(
-            fixture.Network, options => options with { AdminToken = admin, Tokens = new TokenOptions { Key = TokenKey.Parse(TokenAlgorithm.HS256, Secret) } });
+            fixture.Network,
+            options =>
+                options with { AdminToken = admin, Tokens = new TokenOptions { Key = TokenKey.Parse(TokenAlgorithm.HS256, Secret) } });
         SpoolSpace space = fixture.Network.Services(0).GetRequiredService<SpoolSpace>();
         TestPublisher publisher = new(fixture.Network);
         (ulong Balance, long Memory, long Disk) before = (publisher.Balance, space.MemoryInUse, space.DiskInUse);
@@ -61,7 +63,8 @@ public sealed class CredentialTests(GatewayFixture fixture)
         {
             foreach (string? credential in Credentials)
             {
-                using HttpRequestMessage request = new(method, path) { Content = path == "/v1/quilts" ? StoredQuilt.Form([("a", [1])]) : new ByteArrayContent([1, 2, 3]) };
+                using HttpRequestMessage request =
+                    new(method, path) { Content = path == "/v1/quilts" ? StoredQuilt.Form([("a", [1])]) : new ByteArrayContent([1, 2, 3]) };
                 if (credential is not null)
                     request.Headers.TryAddWithoutValidation("Authorization", credential);
                 if (isResumable)

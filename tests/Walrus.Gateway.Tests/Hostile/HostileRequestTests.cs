@@ -56,8 +56,10 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IDisposable
     public async Task Thousands_of_ranges_cost_no_more_than_everything(int count, int code)
     {
         BlobId blob = (await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(90, 50), epochs: 5)).BlobId;
-        string ranges = string.Join(',', Enumerable.Range(0, count).Select(static start => string.Create(CultureInfo.InvariantCulture, $"{start}-{start}")));
-        Assert.Equal(code, await SendAsync($"GET /v1/blobs/{blob} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nRange: bytes={ranges}\r\n\r\n"));
+        string ranges = string.Join(
+            ',', Enumerable.Range(0, count).Select(static start => string.Create(CultureInfo.InvariantCulture, $"{start}-{start}")));
+        Assert.Equal(
+            code, await SendAsync($"GET /v1/blobs/{blob} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nRange: bytes={ranges}\r\n\r\n"));
     }
 
     [Theory]
@@ -70,7 +72,10 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IDisposable
         for (int i = 0; i < 20; i++)
         {
             using TcpClient client = await ConnectAsync();
-            await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"PUT {path} HTTP/1.1\r\nHost: x\r\nContent-Type: {type}\r\nContent-Length: 9000000\r\n\r\n{new string('x', 20_000)}"), Test);
+            await client.GetStream().WriteAsync(
+                Encoding.ASCII.GetBytes(
+                    $"PUT {path} HTTP/1.1\r\nHost: x\r\nContent-Type: {type}\r\nContent-Length: 9000000\r\n\r\n{new string('x', 20_000)}"),
+                Test);
         }
 
         AssertNothingStays();
@@ -80,7 +85,8 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IDisposable
     [Fact]
     public async Task A_form_with_ten_thousand_parts_is_refused_and_leaves_nothing_behind()
     {
-        using HttpContent form = StoredQuilt.Form([.. Enumerable.Range(0, 10_000).Select(static number => ($"{number}", Array.Empty<byte>()))]);
+        using HttpContent form =
+            StoredQuilt.Form([.. Enumerable.Range(0, 10_000).Select(static number => ($"{number}", Array.Empty<byte>()))]);
         using HttpResponseMessage answer = await fixture.Socket.Http.PutAsync(new Uri("/v1/quilts", UriKind.Relative), form, Test);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
         AssertNothingStays();

@@ -46,7 +46,10 @@ public sealed class ConventionsTests(GatewayFixture fixture)
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Options, path, ("Access-Control-Request-Headers", "authorization"));
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.Empty(await answer.Content.ReadAsByteArrayAsync(Test));
-        Assert.Equal(("*", "authorization", "86400"), (Header(answer, "Access-Control-Allow-Methods"), Header(answer, "Access-Control-Allow-Headers"), Header(answer, "Access-Control-Max-Age")));
+        Assert.Equal(
+            ("*", "authorization", "86400"),
+            (Header(answer, "Access-Control-Allow-Methods"), Header(answer, "Access-Control-Allow-Headers"),
+                Header(answer, "Access-Control-Max-Age")));
     }
 
     [Fact]
@@ -56,8 +59,10 @@ public sealed class ConventionsTests(GatewayFixture fixture)
         StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a", [1, 2, 3])], query: "?epochs=5");
         string[] paths =
         [
-            $"/v1/blobs/{blob.BlobId}", $"/v1/blobs/by-object-id/{blob.Object}", $"/v1/blobs/{blob.BlobId}/byte-range?start=1&length=2", $"/v1alpha/blobs/{blob.BlobId}/stream",
-            $"/v1alpha/blobs/concat?ids={blob.BlobId}", $"/v1/blobs/by-quilt-patch-id/{quilt.Patches["a"]}", $"/v1/blobs/by-quilt-id/{quilt.Id}/a", $"/v1/quilts/{quilt.Id}/patches", UnknownBlob,
+            $"/v1/blobs/{blob.BlobId}", $"/v1/blobs/by-object-id/{blob.Object}",
+            $"/v1/blobs/{blob.BlobId}/byte-range?start=1&length=2", $"/v1alpha/blobs/{blob.BlobId}/stream",
+            $"/v1alpha/blobs/concat?ids={blob.BlobId}", $"/v1/blobs/by-quilt-patch-id/{quilt.Patches["a"]}",
+            $"/v1/blobs/by-quilt-id/{quilt.Id}/a", $"/v1/quilts/{quilt.Id}/patches", UnknownBlob,
         ];
         foreach (string path in paths)
         {
@@ -67,20 +72,26 @@ public sealed class ConventionsTests(GatewayFixture fixture)
         }
 
         static (HttpStatusCode, string?, string?, string?) Described(HttpResponseMessage answer) =>
-            (answer.StatusCode, Header(answer, "ETag"), answer.Content.Headers.ContentType?.ToString(), answer.Content.Headers.NonValidated.TryGetValues("Content-Length", out HeaderStringValues length) ? length.ToString() : null);
+            (answer.StatusCode, Header(answer, "ETag"), answer.Content.Headers.ContentType?.ToString(),
+                answer.Content.Headers.NonValidated.TryGetValues("Content-Length", out HeaderStringValues length)
+                    ? length.ToString()
+                    : null);
     }
 
     [Fact]
     public async Task Load_beyond_the_limits_is_429_with_a_time_to_come_again()
     {
         await using SocketGateway full = await SocketGateway.StartAsync(
-            fixture.Network, static options => options with { Limits = new GatewayLimits { Uploads = 0 }, Reading = new ReadingOptions { Reads = 0 } });
-        foreach ((HttpMethod method, string path, string service) in ((HttpMethod, string, string)[])[(HttpMethod.Get, UnknownBlob, "aggregator"), (HttpMethod.Put, "/v1/blobs", "publisher")])
+            fixture.Network,
+            static options => options with { Limits = new GatewayLimits { Uploads = 0 }, Reading = new ReadingOptions { Reads = 0 } });
+        foreach ((HttpMethod method, string path, string service) in
+            ((HttpMethod, string, string)[])[(HttpMethod.Get, UnknownBlob, "aggregator"), (HttpMethod.Put, "/v1/blobs", "publisher")])
         {
             using HttpRequestMessage request = new(method, path);
             using HttpResponseMessage answer = await full.Http.SendAsync(request, Test);
             Assert.Equal((HttpStatusCode.TooManyRequests, "5"), (answer.StatusCode, Header(answer, "Retry-After")));
-            Assert.Equal($"the {service} is receiving too many requests; please try again later", await answer.Content.ReadAsStringAsync(Test));
+            Assert.Equal(
+                $"the {service} is receiving too many requests; please try again later", await answer.Content.ReadAsStringAsync(Test));
         }
     }
 
@@ -91,7 +102,8 @@ public sealed class ConventionsTests(GatewayFixture fixture)
     public async Task Programs_that_ask_for_json_get_every_reason_as_json(string path, string reason)
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, path, ("Accept", "application/json, text/plain, */*"));
-        Assert.True(ErrorEnvelope.TryParse(await answer.Content.ReadAsByteArrayAsync(Test), (int)answer.StatusCode, out ErrorEnvelope? error));
+        Assert.True(
+            ErrorEnvelope.TryParse(await answer.Content.ReadAsByteArrayAsync(Test), (int)answer.StatusCode, out ErrorEnvelope? error));
         Assert.Equal((reason, ErrorDomains.Daemon), (error.Reason, error.Domain));
     }
 
@@ -106,7 +118,8 @@ public sealed class ConventionsTests(GatewayFixture fixture)
         Assert.Contains(shown, said, StringComparison.Ordinal);
     }
 
-    private static string? Header(HttpResponseMessage answer, string name) => answer.Headers.NonValidated.TryGetValues(name, out HeaderStringValues values) ? values.ToString() : null;
+    private static string? Header(HttpResponseMessage answer, string name) =>
+        answer.Headers.NonValidated.TryGetValues(name, out HeaderStringValues values) ? values.ToString() : null;
 
     private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, params (string Name, string Value)[] headers)
     {

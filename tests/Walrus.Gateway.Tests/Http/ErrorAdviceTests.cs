@@ -20,7 +20,8 @@ public sealed class ErrorAdviceTests(GatewayFixture fixture)
         using HttpResponseMessage answer = await fixture.Http.SendAsync(request, TestContext.Current.CancellationToken);
         string said = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.Equal((code, "text/plain"), (answer.StatusCode, answer.Content.Headers.ContentType?.MediaType));
-        Assert.Contains(expected.Replace("{0}", fixture.Http.BaseAddress!.ToString(), StringComparison.Ordinal), said, StringComparison.Ordinal);
+        Assert.Contains(
+            expected.Replace("{0}", fixture.Http.BaseAddress!.ToString(), StringComparison.Ordinal), said, StringComparison.Ordinal);
         Assert.Equal(said.Length - 1, said.IndexOf('\n', StringComparison.Ordinal));
         Assert.Equal("no-store", answer.Headers.NonValidated["Cache-Control"].ToString());
         Assert.Equal(code == HttpStatusCode.MethodNotAllowed, answer.Content.Headers.Allow.Count > 0);
@@ -30,8 +31,10 @@ public sealed class ErrorAdviceTests(GatewayFixture fixture)
     public async Task A_form_that_is_posted_is_shown_the_way_to_quilts()
     {
         using MultipartFormDataContent form = new() { { new StringContent("hello"), "file" } };
-        using HttpResponseMessage answer = await fixture.Http.PostAsync(new Uri("/v1/blobs", UriKind.Relative), form, TestContext.Current.CancellationToken);
-        Assert.Contains("/v1/quilts", await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        using HttpResponseMessage answer =
+            await fixture.Http.PostAsync(new Uri("/v1/blobs", UriKind.Relative), form, TestContext.Current.CancellationToken);
+        Assert.Contains(
+            "/v1/quilts", await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -58,7 +61,8 @@ public sealed class ErrorAdviceTests(GatewayFixture fixture)
     [Fact]
     public async Task A_path_that_ends_in_a_slash_is_the_same_path()
     {
-        using HttpResponseMessage answer = await fixture.Http.PutAsync(new Uri("/v1/blobs/", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer = await fixture.Http.PutAsync(
+            new Uri("/v1/blobs/", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
     }
 }

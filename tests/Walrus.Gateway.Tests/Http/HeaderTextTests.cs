@@ -12,7 +12,8 @@ public sealed class HeaderTextTests
     [InlineData("a\u0085b", false)]
     [InlineData(" a", false)]
     [InlineData("a ", false)]
-    public void Text_is_a_value_only_when_nothing_of_it_gets_lost(string text, bool isValue) => Assert.Equal(isValue, HeaderText.IsValue(text));
+    public void Text_is_a_value_only_when_nothing_of_it_gets_lost(string text, bool isValue) =>
+        Assert.Equal(isValue, HeaderText.IsValue(text));
 
     [Fact]
     public void Half_a_character_is_no_value()

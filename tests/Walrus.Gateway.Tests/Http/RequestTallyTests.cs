@@ -34,7 +34,8 @@ public sealed class RequestTallyTests : IDisposable
         Assert.Equal(new Dictionary<string, long> { ["done"] = 0, ["refused"] = 0, ["failed"] = 0, ["abandoned"] = 0 }, _counts);
 
     [Theory]
-    [InlineData(200, "done"), InlineData(304, "done"), InlineData(404, "refused"), InlineData(429, "refused"), InlineData(500, "failed"), InlineData(504, "failed")]
+    [InlineData(200, "done"), InlineData(304, "done"), InlineData(404, "refused"),
+        InlineData(429, "refused"), InlineData(500, "failed"), InlineData(504, "failed")]
     public async Task An_answer_counts_by_its_status(int code, string result)
     {
         await AnswerAsync(http => http.Response.StatusCode = code);
@@ -82,5 +83,6 @@ public sealed class RequestTallyTests : IDisposable
         return Task.CompletedTask;
     })(new DefaultHttpContext());
 
-    private void RequireOnly(string result) => Assert.Equal([result], _counts.Where(static count => count.Value > 0).Select(static count => count.Key));
+    private void RequireOnly(string result) =>
+        Assert.Equal([result], _counts.Where(static count => count.Value > 0).Select(static count => count.Key));
 }

@@ -17,8 +17,10 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
     public async Task A_gateway_with_a_fault_says_where_the_log_tells_more()
     {
         string blob = $"{(await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(120, 100), epochs: 5)).BlobId}";
-        await using SocketGateway faulty = await SocketGateway.StartAsync(fixture.Network, look: static _ => throw new InvalidOperationException("the key is 12345"));
-        using HttpResponseMessage answer = await faulty.Http.GetAsync(new Uri($"/v1/blobs/{blob}", UriKind.Relative), TestContext.Current.CancellationToken);
+        await using SocketGateway faulty =
+            await SocketGateway.StartAsync(fixture.Network, look: static _ => throw new InvalidOperationException("the key is 12345"));
+        using HttpResponseMessage answer =
+            await faulty.Http.GetAsync(new Uri($"/v1/blobs/{blob}", UriKind.Relative), TestContext.Current.CancellationToken);
         string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.Equal(500, (int)answer.StatusCode);
         Assert.Matches("""^\{"error":\{"status":"INTERNAL","code":500,"message":"[^"]+","details":\[\{"@type":"ErrorInfo","reason":"INTERNAL_ERROR","domain":"global","metadata":\{\}\},\{"@type":"DebugInfo","stackEntries":\[\],"detail":"TraceID: [^"]+"\}\]\}\}$""", body);
@@ -38,7 +40,10 @@ public sealed class UnforeseenErrorsTests(GatewayFixture fixture)
     [Fact]
     public async Task What_ends_with_a_process_of_the_cluster_may_be_tried_again()
     {
-        foreach (Exception lost in new Exception[] { new SiloUnavailableException("node-7 at 10.0.0.7"), new TimeoutException(), new LedgerSilentException(new TimeoutException()) })
+        foreach (Exception lost in new Exception[]
+        {
+            new SiloUnavailableException("node-7 at 10.0.0.7"), new TimeoutException(), new LedgerSilentException(new TimeoutException()),
+        })
         {
             (int code, byte[] body) = await AnswerAsync(_ => throw lost);
             Assert.Equal(503, code);

@@ -16,7 +16,8 @@ public sealed class EventStreamTests(GatewayFixture fixture)
         List<ulong> seen = [];
         Task following = Task.Run(async () =>
         {
-            await foreach (LedgerEventAnswer item in new LedgerEventFeed(session.Ledger, TimeProvider.System).FollowAsync(from, ["WalBurned"], end.Token))
+            await foreach (LedgerEventAnswer item in new LedgerEventFeed(session.Ledger, TimeProvider.System)
+                .FollowAsync(from, ["WalBurned"], end.Token))
             {
                 seen.Add(item.Position);
                 if (seen.Count == 3)

@@ -20,7 +20,10 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         await session.Ledger.SubmitAsync(session.Sign(0, Enumerable.Range(1, 5).Select(size => new ReserveSpace((ulong)size << 20, 2))));
         string path = $"/v1/ledger/accounts/{session.Account.Address}";
         JsonElement account = await session.JsonAsync(path);
-        Assert.Equal(session.Replica.Read(machine => machine.FindAccount(session.Account.Address)!.Balance.ToString(System.Globalization.CultureInfo.InvariantCulture)), account.GetProperty("balance").GetString());
+        Assert.Equal(
+            session.Replica.Read(machine =>
+                machine.FindAccount(session.Account.Address)!.Balance.ToString(System.Globalization.CultureInfo.InvariantCulture)),
+            account.GetProperty("balance").GetString());
         Assert.Equal(1u, account.GetProperty("nonce").GetUInt32());
 
         LedgerAccount first = await session.Ledger.GetAccountAsync(session.Account.Address, limit: 3);
@@ -29,7 +32,8 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         Assert.Null(second.After);
         ObjectId[] all = [.. first.Objects.Concat(second.Objects).Select(static item => item.Id)];
         Assert.Equal(session.Replica.Read(machine => machine.OwnedObjects(session.Account.Address).ToArray()), all);
-        await LedgerSession.AssertRefusedAsync(session.GetAsync($"/v1/ledger/accounts/0x{new string('9', 64)}"), HttpStatusCode.NotFound, "ACCOUNT_NOT_FOUND");
+        await LedgerSession.AssertRefusedAsync(
+            session.GetAsync($"/v1/ledger/accounts/0x{new string('9', 64)}"), HttpStatusCode.NotFound, "ACCOUNT_NOT_FOUND");
         await LedgerSession.AssertRefusedAsync(session.GetAsync("/v1/ledger/accounts/me"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
         await LedgerSession.AssertRefusedAsync(session.GetAsync(path + "?limit=1001"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
         await LedgerSession.AssertRefusedAsync(session.GetAsync(path + "?limit=1&limit=2"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
@@ -54,7 +58,8 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         LedgerNode found = (await session.Ledger.GetNodeAsync(node))!;
         Assert.Equal((node, fixture.Network.Nodes[0].Name), (found.Id, found.Profile.Name));
         Assert.Null(await session.Ledger.GetNodeAsync(reservation));
-        await LedgerSession.AssertRefusedAsync(session.GetAsync($"/v1/ledger/objects/0x{new string('8', 64)}"), HttpStatusCode.NotFound, "OBJECT_NOT_FOUND");
+        await LedgerSession.AssertRefusedAsync(
+            session.GetAsync($"/v1/ledger/objects/0x{new string('8', 64)}"), HttpStatusCode.NotFound, "OBJECT_NOT_FOUND");
         LedgerApiException missing = await Assert.ThrowsAsync<LedgerApiException>(() => session.Ledger.GetObjectAsync(default));
         Assert.Equal("OBJECT_NOT_FOUND", missing.Reason);
     }
@@ -65,7 +70,8 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(72, 500));
         List<LedgerEventAnswer> all = [];
-        for (LedgerEventPage page = await session.Ledger.GetEventsAsync(0, limit: 7); ; page = await session.Ledger.GetEventsAsync(page.Next, limit: 7))
+        for (LedgerEventPage page = await session.Ledger.GetEventsAsync(0, limit: 7); ; page =
+            await session.Ledger.GetEventsAsync(page.Next, limit: 7))
         {
             all.AddRange(page.Events);
             if (page.Next == page.End)
@@ -74,9 +80,12 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
 
         Assert.Equal(Enumerable.Range(0, all.Count).Select(static i => (ulong)i), all.Select(static item => item.Position));
         LedgerEventPage certified = await session.Ledger.GetEventsAsync(0, limit: 1000, kinds: ["BlobCertified", "EpochChangeDone"]);
-        Assert.Equal(all.Where(static item => item.Kind is "BlobCertified" or "EpochChangeDone").Select(static item => item.Position), certified.Events.Select(static item => item.Position));
+        Assert.Equal(
+            all.Where(static item => item.Kind is "BlobCertified" or "EpochChangeDone").Select(static item => item.Position),
+            certified.Events.Select(static item => item.Position));
         Assert.NotEmpty(certified.Events);
-        await LedgerSession.AssertRefusedAsync(session.GetAsync("/v1/ledger/events?kind=Nonsense"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
+        await LedgerSession.AssertRefusedAsync(
+            session.GetAsync("/v1/ledger/events?kind=Nonsense"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
         await LedgerSession.AssertRefusedAsync(session.GetAsync("/v1/ledger/events?kind=0"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
     }
 
@@ -88,16 +97,22 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         JsonElement json = await session.JsonAsync($"/v1/ledger/blocks/{effects.Height}");
         Block block = await session.Ledger.GetBlockAsync(effects.Height);
         Assert.Equal("0x" + block.Header.ComputeHash(), json.GetProperty("hash").GetString());
-        JsonElement transaction = json.GetProperty("transactions").EnumerateArray().Single(item => item.GetProperty("digest").GetString() == effects.Digest.ToString());
+        JsonElement transaction = json.GetProperty("transactions").EnumerateArray()
+            .Single(item => item.GetProperty("digest").GetString() == effects.Digest.ToString());
         Assert.Equal("ok", transaction.GetProperty("status").GetString());
         Assert.Equal("1048576", transaction.GetProperty("commands")[0].GetProperty("size").GetString());
         Assert.Equal("5", transaction.GetProperty("commands")[1].GetProperty("amount").GetString());
         Assert.Contains(json.GetProperty("events").EnumerateArray(), item => item.GetProperty("kind").GetString() == "WalBurned");
 
-        Assert.Equal("EpochParametersSelected", (await session.JsonAsync("/v1/ledger/blocks/0")).GetProperty("events")[0].GetProperty("kind").GetString());
+        Assert.Equal(
+            "EpochParametersSelected",
+            (await session.JsonAsync("/v1/ledger/blocks/0")).GetProperty("events")[0].GetProperty("kind").GetString());
         for (ulong height = 1; height <= 3; height++)
-            Assert.Equal((await session.Ledger.GetBlockAsync(height - 1)).Header.ComputeHash(), (await session.Ledger.GetBlockAsync(height)).Header.Previous);
-        await LedgerSession.AssertRefusedAsync(session.GetAsync($"/v1/ledger/blocks/{ulong.MaxValue}"), HttpStatusCode.NotFound, "BLOCK_NOT_FOUND");
+            Assert.Equal(
+                (await session.Ledger.GetBlockAsync(height - 1)).Header.ComputeHash(),
+                (await session.Ledger.GetBlockAsync(height)).Header.Previous);
+        await LedgerSession.AssertRefusedAsync(
+            session.GetAsync($"/v1/ledger/blocks/{ulong.MaxValue}"), HttpStatusCode.NotFound, "BLOCK_NOT_FOUND");
         await LedgerSession.AssertRefusedAsync(session.GetAsync("/v1/ledger/blocks/last"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
     }
 
@@ -109,11 +124,13 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         await session.MakeBlocksAsync(1100);
         Assert.True(session.Replica.Read(static machine => machine.FirstRetainedEvent) > effects.Events[^1].Position);
         LedgerEventPage page = await session.Ledger.GetEventsAsync(0, limit: 1000);
-        Assert.Equal(Enumerable.Range(0, page.Events.Length).Select(static i => (ulong)i), page.Events.Select(static item => item.Position));
+        Assert.Equal(
+            Enumerable.Range(0, page.Events.Length).Select(static i => (ulong)i), page.Events.Select(static item => item.Position));
         LedgerEventPage burned = await session.Ledger.GetEventsAsync(effects.Events[0].Position, limit: 1, kinds: ["WalBurned"]);
         Assert.Equal(effects.Events[0].Position, Assert.Single(burned.Events).Position);
         JsonElement block = await session.JsonAsync($"/v1/ledger/blocks/{effects.Height}");
-        Assert.Contains(block.GetProperty("events").EnumerateArray(), item => item.GetProperty("position").GetUInt64() == effects.Events[0].Position);
+        Assert.Contains(
+            block.GetProperty("events").EnumerateArray(), item => item.GetProperty("position").GetUInt64() == effects.Events[0].Position);
         Assert.Equal(0u, (await session.JsonAsync("/v1/ledger/blocks/0")).GetProperty("events")[0].GetProperty("position").GetUInt64());
     }
 
@@ -125,7 +142,8 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         Task<JsonElement> waiting = session.JsonAsync($"/v1/ledger/info?minHeight={next}");
         await session.Ledger.SubmitAsync(session.Sign(0, new BurnWal(1)));
         Assert.True((await waiting).GetProperty("head").GetProperty("height").GetUInt64() >= next);
-        await LedgerSession.AssertRefusedAsync(session.GetAsync("/v1/ledger/info?minHeight=99999999999"), HttpStatusCode.ServiceUnavailable, "HEIGHT_NOT_REACHED");
+        await LedgerSession.AssertRefusedAsync(
+            session.GetAsync("/v1/ledger/info?minHeight=99999999999"), HttpStatusCode.ServiceUnavailable, "HEIGHT_NOT_REACHED");
     }
 
     [Fact]
@@ -134,6 +152,7 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         Assert.Equal(BcsFormat.ToBytes(fixture.Network.Genesis), BcsFormat.ToBytes(await session.Ledger.GetGenesisAsync()));
         LedgerInfo info = await session.Ledger.GetInfoAsync();
-        Assert.Equal((fixture.Network.Genesis.ComputeNetworkId().Bytes, 10, 100ul), (info.NetworkId, info.Members.Length, info.StoragePrice));
+        Assert.Equal(
+            (fixture.Network.Genesis.ComputeNetworkId().Bytes, 10, 100ul), (info.NetworkId, info.Members.Length, info.StoragePrice));
     }
 }

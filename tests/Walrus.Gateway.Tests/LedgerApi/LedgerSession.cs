@@ -61,7 +61,8 @@ internal sealed class LedgerSession
     {
         using HttpResponseMessage answer = await GetAsync(path);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
-        Assert.True(ulong.Parse(answer.Headers.GetValues("X-Walrus-Height").Single(), System.Globalization.CultureInfo.InvariantCulture) > 0);
+        Assert.True(
+            ulong.Parse(answer.Headers.GetValues("X-Walrus-Height").Single(), System.Globalization.CultureInfo.InvariantCulture) > 0);
         return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
     }
 

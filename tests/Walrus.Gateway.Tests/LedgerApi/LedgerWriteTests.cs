@@ -43,14 +43,21 @@ public sealed class LedgerWriteTests(GatewayFixture fixture)
         LedgerSession session = await LedgerSession.StartAsync(fixture, balance: 1000);
         byte[] forged = session.Sign(0, new BurnWal(1)).ToBytes();
         forged[^1] ^= 1;
-        await LedgerSession.AssertRefusedAsync(session.PostAsync(Submit, forged, "application/octet-stream"), HttpStatusCode.BadRequest, "EInvalidSignature");
+        await LedgerSession.AssertRefusedAsync(
+            session.PostAsync(Submit, forged, "application/octet-stream"), HttpStatusCode.BadRequest, "EInvalidSignature");
         await session.Ledger.SubmitAsync(session.Sign(0, new BurnWal(1)));
-        LedgerApiException nonce = await Assert.ThrowsAsync<LedgerApiException>(() => session.Ledger.SubmitAsync(session.Sign(0, new BurnWal(2))));
+        LedgerApiException nonce =
+            await Assert.ThrowsAsync<LedgerApiException>(() => session.Ledger.SubmitAsync(session.Sign(0, new BurnWal(2))));
         Assert.Equal("EWrongNonce", nonce.Reason);
-        await LedgerSession.AssertRefusedAsync(session.PostAsync(Submit, [1, 2, 3], "application/octet-stream"), HttpStatusCode.BadRequest, "EMalformedTransaction");
-        await LedgerSession.AssertRefusedAsync(session.PostAsync(Submit, new byte[140_000], "application/octet-stream"), HttpStatusCode.Forbidden, "ETransactionTooLarge");
-        await LedgerSession.AssertRefusedAsync(session.PostAsync(Submit, Encoding.UTF8.GetBytes("{\"transaction\":7}"), "application/json"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
-        await LedgerSession.AssertRefusedAsync(session.PostAsync(Submit, Encoding.UTF8.GetBytes("{"), "application/json"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
+        await LedgerSession.AssertRefusedAsync(
+            session.PostAsync(Submit, [1, 2, 3], "application/octet-stream"), HttpStatusCode.BadRequest, "EMalformedTransaction");
+        await LedgerSession.AssertRefusedAsync(
+            session.PostAsync(Submit, new byte[140_000], "application/octet-stream"), HttpStatusCode.Forbidden, "ETransactionTooLarge");
+        await LedgerSession.AssertRefusedAsync(
+            session.PostAsync(Submit, Encoding.UTF8.GetBytes("{\"transaction\":7}"), "application/json"),
+            HttpStatusCode.BadRequest, "INVALID_REQUEST");
+        await LedgerSession.AssertRefusedAsync(
+            session.PostAsync(Submit, Encoding.UTF8.GetBytes("{"), "application/json"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
         await LedgerSession.AssertRefusedAsync(session.PostAsync(Submit, [], "text/plain"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
     }
 
@@ -61,13 +68,18 @@ public sealed class LedgerWriteTests(GatewayFixture fixture)
         Transaction reserve = session.Unsigned(0, new ReserveSpace(1 << 20, 3));
         TransactionEffects would = await session.Ledger.SimulateAsync(reserve);
         Assert.Equal(300ul, would.Cost.Storage);
-        using HttpResponseMessage signed = await session.PostAsync(Simulate, session.Account.Sign(reserve).ToBytes(), "application/octet-stream");
-        Assert.Equal("300", JsonDocument.Parse(await signed.Content.ReadAsStringAsync()).RootElement.GetProperty("cost").GetProperty("storage").GetString());
+        using HttpResponseMessage signed =
+            await session.PostAsync(Simulate, session.Account.Sign(reserve).ToBytes(), "application/octet-stream");
+        Assert.Equal(
+            "300",
+            JsonDocument.Parse(await signed.Content.ReadAsStringAsync()).RootElement.GetProperty("cost")
+                .GetProperty("storage").GetString());
         LedgerAccount account = await session.Ledger.GetAccountAsync(session.Account.Address);
         Assert.Equal((1_000_000ul, 0ul, 0), (account.Balance, account.Nonce, account.Objects.Length));
         TransactionEffects done = await session.Ledger.SubmitAsync(session.Account.Sign(reserve));
         Assert.Equal(would.Cost, done.Cost);
-        await LedgerSession.AssertRefusedAsync(session.PostAsync(Simulate, [9], "application/octet-stream"), HttpStatusCode.BadRequest, "EMalformedTransaction");
+        await LedgerSession.AssertRefusedAsync(
+            session.PostAsync(Simulate, [9], "application/octet-stream"), HttpStatusCode.BadRequest, "EMalformedTransaction");
     }
 
     private static async Task<string> SubmitJsonAsync(LedgerSession session, SignedTransaction transaction)

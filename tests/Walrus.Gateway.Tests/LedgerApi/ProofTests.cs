@@ -27,7 +27,8 @@ public sealed class ProofTests(GatewayFixture fixture)
         AvailabilityProof old = await ledger.GetProofAsync(stored.BlobId, light.Trusted.Epoch);
 
         AccountSubmitters submitters = fixture.Network.Services(0).GetRequiredService<AccountSubmitters>();
-        TransactionEffects deleted = await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new DeleteBlob(stored.Object!.Value)));
+        TransactionEffects deleted =
+            await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new DeleteBlob(stored.Object!.Value)));
         BlobNotCertifiedException gone = await Assert.ThrowsAsync<BlobNotCertifiedException>(
             () => light.CheckAsync(ledger, stored.BlobId, new ProofDemand(MinHeight: deleted.Height)));
         Assert.Equal(BlobAvailability.Absent, gone.Statement.Availability);
@@ -48,8 +49,12 @@ public sealed class ProofTests(GatewayFixture fixture)
         Assert.Equal(statement.Height, json.GetProperty("height").GetUInt64());
 
         JsonElement absent = await session.JsonAsync($"/v1/ledger/proofs/blobs/{new BlobId(new Bytes32(new byte[32]))}");
-        Assert.Equal(("absent", JsonValueKind.Null), (absent.GetProperty("availability").GetString(), absent.GetProperty("certifiedUntil").ValueKind));
-        await LedgerSession.AssertRefusedAsync(session.GetAsync("/v1/ledger/proofs/blobs/short"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
-        await LedgerSession.AssertRefusedAsync(session.GetAsync("/v1/ledger/handovers/4000"), HttpStatusCode.NotFound, "HANDOVER_NOT_FOUND");
+        Assert.Equal(
+            ("absent", JsonValueKind.Null),
+            (absent.GetProperty("availability").GetString(), absent.GetProperty("certifiedUntil").ValueKind));
+        await LedgerSession.AssertRefusedAsync(
+            session.GetAsync("/v1/ledger/proofs/blobs/short"), HttpStatusCode.BadRequest, "INVALID_REQUEST");
+        await LedgerSession.AssertRefusedAsync(
+            session.GetAsync("/v1/ledger/handovers/4000"), HttpStatusCode.NotFound, "HANDOVER_NOT_FOUND");
     }
 }

@@ -26,7 +26,8 @@ public sealed class AdmissionTests(PaidFixture fixture)
         using ReadSettler settler = Settler(accounts);
         ReadPayments payments = Payments(accounts, settler);
         TestReader reader = await TestReader.StartAsync(Network, deposit: 100_000);
-        await Assert.ThrowsAsync<IOException>(async () => await payments.AdmitAsync(Request(reader.Sign(MiB)), MiB, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<IOException>(
+            async () => await payments.AdmitAsync(Request(reader.Sign(MiB)), MiB, TestContext.Current.CancellationToken));
         Assert.Equal(0ul, accounts.Unpaid.Bytes);
         store.IsFull = false;
         using (await payments.AdmitAsync(Request(reader.Sign(2 * MiB)), MiB, TestContext.Current.CancellationToken))
@@ -81,9 +82,11 @@ public sealed class AdmissionTests(PaidFixture fixture)
 
     private ReadSettler Settler(ReaderAccounts accounts)
     {
-        AccountSubmitter submitter = Network.Services(0).GetRequiredService<AccountSubmitters>().For(Network.Services(0).GetRequiredService<GatewayOptions>().Account);
+        AccountSubmitter submitter = Network.Services(0).GetRequiredService<AccountSubmitters>()
+            .For(Network.Services(0).GetRequiredService<GatewayOptions>().Account);
         return new ReadSettler(
-            Network.Ledger, accounts, new ReadSettlement(Network.Ledger, accounts, submitter, NullLogger<ReadSettlement>.Instance), new SettlementOptions(),
+            Network.Ledger, accounts, new ReadSettlement(Network.Ledger, accounts, submitter, NullLogger<ReadSettlement>.Instance),
+            new SettlementOptions(),
             Network.Services(0).GetRequiredService<NetworkClock>(), NullLogger<ReadSettler>.Instance);
     }
 

@@ -42,7 +42,8 @@ public sealed class GatewayCrashTests
         Address gateway = PaidNetwork.GatewayOf(network);
         await network.Cluster.StopSiloAsync(network.Cluster.Silos[0]);
 
-        Walrus.Grains.Ledger.LedgerReplica elsewhere = (Walrus.Grains.Ledger.LedgerReplica)network.Services(1).GetService(typeof(Walrus.Grains.Ledger.LedgerReplica))!;
+        Walrus.Grains.Ledger.LedgerReplica elsewhere =
+            (Walrus.Grains.Ledger.LedgerReplica)network.Services(1).GetService(typeof(Walrus.Grains.Ledger.LedgerReplica))!;
         await elsewhere.CatchUpAsync(TestContext.Current.CancellationToken);
         Assert.Equal(1000ul, elsewhere.Read(machine => machine.FindChannel(reader.Account.Address, gateway))?.SettledBytes);
     }

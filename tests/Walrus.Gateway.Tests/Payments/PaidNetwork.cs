@@ -34,7 +34,8 @@ internal static class PaidNetwork
 
     public static Address GatewayOf(WalrusNetwork network) => network.Services(0).GetRequiredService<GatewayOptions>().Account.Address;
 
-    public static Task SettleAsync(WalrusNetwork network) => network.Services(0).GetRequiredService<ReadSettler>().SettleAsync(TestContext.Current.CancellationToken);
+    public static Task SettleAsync(WalrusNetwork network) =>
+        network.Services(0).GetRequiredService<ReadSettler>().SettleAsync(TestContext.Current.CancellationToken);
 
     public static ulong UnpaidBytes(WalrusNetwork network) => network.Services(0).GetRequiredService<ReaderAccounts>().Unpaid.Bytes;
 }

@@ -27,7 +27,8 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
         Assert.Equal(HttpStatusCode.OK, headers.StatusCode);
         using HttpResponseMessage unpaid = await Http.GetAsync(new Uri(path, UriKind.Relative), TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.PaymentRequired, unpaid.StatusCode);
-        Assert.True(ErrorEnvelope.TryParse(await unpaid.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken), 402, out ErrorEnvelope? refusal));
+        Assert.True(ErrorEnvelope.TryParse(
+            await unpaid.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken), 402, out ErrorEnvelope? refusal));
         Assert.Equal((PaymentReason.VoucherRequired, (ulong)bytes), (refusal.Reason, PaymentTerms.Read(refusal.Metadata).ReadBytes));
 
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 100_000);
@@ -42,10 +43,12 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
         if (route.Contains("quilt", StringComparison.Ordinal))
         {
             StoredQuilt quilt = await StoredQuilt.StoreAsync(Http, [("a", new byte[500]), ("b", new byte[9])], query: "?epochs=20");
-            return route.Replace("{quilt}", quilt.Id, StringComparison.Ordinal).Replace("{patch}", quilt.Patches["a"], StringComparison.Ordinal);
+            return route.Replace("{quilt}", quilt.Id, StringComparison.Ordinal)
+                .Replace("{patch}", quilt.Patches["a"], StringComparison.Ordinal);
         }
 
         Testing.StoredBlob blob = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(route.Length, 3_000), epochs: 20);
-        return route.Replace("{blob}", blob.BlobId.ToString(), StringComparison.Ordinal).Replace("{object}", blob.Object?.ToString(), StringComparison.Ordinal);
+        return route.Replace("{blob}", blob.BlobId.ToString(), StringComparison.Ordinal)
+            .Replace("{object}", blob.Object?.ToString(), StringComparison.Ordinal);
     }
 }

@@ -34,7 +34,8 @@ public sealed class ReadPayerTests(PaidFixture fixture)
         for (int turn = 1; turn <= 3; turn++)
         {
             using MemoryStream read = new();
-            ReadReceipt receipt = await (turn == 2 ? first : Payer(reader, limit: 10_000)).ReadAsync(blob, read, TestContext.Current.CancellationToken);
+            ReadReceipt receipt =
+                await (turn == 2 ? first : Payer(reader, limit: 10_000)).ReadAsync(blob, read, TestContext.Current.CancellationToken);
             Assert.Equal(bytes, read.ToArray());
             Assert.Equal(PaidNetwork.Price, receipt.Cost);
         }
@@ -68,7 +69,8 @@ public sealed class ReadPayerTests(PaidFixture fixture)
     {
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 0);
         BlobRefusedException refused = await Assert.ThrowsAsync<BlobRefusedException>(
-            () => Payer(reader, limit: 10_000).ReadAsync(BlobId.Parse(new string('A', 43)), Stream.Null, TestContext.Current.CancellationToken));
+            () => Payer(reader, limit: 10_000)
+                .ReadAsync(BlobId.Parse(new string('A', 43)), Stream.Null, TestContext.Current.CancellationToken));
         Assert.Contains("(BLOB_NOT_FOUND)", refused.Message, StringComparison.Ordinal);
         Assert.Null(reader.Find());
     }

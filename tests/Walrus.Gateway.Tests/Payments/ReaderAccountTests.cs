@@ -16,7 +16,8 @@ public sealed class ReaderAccountTests
     private static readonly NetworkId Network = new(default);
     private static readonly Epoch Now = new(1);
     private static readonly Ed25519Account Reader = Ed25519Account.FromSeed(new byte[32]);
-    private static readonly ReadChannel Channel = new(new ObjectId(default(Bytes32)), new ChannelParties(Reader.Address, default), 1_000_000, 0, null);
+    private static readonly ReadChannel Channel =
+        new(new ObjectId(default(Bytes32)), new ChannelParties(Reader.Address, default), 1_000_000, 0, null);
     private static readonly SettlementOptions Options = new() { BatchBytes = Batch };
 
     [Fact]

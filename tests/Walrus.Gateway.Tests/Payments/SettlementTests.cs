@@ -29,7 +29,8 @@ public sealed class SettlementTests(PaidFixture fixture)
         UnsettledVoucher owed = Assert.Single(Network.Services(0).GetRequiredService<ReaderAccounts>().Unsettled());
         await PaidNetwork.SettleAsync(Network);
 
-        ReadsPaid paid = Network.Ledger.Read(machine => machine.Events(position, 1000).Select(static item => item.Body).OfType<ReadsPaid>().Last());
+        ReadsPaid paid =
+            Network.Ledger.Read(machine => machine.Events(position, 1000).Select(static item => item.Body).OfType<ReadsPaid>().Last());
         Assert.Equal(2 * PaidNetwork.Price, paid.Total);
         // More than the blob, for slivers come with their headers and the last row with its padding; not twice as much.
         ulong served = owed.Served.Aggregate(0ul, static (sum, part) => sum + part.Bytes);
@@ -82,7 +83,8 @@ public sealed class SettlementTests(PaidFixture fixture)
             .Select(turn => reader.ReadAsync(blob, reader.Sign(1000 * (ulong)turn), new RangeHeaderValue(0, 999))));
         int delivered = answers.Count(static answer => answer.Bytes is not null);
         Assert.InRange(delivered, 1, 12);
-        Assert.All(answers.Where(static answer => answer.Bytes is null), static answer => Assert.Equal(Reason.EVoucherShrunken, answer.Refusal!.Reason));
+        Assert.All(answers.Where(static answer => answer.Bytes is null), static answer =>
+            Assert.Equal(Reason.EVoucherShrunken, answer.Refusal!.Reason));
         Assert.Equal(1000 * (ulong)delivered, (await reader.TermsAsync()).DeliveredBytes);
     }
 

@@ -50,8 +50,9 @@ internal sealed class TestReader
         return _network.Ledger.Read(machine => machine.FindChannel(Account.Address, gateway));
     }
 
-    public string Sign(ulong bytes, uint epochs = 5, ObjectId? channel = null, Ed25519Account? key = null, NetworkId? network = null) => VoucherHeader.Format(
-        SignedVoucher.Sign(new Voucher(channel ?? Channel.Id, bytes, Epoch.Plus(epochs)), network ?? Network, key ?? Account));
+    public string Sign(ulong bytes, uint epochs = 5, ObjectId? channel = null, Ed25519Account? key = null, NetworkId? network = null) =>
+        VoucherHeader.Format(
+            SignedVoucher.Sign(new Voucher(channel ?? Channel.Id, bytes, Epoch.Plus(epochs)), network ?? Network, key ?? Account));
 
     public async Task<ChannelTerms> TermsAsync() => (await Channels.GetTermsAsync()).Channel!;
 

@@ -104,7 +104,8 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
         (BlobId blob, byte[] bytes) = await fixture.StoreAsync(3000);
         TestReader reader = await TestReader.StartAsync(fixture.Network, deposit: 10_000);
         // As many readers owe something as make a settlement due at the next read.
-        foreach (TestReader other in await Task.WhenAll(Enumerable.Range(0, 7).Select(_ => TestReader.StartAsync(fixture.Network, deposit: 10_000))))
+        foreach (TestReader other in await Task.WhenAll(
+            Enumerable.Range(0, 7).Select(_ => TestReader.StartAsync(fixture.Network, deposit: 10_000))))
             Assert.Equal(bytes, (await other.ReadAsync(blob, other.Sign(3000))).Bytes);
         foreach (Testing.WalrusTestNode node in fixture.Network.Nodes.Take(8))
             await node.StopAsync();

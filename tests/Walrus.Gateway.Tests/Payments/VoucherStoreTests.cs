@@ -21,7 +21,9 @@ public sealed class VoucherStoreTests
         await store.SaveAsync(Voucher(100));
         await store.SaveAsync(Voucher(200));
         await store.SaveAsync(Voucher(50, other));
-        Assert.Equal([Voucher(50, other), Voucher(200)], (await new LocalVoucherStore(device).LoadAsync(default)).OrderBy(static kept => kept.DeliveredBytes));
+        Assert.Equal(
+            [Voucher(50, other), Voucher(200)],
+            (await new LocalVoucherStore(device).LoadAsync(default)).OrderBy(static kept => kept.DeliveredBytes));
         await store.DeleteAsync(other.Address);
         await store.DeleteAsync(other.Address);
         Assert.Equal([Voucher(200)], await new LocalVoucherStore(device).LoadAsync(default));
@@ -36,7 +38,8 @@ public sealed class VoucherStoreTests
             await new LocalVoucherStore(device).SaveAsync(Voucher(100));
             int operations = 0;
             LocalVoucherStore faulty = new(new FaultyDevice(device, operation => operations++ == failing
-                ? new DeviceFault(operation.Kind == DeviceOperationKind.Write ? DeviceFaultKind.ShortWrite : DeviceFaultKind.Error, operation.Length / 2)
+                ? new DeviceFault(
+                    operation.Kind == DeviceOperationKind.Write ? DeviceFaultKind.ShortWrite : DeviceFaultKind.Error, operation.Length / 2)
                 : default));
             Exception? failure = await Record.ExceptionAsync(async () => await faulty.SaveAsync(Voucher(200)));
             StoredVoucher kept = Assert.Single(await new LocalVoucherStore(device).LoadAsync(default));

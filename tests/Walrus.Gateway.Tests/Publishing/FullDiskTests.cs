@@ -20,7 +20,8 @@ public sealed class FullDiskTests(GatewayFixture fixture)
     public async Task An_upload_is_refused_at_once_with_the_cause_and_logged_once()
     {
         UploadIntake intake = new(
-            new BodyLimit(100_000, new RedStuffParameters(10)), new SpoolSpace("nowhere", freeBytes: _ => _free), Limiters.Create(1), TimeSpan.FromMinutes(1), TimeProvider.System);
+            new BodyLimit(100_000, new RedStuffParameters(10)), new SpoolSpace("nowhere", freeBytes: _ => _free),
+            Limiters.Create(1), TimeSpan.FromMinutes(1), TimeProvider.System);
         PublisherEndpoints endpoint = new TestPublisher(fixture.Network).Endpoints(intake, _log);
         for (int upload = 0; upload < 3; upload++)
         {
@@ -42,7 +43,8 @@ public sealed class FullDiskTests(GatewayFixture fixture)
     private static async Task<(int Code, byte[] Answer)> PutAsync(PublisherEndpoints endpoint)
     {
         using MemoryStream answer = new();
-        DefaultHttpContext http = new() { Request = { Body = new MemoryStream(Encoding.UTF8.GetBytes("a small body")) }, Response = { Body = answer } };
+        DefaultHttpContext http =
+            new() { Request = { Body = new MemoryStream(Encoding.UTF8.GetBytes("a small body")) }, Response = { Body = answer } };
         await endpoint.StoreAsync(http);
         return (http.Response.StatusCode, answer.ToArray());
     }
@@ -55,6 +57,7 @@ public sealed class FullDiskTests(GatewayFixture fixture)
 
         public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => Count++;
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => Count++;
     }
 }

@@ -26,9 +26,11 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
     [Fact]
     public async Task Full_disks_of_a_few_nodes_do_no_harm()
     {
-        TestPublisher publisher = new(fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 3) ? WatchedConnector.Unwritable() : null));
+        TestPublisher publisher =
+            new(fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 3) ? WatchedConnector.Unwritable() : null));
         byte[] bytes = GatewayFixture.Bytes(32, 9_000);
-        StoredBlob stored = new(Assert.IsType<Gateway.Publishing.PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes)).Blob.BlobId, null, default);
+        StoredBlob stored = new(
+            Assert.IsType<Gateway.Publishing.PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes)).Blob.BlobId, null, default);
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(stored.BlobId));
     }
 
@@ -43,7 +45,10 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
             LongestPause = TimeSpan.FromMilliseconds(50),
         };
         TestPublisher publisher = new(
-            fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 4) ? new HttpResponseMessage(HttpStatusCode.ServiceUnavailable) : null), options);
+            fixture.Network,
+            static request =>
+                Task.FromResult(IsSliverOfFirst(request, 4) ? new HttpResponseMessage(HttpStatusCode.ServiceUnavailable) : null),
+            options);
         await FailsAsync(publisher);
     }
 

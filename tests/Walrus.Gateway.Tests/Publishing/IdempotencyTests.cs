@@ -29,7 +29,9 @@ public sealed class IdempotencyTests(GatewayFixture fixture)
         byte[] bytes = GatewayFixture.Bytes(71, 700);
         using JsonDocument stored = JsonDocument.Parse(await PutAsync(bytes, "restart" + query, query));
         JsonElement created = stored.RootElement.GetProperty("newlyCreated");
-        string id = created.TryGetProperty("sharedBlobObject", out JsonElement shared) ? shared.GetString()! : created.GetProperty("blobObject").GetProperty("id").GetString()!;
+        string id = created.TryGetProperty("sharedBlobObject", out JsonElement shared)
+            ? shared.GetString()!
+            : created.GetProperty("blobObject").GetProperty("id").GetString()!;
         TestPublisher restarted = new(fixture.Network) { Activation = "restarted" };
         ulong balance = restarted.Balance;
         PublishOutcome outcome = await restarted.StoreAsync(bytes, key: "restart" + query);

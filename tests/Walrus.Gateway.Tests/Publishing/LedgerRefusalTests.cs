@@ -18,7 +18,8 @@ public sealed class LedgerRefusalTests
     [Fact]
     public void Every_reason_of_the_ledger_is_named_and_none_is_an_internal_error_without_a_name()
     {
-        string[] reasons = [.. typeof(Reason).GetFields(BindingFlags.Public | BindingFlags.Static).Select(static field => (string)field.GetValue(null)!)];
+        string[] reasons =
+            [.. typeof(Reason).GetFields(BindingFlags.Public | BindingFlags.Static).Select(static field => (string)field.GetValue(null)!)];
         Assert.True(reasons.Length > 80);
         foreach (string reason in reasons)
         {
@@ -72,7 +73,8 @@ public sealed class LedgerRefusalTests
 
     private static async Task AssertRefusedAsync(WalrusNetwork network, string reason, HttpStatusCode code)
     {
-        using HttpResponseMessage answer = await network.Gateway.PutAsync(new Uri("/v1/blobs?epochs=2", UriKind.Relative), new ByteArrayContent([1, 2, 3]), Test);
+        using HttpResponseMessage answer =
+            await network.Gateway.PutAsync(new Uri("/v1/blobs?epochs=2", UriKind.Relative), new ByteArrayContent([1, 2, 3]), Test);
         await AggregatorTests.AssertErrorAsync(answer, code, reason);
     }
 }

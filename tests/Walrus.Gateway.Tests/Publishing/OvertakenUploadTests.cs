@@ -39,7 +39,8 @@ public sealed class OvertakenUploadTests
     public async Task An_upload_is_certified_by_the_committee_after(int moment)
     {
         await using WalrusNetwork network = await StartAsync(seed: 210 + (ulong)moment);
-        TestPublisher publisher = PublisherWithChangeAt(network, (Moment)moment, static network => network.Clock.AdvanceEpochsAsync(1, Test));
+        TestPublisher publisher =
+            PublisherWithChangeAt(network, (Moment)moment, static network => network.Clock.AdvanceEpochsAsync(1, Test));
         await AssertStoredOnceAsync(network, publisher, certifiedIn: 2);
         Assert.True(network.Nodes[Newcomer].Weight >= 5);
     }
@@ -80,8 +81,10 @@ public sealed class OvertakenUploadTests
     public async Task A_lifetime_that_ends_meanwhile_is_told_and_not_waited_for()
     {
         await using WalrusNetwork network = await StartAsync(seed: 215);
-        TestPublisher publisher = PublisherWithChangeAt(network, Moment.SomeConfirmed, static network => network.Clock.AdvanceEpochsAsync(1, Test));
-        RefusalException over = await Assert.ThrowsAsync<RefusalException>(() => publisher.StoreAsync(GatewayFixture.Bytes(21, Length), epochs: 1));
+        TestPublisher publisher =
+            PublisherWithChangeAt(network, Moment.SomeConfirmed, static network => network.Clock.AdvanceEpochsAsync(1, Test));
+        RefusalException over =
+            await Assert.ThrowsAsync<RefusalException>(() => publisher.StoreAsync(GatewayFixture.Bytes(21, Length), epochs: 1));
         Assert.Contains("epoch 2", over.Message, StringComparison.Ordinal);
         Assert.Equal(1, publisher.Registrations);
     }
@@ -94,8 +97,10 @@ public sealed class OvertakenUploadTests
         TestPublisher failing = new(network, static request => Task.FromResult<HttpResponseMessage?>(
             request.Method == HttpMethod.Put ? new HttpResponseMessage(System.Net.HttpStatusCode.BadRequest) : null));
         await Assert.ThrowsAsync<Client.Writing.InsufficientConfirmationsException>(() => failing.StoreAsync(bytes, epochs: 1));
-        TestPublisher publisher = PublisherWithChangeAt(network, Moment.SomeConfirmed, static network => network.Clock.AdvanceEpochsAsync(1, Test));
-        PublishOutcome.NewlyCreated created = Assert.IsType<PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes, epochs: 3, reuse: true));
+        TestPublisher publisher =
+            PublisherWithChangeAt(network, Moment.SomeConfirmed, static network => network.Clock.AdvanceEpochsAsync(1, Test));
+        PublishOutcome.NewlyCreated created =
+            Assert.IsType<PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes, epochs: 3, reuse: true));
         Assert.IsType<ResourceOperation.FromScratch>(created.Operation);
         Assert.Equal((2U, 5U), (created.Blob.CertifiedEpoch?.Value, created.Blob.Storage.End.Value));
     }
@@ -129,7 +134,8 @@ public sealed class OvertakenUploadTests
         };
     }
 
-    private static bool IsConfirmation(HttpRequestMessage request) => request.RequestUri!.PathAndQuery.Contains("confirm", StringComparison.Ordinal);
+    private static bool IsConfirmation(HttpRequestMessage request) =>
+        request.RequestUri!.PathAndQuery.Contains("confirm", StringComparison.Ordinal);
 
     private static async Task AssertStoredOnceAsync(WalrusNetwork network, TestPublisher publisher, uint certifiedIn)
     {

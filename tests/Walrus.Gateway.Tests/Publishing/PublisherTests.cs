@@ -59,7 +59,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
     public async Task The_object_can_be_sent_to_another_account()
     {
         Address receiver = Address.Parse("0x1234");
-        JsonElement created = (await PutAsync("/v1/blobs?send_object_to=0x1234", GatewayFixture.Bytes(13, 500))).GetProperty("newlyCreated");
+        JsonElement created =
+            (await PutAsync("/v1/blobs?send_object_to=0x1234", GatewayFixture.Bytes(13, 500))).GetProperty("newlyCreated");
         ObjectId id = ObjectId.Parse(created.GetProperty("blobObject").GetProperty("id").GetString()!);
         Assert.Equal(receiver, fixture.Network.Ledger.Read(machine => machine.FindObject(id)!.Owner));
     }
@@ -74,9 +75,11 @@ public sealed class PublisherTests(GatewayFixture fixture)
         using ByteArrayContent body = new(bytes);
         if (type is not null)
             body.Headers.TryAddWithoutValidation("Content-Type", type);
-        using HttpResponseMessage answer = await fixture.Socket.Http.PutAsync(new Uri("/v1/blobs", UriKind.Relative), body, TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer =
+            await fixture.Socket.Http.PutAsync(new Uri("/v1/blobs", UriKind.Relative), body, TestContext.Current.CancellationToken);
         using JsonDocument json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
-        BlobId stored = BlobId.Parse(json.RootElement.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString()!);
+        BlobId stored =
+            BlobId.Parse(json.RootElement.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString()!);
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(stored));
     }
 
@@ -93,7 +96,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [Fact]
     public async Task A_token_that_nobody_asks_for_is_ignored()
     {
-        using HttpRequestMessage request = new(HttpMethod.Put, "/v1/blobs") { Content = new ByteArrayContent([1]), Headers = { { "Authorization", "Bearer nonsense" } } };
+        using HttpRequestMessage request =
+            new(HttpMethod.Put, "/v1/blobs") { Content = new ByteArrayContent([1]), Headers = { { "Authorization", "Bearer nonsense" } } };
         using HttpResponseMessage answer = await fixture.Socket.Http.SendAsync(request, TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
     }
@@ -104,7 +108,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [InlineData("permanent=true&deletable=true", "INVALID_BLOB_PERSISTENCE")]
     public async Task What_cannot_be_sold_is_400_with_a_reason(string query, string reason)
     {
-        using HttpResponseMessage answer = await fixture.Http.PutAsync(new Uri($"/v1/blobs?{query}", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer = await fixture.Http.PutAsync(
+            new Uri($"/v1/blobs?{query}", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
         await AggregatorTests.AssertErrorAsync(answer, HttpStatusCode.BadRequest, reason);
     }
 
@@ -118,7 +123,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [InlineData("share=true&send_object_to=0x1")]
     public async Task A_malformed_query_is_400_in_plain_text(string query)
     {
-        using HttpResponseMessage answer = await fixture.Http.PutAsync(new Uri($"/v1/blobs?{query}", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer = await fixture.Http.PutAsync(
+            new Uri($"/v1/blobs?{query}", UriKind.Relative), new ByteArrayContent([1]), TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
         Assert.Equal("text/plain", answer.Content.Headers.ContentType?.MediaType);
     }
@@ -129,7 +135,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
     public async Task A_body_over_the_limit_is_413(bool announced)
     {
         using PatternContent body = new(new RedStuffParameters(10).MaxBlobSize + 1, announced);
-        using HttpResponseMessage answer = await fixture.Http.PutAsync(new Uri("/v1/blobs", UriKind.Relative), body, TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer =
+            await fixture.Http.PutAsync(new Uri("/v1/blobs", UriKind.Relative), body, TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, answer.StatusCode);
         string said = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.Contains($"{new RedStuffParameters(10).MaxBlobSize}", said, StringComparison.Ordinal);
@@ -140,7 +147,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [Fact]
     public async Task Other_methods_are_405_and_options_succeed_everywhere()
     {
-        using HttpResponseMessage deleted = await fixture.Http.DeleteAsync(new Uri("/v1/blobs", UriKind.Relative), TestContext.Current.CancellationToken);
+        using HttpResponseMessage deleted =
+            await fixture.Http.DeleteAsync(new Uri("/v1/blobs", UriKind.Relative), TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.MethodNotAllowed, deleted.StatusCode);
         using HttpRequestMessage options = new(HttpMethod.Options, "/anything/at/all");
         using HttpResponseMessage preflight = await fixture.Http.SendAsync(options, TestContext.Current.CancellationToken);
@@ -149,7 +157,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
 
     private async Task<JsonElement> PutAsync(string path, byte[] bytes)
     {
-        using HttpResponseMessage answer = await fixture.Http.PutAsync(new Uri(path, UriKind.Relative), new ByteArrayContent(bytes), TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer = await fixture.Http.PutAsync(
+            new Uri(path, UriKind.Relative), new ByteArrayContent(bytes), TestContext.Current.CancellationToken);
         string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(answer.IsSuccessStatusCode, body);
         return JsonDocument.Parse(body).RootElement;
@@ -159,7 +168,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
     {
         System.Numerics.BigInteger value = base58.Aggregate(
             System.Numerics.BigInteger.Zero,
-            static (sum, c) => sum * 58 + "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz".IndexOf(c, StringComparison.Ordinal));
+            static (sum, c) =>
+                sum * 58 + "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz".IndexOf(c, StringComparison.Ordinal));
         return Math.Max(value.GetByteCount(isUnsigned: true) + base58.TakeWhile(static c => c == '1').Count(), 32);
     }
 

@@ -17,7 +17,8 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
     [Fact]
     public async Task The_answer_has_the_blob_and_every_file_in_order()
     {
-        StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("b", [1, 2]), ("a", []), ("c", [3])], query: "?epochs=2&permanent=true&quilt_version=V1");
+        StoredQuilt quilt = await StoredQuilt.StoreAsync(
+            fixture.Http, [("b", [1, 2]), ("a", []), ("c", [3])], query: "?epochs=2&permanent=true&quilt_version=V1");
         JsonElement blob = quilt.Answer.GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject");
         Assert.False(blob.GetProperty("deletable").GetBoolean());
         JsonElement[] files = [.. quilt.Answer.GetProperty("storedQuiltBlobs").EnumerateArray()];
@@ -38,13 +39,17 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
         using HttpResponseMessage answer = await PutAsync(form, "?epochs=5");
         using JsonDocument json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
         string patch = json.RootElement.GetProperty("storedQuiltBlobs")[0].GetProperty("quiltPatchId").GetString()!;
-        Assert.Equal("hello", await fixture.Http.GetStringAsync(new Uri($"/v1/blobs/by-quilt-patch-id/{patch}", UriKind.Relative), TestContext.Current.CancellationToken));
+        Assert.Equal(
+            "hello",
+            await fixture.Http.GetStringAsync(
+                new Uri($"/v1/blobs/by-quilt-patch-id/{patch}", UriKind.Relative), TestContext.Current.CancellationToken));
     }
 
     [Fact]
     public async Task Entries_without_a_file_are_ignored()
     {
-        StoredQuilt quilt = await StoredQuilt.StoreAsync(fixture.Http, [("a", [9])], """[{"identifier":"gone","tags":{"k":"v"}},{"identifier":"a"}]""");
+        StoredQuilt quilt =
+            await StoredQuilt.StoreAsync(fixture.Http, [("a", [9])], """[{"identifier":"gone","tags":{"k":"v"}},{"identifier":"a"}]""");
         Assert.Equal(["a"], quilt.Patches.Keys);
     }
 

@@ -49,10 +49,13 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     {
         byte[] bytes = GatewayFixture.Bytes(57, Size);
         JsonElement first = await PutAsync("epochs=3", bytes), blob = first.GetProperty("newlyCreated").GetProperty("blobObject");
-        TestPublisher account = new(fixture.Network, static request => throw new InvalidOperationException($"{request.RequestUri} has the data already."));
+        TestPublisher account =
+            new(fixture.Network, static request => throw new InvalidOperationException($"{request.RequestUri} has the data already."));
         ulong balance = account.Balance;
         JsonElement extended = (await PutAsync("epochs=5&reuse_resources=true", bytes)).GetProperty("newlyCreated");
-        Assert.Equal($"{{\"reuseAndExtend\":{{\"encodedLength\":{Encoded},\"epochsExtended\":2}}}}", extended.GetProperty("resourceOperation").GetRawText());
+        Assert.Equal(
+            $"{{\"reuseAndExtend\":{{\"encodedLength\":{Encoded},\"epochsExtended\":2}}}}",
+            extended.GetProperty("resourceOperation").GetRawText());
         Assert.Equal(blob.GetProperty("id").GetString(), extended.GetProperty("blobObject").GetProperty("id").GetString());
         AssertLasts(ObjectId.Parse(blob.GetProperty("id").GetString()!), 5);
         Assert.Equal((PriceOf(2), balance - PriceOf(2)), (extended.GetProperty("cost").GetUInt64(), account.Balance));
@@ -84,7 +87,8 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         string? first = IdOf(await PutAsync("epochs=5", bytes));
         Assert.NotEqual(first, IdOf(await PutAsync($"epochs=5&reuse_resources=true&{query}", bytes)));
 
-        static string? IdOf(JsonElement outcome) => outcome.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("id").GetString();
+        static string? IdOf(JsonElement outcome) =>
+            outcome.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("id").GetString();
     }
 
     [Fact]
@@ -96,7 +100,8 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         Assert.NotEqual(first, await StoreWithKeyAsync("third"));
         Assert.Equal(first, await StoreWithKeyAsync("second"));
 
-        async Task<ObjectId> StoreWithKeyAsync(string key) => await new TestPublisher(fixture.Network).StoreAsync(bytes, epochs: 5, reuse: true, key: key) switch
+        async Task<ObjectId> StoreWithKeyAsync(string key) => await new TestPublisher(fixture.Network)
+            .StoreAsync(bytes, epochs: 5, reuse: true, key: key) switch
         {
             Gateway.Publishing.PublishOutcome.NewlyCreated created => created.Blob.Id,
             Gateway.Publishing.PublishOutcome.AlreadyCertified existing => existing.Object!.Value,
@@ -111,13 +116,16 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         LedgerBlob first = Created(await publisher.StoreAsync(GatewayFixture.Bytes(52, Size), epochs: 4)).Blob;
         TransactionEffects deleted = await publisher.SubmitAsync(new DeleteBlob(first.Id));
         publisher = new(fixture.Network);
-        Assert.IsType<ResourceOperation.FromScratch>(Created(await publisher.StoreAsync(GatewayFixture.Bytes(53, Size), epochs: 3, reuse: true)).Operation);
+        Assert.IsType<ResourceOperation.FromScratch>(
+            Created(await publisher.StoreAsync(GatewayFixture.Bytes(53, Size), epochs: 3, reuse: true)).Operation);
         publisher = new(fixture.Network);
-        Gateway.Publishing.PublishOutcome.NewlyCreated second = Created(await publisher.StoreAsync(GatewayFixture.Bytes(54, Size), epochs: 4, reuse: true));
+        Gateway.Publishing.PublishOutcome.NewlyCreated second =
+            Created(await publisher.StoreAsync(GatewayFixture.Bytes(54, Size), epochs: 4, reuse: true));
         Assert.IsType<ResourceOperation.ReuseStorage>(second.Operation);
         Assert.Equal(Assert.Single(deleted.Created), second.Blob.Storage.Id);
         publisher = new(fixture.Network);
-        Assert.IsType<ResourceOperation.FromScratch>(Created(await publisher.StoreAsync(GatewayFixture.Bytes(55, Size), epochs: 4, reuse: true)).Operation);
+        Assert.IsType<ResourceOperation.FromScratch>(
+            Created(await publisher.StoreAsync(GatewayFixture.Bytes(55, Size), epochs: 4, reuse: true)).Operation);
     }
 
     /// <summary>Has the publisher register and pay for bytes that no node takes.</summary>

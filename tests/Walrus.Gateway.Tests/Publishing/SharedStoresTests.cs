@@ -20,7 +20,8 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
         Arrival arrival = publisher.Publisher.Now();
-        Task<PublishOutcome>[] stores = [.. Enumerable.Range(0, 6).Select(_ => publisher.StoreAsync(GatewayFixture.Bytes(61, Size), arrival: arrival))];
+        Task<PublishOutcome>[] stores =
+            [.. Enumerable.Range(0, 6).Select(_ => publisher.StoreAsync(GatewayFixture.Bytes(61, Size), arrival: arrival))];
         PublishOutcome.NewlyCreated[] created = [.. (await Task.WhenAll(stores)).Select(Created)];
         Assert.Single(created.Distinct());
         Assert.Equal(1, publisher.Registrations);
@@ -48,7 +49,8 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         TestPublisher publisher = new(fixture.Network, uploads.Look);
         byte[] bytes = GatewayFixture.Bytes(62, Size);
         PublishOutcome.NewlyCreated[] created = [.. (await Task.WhenAll(
-            publisher.StoreAsync(bytes, epochs: 3), publisher.StoreAsync(bytes, epochs: 4), publisher.StoreAsync(bytes, epochs: 4, permanent: true))).Select(Created)];
+            publisher.StoreAsync(bytes, epochs: 3), publisher.StoreAsync(bytes, epochs: 4),
+            publisher.StoreAsync(bytes, epochs: 4, permanent: true))).Select(Created)];
         Assert.Equal(3, created.Select(static one => one.Blob.Id).Distinct().Count());
         Assert.Equal([3u, 4u, 4u], created.Select(static one => one.Blob.Storage.End.Value - one.Blob.Storage.Start.Value));
         Assert.All(uploads.Counts, static sliver => Assert.Equal(1, sliver.Value));
@@ -112,8 +114,10 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     {
         Func<Task> registering = Rendezvous(), certifying = Rendezvous();
         TestPublisher[] gateways = [.. Enumerable.Range(0, 2).Select(
-            index => new TestPublisher(fixture.Network) { Activation = $"{index}", BeforeRegistration = registering, BeforeCertificate = certifying })];
-        PublishOutcome[] outcomes = await Task.WhenAll(gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size))));
+            index => new TestPublisher(
+                fixture.Network) { Activation = $"{index}", BeforeRegistration = registering, BeforeCertificate = certifying })];
+        PublishOutcome[] outcomes =
+            await Task.WhenAll(gateways.Select(static gateway => gateway.StoreAsync(GatewayFixture.Bytes(602, Size))));
         Assert.Equal(Created(outcomes[0]).Blob, Created(outcomes[1]).Blob);
         Assert.Single(fixture.Network.Ledger.Read(machine => machine.FindBlob(outcomes[0].BlobId)!.Objects));
 
@@ -143,13 +147,15 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
     {
         foreach (string activation in new[] { "", "lost" })
         {
-            Publisher leader = new TestPublisher(fixture.Network).Publisher, other = new TestPublisher(fixture.Network) { Activation = activation }.Publisher;
+            Publisher leader = new TestPublisher(fixture.Network).Publisher,
+                other = new TestPublisher(fixture.Network) { Activation = activation }.Publisher;
             Arrival arrival = other.Now();
             PublishOutcome.NewlyCreated led = await StoreAsync(leader, first), followed = await StoreAsync(other, second);
             Assert.Equal(isShared, (led.Blob, led.SharedBlob) == (followed.Blob, followed.SharedBlob));
 
             async Task<PublishOutcome.NewlyCreated> StoreAsync(Publisher publisher, string query) => Created(await publisher.StoreAsync(
-                new MemoryBlobSource(GatewayFixture.Bytes(603, 100)), StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(query))), arrival, TestContext.Current.CancellationToken));
+                new MemoryBlobSource(GatewayFixture.Bytes(603, 100)),
+                StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(query))), arrival, TestContext.Current.CancellationToken));
         }
     }
 
@@ -159,7 +165,8 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
         TestPublisher publisher = new(fixture.Network);
         byte[] bytes = GatewayFixture.Bytes(604, 100);
         PublishOutcome.NewlyCreated first = Created(await publisher.StoreAsync(bytes));
-        Assert.NotEqual(first.Blob.Id, Created(await publisher.StoreAsync(bytes, arrival: publisher.Publisher.Now() with { Height = 0 })).Blob.Id);
+        Assert.NotEqual(
+            first.Blob.Id, Created(await publisher.StoreAsync(bytes, arrival: publisher.Publisher.Now() with { Height = 0 })).Blob.Id);
     }
 
     [Fact]

@@ -10,10 +10,12 @@ namespace Walrus.Gateway.Tests.Publishing;
 /// <param name="Answer">The whole answer.</param>
 internal sealed record StoredQuilt(string Id, IReadOnlyDictionary<string, string> Patches, JsonElement Answer)
 {
-    public static async Task<StoredQuilt> StoreAsync(HttpClient http, (string Name, byte[] Contents)[] files, string? metadata = null, string query = "")
+    public static async Task<StoredQuilt> StoreAsync(
+        HttpClient http, (string Name, byte[] Contents)[] files, string? metadata = null, string query = "")
     {
         using HttpContent form = Form(files, metadata);
-        using HttpResponseMessage answer = await http.PutAsync(new Uri($"/v1/quilts{query}", UriKind.Relative), form, TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer =
+            await http.PutAsync(new Uri($"/v1/quilts{query}", UriKind.Relative), form, TestContext.Current.CancellationToken);
         string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(answer.IsSuccessStatusCode, body);
         JsonElement json = JsonDocument.Parse(body).RootElement;
@@ -31,17 +33,22 @@ internal sealed record StoredQuilt(string Id, IReadOnlyDictionary<string, string
     {
         const string Boundary = "------quilt";
         using MemoryStream body = new();
-        IEnumerable<(string Name, byte[] Contents)> parts = metadata is null ? files : [.. files, ("_metadata", Encoding.UTF8.GetBytes(metadata))];
+        IEnumerable<(string Name, byte[] Contents)> parts = metadata is null
+            ? files
+            : [.. files, ("_metadata", Encoding.UTF8.GetBytes(metadata))];
         foreach ((string name, byte[] contents) in parts)
         {
-            body.Write(Encoding.UTF8.GetBytes($"--{Boundary}\r\nContent-Disposition: form-data; name=\"{name.Replace("\"", "%22", StringComparison.Ordinal)}\"; filename=\"ignored\"\r\nContent-Type: text/plain\r\n\r\n"));
+            body.Write(Encoding.UTF8.GetBytes(
+                $"--{Boundary}\r\nContent-Disposition: form-data; name=\"{name.Replace("\"", "%22", StringComparison.Ordinal)}\"; "
+                    + "filename=\"ignored\"\r\nContent-Type: text/plain\r\n\r\n"));
             body.Write(contents);
             body.Write("\r\n"u8);
         }
 
         body.Write(Encoding.UTF8.GetBytes($"--{Boundary}--\r\n"));
         ByteArrayContent content = new(body.ToArray());
-        content.Headers.ContentType = new MediaTypeHeaderValue("multipart/form-data") { Parameters = { new NameValueHeaderValue("boundary", Boundary) } };
+        content.Headers.ContentType =
+            new MediaTypeHeaderValue("multipart/form-data") { Parameters = { new NameValueHeaderValue("boundary", Boundary) } };
         return content;
     }
 }

@@ -30,7 +30,8 @@ internal sealed class TestPublisher : ILedgerOrderer
     private int _registrations;
     private int _certificates;
 
-    public TestPublisher(WalrusNetwork network, Func<HttpRequestMessage, Task<HttpResponseMessage?>>? look = null, BlobUploaderOptions? options = null)
+    public TestPublisher(
+        WalrusNetwork network, Func<HttpRequestMessage, Task<HttpResponseMessage?>>? look = null, BlobUploaderOptions? options = null)
     {
         _network = network;
         IServiceProvider services = network.Services(0);
@@ -38,7 +39,8 @@ internal sealed class TestPublisher : ILedgerOrderer
         CommitteeDirectory committees = services.GetRequiredService<CommitteeDirectory>();
         BoundedWork work = services.GetRequiredService<BoundedWork>();
         Account = services.GetRequiredService<GatewayOptions>().Account;
-        WatchedConnector way = new(services.GetRequiredService<IStorageNodeConnector>(), look ?? (static _ => Task.FromResult<HttpResponseMessage?>(null)));
+        WatchedConnector way =
+            new(services.GetRequiredService<IStorageNodeConnector>(), look ?? (static _ => Task.FromResult<HttpResponseMessage?>(null)));
         BlobUploader uploader = new(
             new StorageNodeClients(way, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System),
             new MemoryBudget(64 << 20, TimeProvider.System),
@@ -64,7 +66,9 @@ internal sealed class TestPublisher : ILedgerOrderer
     {
         StoreGuard guard = new(logger);
         ResumableUploads uploads = new("nowhere", "", new SpoolSpace("nowhere"), TimeProvider.System);
-        return new PublisherEndpoints(Publisher, intake, guard, new ResumableEndpoints(Publisher, intake, uploads, guard, gate: null), new UploadBatches(Publisher, TimeSpan.Zero, TimeProvider.System));
+        return new PublisherEndpoints(
+            Publisher, intake, guard, new ResumableEndpoints(Publisher, intake, uploads, guard, gate: null),
+            new UploadBatches(Publisher, TimeSpan.Zero, TimeProvider.System));
     }
 
     /// <summary>Has the account that pays send a command.</summary>
@@ -72,7 +76,8 @@ internal sealed class TestPublisher : ILedgerOrderer
 
     /// <summary>Has the account that pays send a transaction.</summary>
     public Task<TransactionEffects> SubmitAsync(TransactionBuilder commands) =>
-        _network.Services(0).GetRequiredService<AccountSubmitters>().For(Account).SubmitAsync(commands, TestContext.Current.CancellationToken);
+        _network.Services(0).GetRequiredService<AccountSubmitters>().For(Account)
+            .SubmitAsync(commands, TestContext.Current.CancellationToken);
 
     public Publisher Publisher { get; }
 
@@ -112,17 +117,20 @@ internal sealed class TestPublisher : ILedgerOrderer
     public ulong Balance => _network.Ledger.Read(machine => machine.FindAccount(Account.Address)!.Balance);
 
     public Task<Gateway.Publishing.PublishOutcome> StoreAsync(
-        byte[] bytes, uint epochs = 5, bool permanent = false, bool reuse = false, Arrival? arrival = null, CancellationToken? client = null, string? key = null)
+        byte[] bytes, uint epochs = 5, bool permanent = false, bool reuse = false,
+        Arrival? arrival = null, CancellationToken? client = null, string? key = null)
     {
-        StoreRequest request = StoreRequest.Parse(new Microsoft.AspNetCore.Http.QueryCollection(new Dictionary<string, Microsoft.Extensions.Primitives.StringValues>
-        {
-            ["epochs"] = $"{epochs}",
-            ["permanent"] = permanent ? "true" : "false",
-            ["reuse_resources"] = reuse ? "true" : "false",
-        }));
+        StoreRequest request = StoreRequest.Parse(
+            new Microsoft.AspNetCore.Http.QueryCollection(new Dictionary<string, Microsoft.Extensions.Primitives.StringValues>
+            {
+                ["epochs"] = $"{epochs}",
+                ["permanent"] = permanent ? "true" : "false",
+                ["reuse_resources"] = reuse ? "true" : "false",
+            }));
         if (key is not null)
         {
-            IdempotencyKey known = IdempotencyKey.Of(new Microsoft.AspNetCore.Http.DefaultHttpContext { Request = { Headers = { ["Idempotency-Key"] = key } } }.Request)!;
+            IdempotencyKey known = IdempotencyKey.Of(
+                new Microsoft.AspNetCore.Http.DefaultHttpContext { Request = { Headers = { ["Idempotency-Key"] = key } } }.Request)!;
             request = request with { Key = known, Attributes = known.AddTo(request.Attributes) };
         }
 

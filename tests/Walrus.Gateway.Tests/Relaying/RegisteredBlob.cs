@@ -26,7 +26,8 @@ internal sealed record RegisteredBlob(byte[] Contents, BlobId Id, ObjectId Regis
         VerifiedBlobMetadata metadata = new BlobEncoder(parameters).ComputeMetadata(new MemoryBlobSource(contents));
         TransactionBuilder commands = new();
         commands.Add(new ReserveSpace((ulong)parameters.EncodedLength(contents.Length), 3), out ObjectArgument space);
-        commands.Add(new RegisterBlob(space, metadata.BlobId, metadata.Metadata.ComputeRoot(), (ulong)contents.Length, (byte)EncodingType.RS2, isDeletable));
+        commands.Add(new RegisterBlob(
+            space, metadata.BlobId, metadata.Metadata.ComputeRoot(), (ulong)contents.Length, (byte)EncodingType.RS2, isDeletable));
         ImmutableArray<ObjectId> created = (await owner.SubmitAsync(commands)).Created;
         return new RegisteredBlob(contents, metadata.BlobId, created[^1], isDeletable);
     }

@@ -39,12 +39,14 @@ public sealed class RelayTests(GatewayFixture fixture)
     public async Task The_certificate_of_a_registered_blob_certifies_it(bool isDeletable, string? type)
     {
         TestPublisher owner = new(fixture.Network);
-        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(owner, GatewayFixture.Bytes(60 + (isDeletable ? 1 : 0) + (type is null ? 2 : 0), 9_000), isDeletable);
+        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(
+            owner, GatewayFixture.Bytes(60 + (isDeletable ? 1 : 0) + (type is null ? 2 : 0), 9_000), isDeletable);
         using HttpResponseMessage answer = await RelayAsync(blob.Contents, $"{blob.Query}&encoding_type=RS2", type);
         string body = await answer.Content.ReadAsStringAsync(Test);
         Assert.True(answer.IsSuccessStatusCode, body);
         using JsonDocument json = JsonDocument.Parse(body);
-        Assert.Equal(blob.Id.Bytes.ToArray(), json.RootElement.GetProperty("blob_id").EnumerateArray().Select(static item => item.GetByte()));
+        Assert.Equal(
+            blob.Id.Bytes.ToArray(), json.RootElement.GetProperty("blob_id").EnumerateArray().Select(static item => item.GetByte()));
         JsonElement confirmed = json.RootElement.GetProperty("confirmation_certificate");
         Assert.Equal(["signers", "serialized_message", "signature"], confirmed.EnumerateObject().Select(static field => field.Name));
         Assert.All(confirmed.GetProperty("serialized_message").EnumerateArray(), static item => item.GetByte());
@@ -68,7 +70,8 @@ public sealed class RelayTests(GatewayFixture fixture)
     [Fact]
     public async Task The_proof_of_a_tip_is_taken_and_not_needed()
     {
-        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(66, 500), isDeletable: true);
+        RegisteredBlob blob =
+            await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(66, 500), isDeletable: true);
         using HttpResponseMessage answer = await RelayAsync(blob.Contents, $"{blob.Query}&tx_id={new string('1', 32)}&nonce={Nobody}");
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
     }
@@ -76,7 +79,8 @@ public sealed class RelayTests(GatewayFixture fixture)
     [Fact]
     public async Task A_body_that_is_another_blob_is_400()
     {
-        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(67, 500), isDeletable: true);
+        RegisteredBlob blob =
+            await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(67, 500), isDeletable: true);
         string said = await AssertTextAsync(GatewayFixture.Bytes(68, 500), blob.Query, HttpStatusCode.BadRequest);
         Assert.Matches($"^the body is blob .{{43}}, not {blob.Id}$", said);
     }
@@ -84,8 +88,10 @@ public sealed class RelayTests(GatewayFixture fixture)
     [Fact]
     public async Task A_body_beyond_the_limit_is_413()
     {
-        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(69, 500), isDeletable: true);
-        await using SocketGateway small = await SocketGateway.StartAsync(fixture.Network, static options => options with { MaxBodySize = 499 });
+        RegisteredBlob blob =
+            await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(69, 500), isDeletable: true);
+        await using SocketGateway small =
+            await SocketGateway.StartAsync(fixture.Network, static options => options with { MaxBodySize = 499 });
         string said = await AssertTextAsync(blob.Contents, blob.Query, HttpStatusCode.RequestEntityTooLarge, small.Http);
         Assert.StartsWith("the body exceeds the limit of 499 bytes", said, StringComparison.Ordinal);
     }
@@ -93,18 +99,23 @@ public sealed class RelayTests(GatewayFixture fixture)
     [Fact]
     public async Task A_blob_that_is_not_registered_so_is_500_with_the_words_of_the_interface()
     {
-        RegisteredBlob deletable = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(70, 500), isDeletable: true);
-        RegisteredBlob permanent = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(71, 500), isDeletable: false);
+        RegisteredBlob deletable =
+            await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(70, 500), isDeletable: true);
+        RegisteredBlob permanent =
+            await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(71, 500), isDeletable: false);
         string asPermanent = "is not registered as permanent; name the object of a deletable one in deletable_blob_object";
         (string Query, string Reason)[] refused =
         [
             ($"blob_id={Nobody}", $"blob {Nobody} {asPermanent}"),
             ($"blob_id={deletable.Id}", $"blob {deletable.Id} {asPermanent}"),
-            ($"blob_id={permanent.Id}&deletable_blob_object={permanent.Registered}", $"blob {permanent.Id} is not registered as the deletable object {permanent.Registered}"),
-            ($"blob_id={permanent.Id}&deletable_blob_object={deletable.Registered}", $"blob {permanent.Id} is not registered as the deletable object {deletable.Registered}"),
+            ($"blob_id={permanent.Id}&deletable_blob_object={permanent.Registered}",
+                $"blob {permanent.Id} is not registered as the deletable object {permanent.Registered}"),
+            ($"blob_id={permanent.Id}&deletable_blob_object={deletable.Registered}",
+                $"blob {permanent.Id} is not registered as the deletable object {deletable.Registered}"),
         ];
         foreach ((string query, string reason) in refused)
-            Assert.Equal($"internal client error: {reason}", await AssertTextAsync(deletable.Contents, query, HttpStatusCode.InternalServerError));
+            Assert.Equal(
+                $"internal client error: {reason}", await AssertTextAsync(deletable.Contents, query, HttpStatusCode.InternalServerError));
     }
 
     [Fact]
@@ -121,14 +132,16 @@ public sealed class RelayTests(GatewayFixture fixture)
     [Fact]
     public async Task Too_few_confirmations_are_500_and_name_the_nodes()
     {
-        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(73, 500), isDeletable: true);
+        RegisteredBlob blob =
+            await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(73, 500), isDeletable: true);
         WalrusTestNode[] full = [.. fixture.Network.Nodes.Take(4)];
         foreach (WalrusTestNode node in full)
             await node.InjectAsync(new NodeFault(NodeFaultKind.RefuseWrites));
         try
         {
             string said = await AssertTextAsync(blob.Contents, blob.Query, HttpStatusCode.InternalServerError);
-            Assert.Matches($"^internal client error: Nodes with [0-6] of 10 shards confirmed blob {blob.Id}, which is not a quorum. Missing: ", said);
+            Assert.Matches(
+                $"^internal client error: Nodes with [0-6] of 10 shards confirmed blob {blob.Id}, which is not a quorum. Missing: ", said);
             Assert.All(full, node => Assert.Contains($"{node.Name} (", said, StringComparison.Ordinal));
         }
         finally
@@ -142,7 +155,8 @@ public sealed class RelayTests(GatewayFixture fixture)
     [Trait("Category", "Campaign")]
     public async Task Nodes_that_refuse_connections_are_not_waited_for()
     {
-        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(74, 500), isDeletable: true);
+        RegisteredBlob blob =
+            await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(74, 500), isDeletable: true);
         WalrusTestNode[] stopped = [.. fixture.Network.Nodes.Take(3)];
         await Task.WhenAll(stopped.Select(static node => node.StopAsync()));
         try
@@ -160,8 +174,10 @@ public sealed class RelayTests(GatewayFixture fixture)
     [Fact]
     public async Task Beyond_the_uploads_at_a_time_the_answer_is_429()
     {
-        RegisteredBlob blob = await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(72, 500), isDeletable: true);
-        await using SocketGateway full = await SocketGateway.StartAsync(fixture.Network, static options => options with { Limits = new GatewayLimits { Uploads = 0 } });
+        RegisteredBlob blob =
+            await RegisteredBlob.RegisterAsync(new TestPublisher(fixture.Network), GatewayFixture.Bytes(72, 500), isDeletable: true);
+        await using SocketGateway full =
+            await SocketGateway.StartAsync(fixture.Network, static options => options with { Limits = new GatewayLimits { Uploads = 0 } });
         await AssertTextAsync(blob.Contents, blob.Query, HttpStatusCode.TooManyRequests, full.Http);
     }
 

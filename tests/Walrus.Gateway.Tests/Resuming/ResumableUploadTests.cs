@@ -21,7 +21,9 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
         byte[] bytes = GatewayFixture.Bytes(80, 5_000);
         Uri upload = await BeginAsync(bytes[..1_000], $"{bytes.Length}");
         using HttpResponseMessage middle = await AppendAsync(upload, bytes[1_000..3_000], 1_000, isLast: false);
-        Assert.Equal((HttpStatusCode.NoContent, "3000", "?0"), (middle.StatusCode, Header(middle, "Upload-Offset"), Header(middle, "Upload-Complete")));
+        Assert.Equal(
+            (HttpStatusCode.NoContent, "3000", "?0"),
+            (middle.StatusCode, Header(middle, "Upload-Offset"), Header(middle, "Upload-Complete")));
         string answer = await StoredAsync(await AppendAsync(upload, bytes[3_000..], 3_000, isLast: true));
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(BlobOf(answer)));
         // A client that lost the answer gets the same one.
@@ -44,7 +46,10 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
         Assert.Equal("1500", Header(state, "Upload-Offset"));
         half.GoOn();
         await Assert.ThrowsAnyAsync<HttpRequestException>(() => lost);
-        Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(BlobOf(await StoredAsync(await AppendAsync(upload, bytes[1_500..], 1_500, isLast: true)))));
+        Assert.Equal(
+            bytes,
+            await fixture.Network.Client.ReadAsync(
+                BlobOf(await StoredAsync(await AppendAsync(upload, bytes[1_500..], 1_500, isLast: true)))));
     }
 
     [Fact]
@@ -56,7 +61,8 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
         using HttpRequestMessage ask = new(HttpMethod.Head, upload);
         using HttpResponseMessage state = await restarted.Http.SendAsync(ask, Test);
         Assert.Equal(("700", "?0"), (Header(state, "Upload-Offset"), Header(state, "Upload-Complete")));
-        string answer = await StoredAsync(await restarted.Http.SendAsync(Part(upload, new ByteArrayContent(bytes[700..]), 700, isLast: true), Test));
+        string answer =
+            await StoredAsync(await restarted.Http.SendAsync(Part(upload, new ByteArrayContent(bytes[700..]), 700, isLast: true), Test));
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(BlobOf(answer)));
     }
 
@@ -67,7 +73,9 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
         using HttpResponseMessage gap = await AppendAsync(upload, [9], 4, isLast: false);
         Assert.Equal(HttpStatusCode.Conflict, gap.StatusCode);
         using JsonDocument problem = JsonDocument.Parse(await gap.Content.ReadAsStringAsync(Test));
-        Assert.Equal((3, 4), (problem.RootElement.GetProperty("expected-offset").GetInt32(), problem.RootElement.GetProperty("provided-offset").GetInt32()));
+        Assert.Equal(
+            (3, 4),
+            (problem.RootElement.GetProperty("expected-offset").GetInt32(), problem.RootElement.GetProperty("provided-offset").GetInt32()));
         using HttpResponseMessage tooShort = await AppendAsync(upload, [4], 3, isLast: true);
         Assert.Equal(HttpStatusCode.BadRequest, tooShort.StatusCode);
         using HttpResponseMessage tooLong = await AppendAsync(upload, [4, 5, 6], 3, isLast: true);
@@ -88,7 +96,8 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
         Assert.Equal((HttpStatusCode.NoContent, before), (cancelled.StatusCode, space.DiskInUse));
         using HttpResponseMessage gone = await HeadAsync(upload);
         Assert.Equal(HttpStatusCode.NotFound, gone.StatusCode);
-        Assert.DoesNotContain(Directory.GetFiles(Path.Combine(space.Folder, "uploads")), file => file.Contains(upload.ToString().Split('=')[^1], StringComparison.Ordinal));
+        Assert.DoesNotContain(Directory.GetFiles(Path.Combine(space.Folder, "uploads")), file =>
+            file.Contains(upload.ToString().Split('=')[^1], StringComparison.Ordinal));
     }
 
     private async Task<Uri> BeginAsync(byte[] bytes, string? length)
@@ -102,16 +111,22 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
         return begun.Headers.Location!;
     }
 
-    private Task<HttpResponseMessage> AppendAsync(Uri upload, byte[] bytes, long offset, bool isLast) => AppendAsync(upload, new ByteArrayContent(bytes), offset, isLast);
+    private Task<HttpResponseMessage> AppendAsync(Uri upload, byte[] bytes, long offset, bool isLast) =>
+        AppendAsync(upload, new ByteArrayContent(bytes), offset, isLast);
 
-    private Task<HttpResponseMessage> AppendAsync(Uri upload, HttpContent part, long offset, bool isLast) => Http.SendAsync(Part(upload, part, offset, isLast), Test);
+    private Task<HttpResponseMessage> AppendAsync(Uri upload, HttpContent part, long offset, bool isLast) =>
+        Http.SendAsync(Part(upload, part, offset, isLast), Test);
 
     private Task<HttpResponseMessage> HeadAsync(Uri upload) => Http.SendAsync(new HttpRequestMessage(HttpMethod.Head, upload), Test);
 
     private static HttpRequestMessage Part(Uri upload, HttpContent part, long offset, bool isLast)
     {
         part.Headers.ContentType = new MediaTypeHeaderValue("application/partial-upload");
-        return new HttpRequestMessage(HttpMethod.Patch, upload) { Content = part, Headers = { { "Upload-Offset", $"{offset}" }, { "Upload-Complete", isLast ? "?1" : "?0" } } };
+        return new HttpRequestMessage(HttpMethod.Patch, upload)
+        {
+            Content = part,
+            Headers = { { "Upload-Offset", $"{offset}" }, { "Upload-Complete", isLast ? "?1" : "?0" } },
+        };
     }
 
     private static async Task<string> StoredAsync(HttpResponseMessage answer)
@@ -127,5 +142,6 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
         return BlobId.Parse(json.RootElement.GetProperty("newlyCreated").GetProperty("blobObject").GetProperty("blobId").GetString()!);
     }
 
-    private static string? Header(HttpResponseMessage answer, string name) => answer.Headers.TryGetValues(name, out IEnumerable<string>? values) ? values.Single() : null;
+    private static string? Header(HttpResponseMessage answer, string name) =>
+        answer.Headers.TryGetValues(name, out IEnumerable<string>? values) ? values.Single() : null;
 }

@@ -110,7 +110,8 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
     private async Task<SocketGateway> StartAsync(string name)
     {
         string folder = Path.Combine(_folder, name);
-        SocketGateway gateway = await SocketGateway.StartAsync(fixture.Network, options => options with { SpoolFolder = folder }, find: known => _gateways.GetValueOrDefault(known));
+        SocketGateway gateway = await SocketGateway.StartAsync(
+            fixture.Network, options => options with { SpoolFolder = folder }, find: known => _gateways.GetValueOrDefault(known));
         _gateways[GatewayName.Of(folder)] = gateway.Http.BaseAddress!;
         return gateway;
     }
@@ -141,5 +142,6 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
         return Header(state, "Upload-Offset");
     }
 
-    private static string? Header(HttpResponseMessage answer, string name) => answer.Headers.TryGetValues(name, out IEnumerable<string>? values) ? values.Single() : null;
+    private static string? Header(HttpResponseMessage answer, string name) =>
+        answer.Headers.TryGetValues(name, out IEnumerable<string>? values) ? values.Single() : null;
 }

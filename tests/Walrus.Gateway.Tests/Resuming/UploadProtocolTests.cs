@@ -42,14 +42,16 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..10]);
         string gateway = fixture.Http.BaseAddress!.ToString().TrimEnd('/');
-        foreach (string address in (string[])[$"{gateway}{begun.Headers.Location}", $"{gateway}/v1/uploads/{begun.Headers.Location!.ToString().Split('=')[1]}"])
+        foreach (string address in
+            (string[])[$"{gateway}{begun.Headers.Location}", $"{gateway}/v1/uploads/{begun.Headers.Location!.ToString().Split('=')[1]}"])
         {
             using HttpResponseMessage state = await SendAsync(HttpMethod.Head, new Uri(address));
             Assert.Equal("10", Header(state, "Upload-Offset"));
         }
 
         // As `curl -T video.mp4` sends it.
-        using HttpResponseMessage part = await AppendAsync(new Uri($"{gateway}/video.mp4{begun.Headers.Location}"), Bytes[10..30], 10, "?0");
+        using HttpResponseMessage part =
+            await AppendAsync(new Uri($"{gateway}/video.mp4{begun.Headers.Location}"), Bytes[10..30], 10, "?0");
         Assert.Equal("30", Header(part, "Upload-Offset"));
     }
 
@@ -60,7 +62,10 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..600], ("Upload-Length", "1000"));
         using HttpResponseMessage state = await SendAsync(new HttpMethod(method), begun.Headers.Location!);
-        Assert.Equal(("600", "?0", "1000", "no-store"), (Header(state, "Upload-Offset"), Header(state, "Upload-Complete"), Header(state, "Upload-Length"), Header(state, "Cache-Control")));
+        Assert.Equal(
+            ("600", "?0", "1000", "no-store"),
+            (Header(state, "Upload-Offset"), Header(state, "Upload-Complete"),
+                Header(state, "Upload-Length"), Header(state, "Cache-Control")));
         Assert.Matches("^max-size=[0-9]+, max-age=86[0-9]{3}$", Header(state, "Upload-Limit"));
     }
 
@@ -69,7 +74,9 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..600]);
         using HttpResponseMessage conflict = await AppendAsync(begun.Headers.Location!, Bytes[700..], 700, "?1");
-        Assert.Equal((HttpStatusCode.Conflict, "600", "?0"), (conflict.StatusCode, Header(conflict, "Upload-Offset"), Header(conflict, "Upload-Complete")));
+        Assert.Equal(
+            (HttpStatusCode.Conflict, "600", "?0"),
+            (conflict.StatusCode, Header(conflict, "Upload-Offset"), Header(conflict, "Upload-Complete")));
         Assert.Equal("mismatching-upload-offset", await ProblemAsync(conflict));
     }
 
@@ -80,7 +87,8 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     public async Task Lengths_that_do_not_agree_are_refused(string later, string complete, string? first)
     {
         using HttpResponseMessage begun = await BeginAsync(Bytes[..600], ("Upload-Length", first ?? "1000"));
-        using HttpResponseMessage refused = await AppendAsync(begun.Headers.Location!, Bytes[600..800], 600, complete, ("Upload-Length", later));
+        using HttpResponseMessage refused =
+            await AppendAsync(begun.Headers.Location!, Bytes[600..800], 600, complete, ("Upload-Length", later));
         Assert.Equal((HttpStatusCode.BadRequest, "?0"), (refused.StatusCode, Header(refused, "Upload-Complete")));
         Assert.Equal("inconsistent-upload-length", await ProblemAsync(refused));
         using HttpResponseMessage state = await SendAsync(HttpMethod.Head, begun.Headers.Location!);
@@ -95,7 +103,9 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
         Assert.Equal((HttpStatusCode.BadRequest, "inconsistent-upload-length"), (refused.StatusCode, await ProblemAsync(refused)));
         using HttpResponseMessage gone = await SendAsync(HttpMethod.Head, begun.Headers.Location!);
         Assert.Equal(HttpStatusCode.NotFound, gone.StatusCode);
-        using HttpResponseMessage atOnce = await SendAsync(HttpMethod.Put, new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent(Bytes), ("Upload-Complete", "?0"), ("Upload-Length", "10"));
+        using HttpResponseMessage atOnce = await SendAsync(
+            HttpMethod.Put, new Uri("/v1/blobs", UriKind.Relative), new ByteArrayContent(Bytes),
+            ("Upload-Complete", "?0"), ("Upload-Length", "10"));
         Assert.Equal(HttpStatusCode.BadRequest, atOnce.StatusCode);
     }
 
@@ -107,7 +117,8 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
     public async Task Malformed_headers_are_ignored(string complete, HttpStatusCode status)
     {
         using HttpResponseMessage answer = await SendAsync(
-            HttpMethod.Put, new Uri("/v1/blobs?epochs=5", UriKind.Relative), new ByteArrayContent(Bytes[..7]), ("Upload-Complete", complete), ("Upload-Length", "seven"));
+            HttpMethod.Put, new Uri("/v1/blobs?epochs=5", UriKind.Relative), new ByteArrayContent(Bytes[..7]),
+            ("Upload-Complete", complete), ("Upload-Length", "seven"));
         Assert.Equal(status, answer.StatusCode);
         Assert.Null(Header(answer, "Upload-Length"));
     }
@@ -118,26 +129,33 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
         string file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, $"{(await fixture.Network.Client.StoreAsync(Bytes)).BlobId}\n", Test);
         using HttpResponseMessage begun = await BeginAsync(Bytes[..600]);
-        await using SocketGateway blocking = await SocketGateway.StartAsync(fixture.Network, options => options with { Reading = options.Reading with { Blocklist = file } });
-        using HttpRequestMessage last = Request(HttpMethod.Patch, begun.Headers.Location!, Part(Bytes[600..]), ("Upload-Offset", "600"), ("Upload-Complete", "?1"));
+        await using SocketGateway blocking = await SocketGateway.StartAsync(
+            fixture.Network, options => options with { Reading = options.Reading with { Blocklist = file } });
+        using HttpRequestMessage last =
+            Request(HttpMethod.Patch, begun.Headers.Location!, Part(Bytes[600..]), ("Upload-Offset", "600"), ("Upload-Complete", "?1"));
         using HttpResponseMessage refused = await blocking.Http.SendAsync(last, Test);
         Assert.Equal((HttpStatusCode.UnavailableForLegalReasons, "?1"), (refused.StatusCode, Header(refused, "Upload-Complete")));
         File.Delete(file);
     }
 
     private Task<HttpResponseMessage> BeginAsync(byte[] first, params (string Name, string Value)[] headers) =>
-        SendAsync(HttpMethod.Put, new Uri("/v1/blobs?epochs=5", UriKind.Relative), new ByteArrayContent(first), [("Upload-Complete", "?0"), .. headers]);
+        SendAsync(
+            HttpMethod.Put, new Uri("/v1/blobs?epochs=5", UriKind.Relative),
+            new ByteArrayContent(first), [("Upload-Complete", "?0"), .. headers]);
 
-    private Task<HttpResponseMessage> AppendAsync(Uri upload, byte[] part, long offset, string complete, params (string Name, string Value)[] headers) =>
+    private Task<HttpResponseMessage> AppendAsync(
+        Uri upload, byte[] part, long offset, string complete, params (string Name, string Value)[] headers) =>
         SendAsync(HttpMethod.Patch, upload, Part(part), [("Upload-Offset", $"{offset}"), ("Upload-Complete", complete), .. headers]);
 
-    private async Task<HttpResponseMessage> SendAsync(HttpMethod method, Uri address, HttpContent? content = null, params (string Name, string Value)[] headers)
+    private async Task<HttpResponseMessage> SendAsync(
+        HttpMethod method, Uri address, HttpContent? content = null, params (string Name, string Value)[] headers)
     {
         using HttpRequestMessage request = Request(method, address, content, headers);
         return await fixture.Http.SendAsync(request, Test);
     }
 
-    private static HttpRequestMessage Request(HttpMethod method, Uri address, HttpContent? content, params (string Name, string Value)[] headers)
+    private static HttpRequestMessage Request(
+        HttpMethod method, Uri address, HttpContent? content, params (string Name, string Value)[] headers)
     {
         HttpRequestMessage request = new(method, address) { Content = content };
         foreach ((string name, string value) in headers)
@@ -145,9 +163,11 @@ public sealed class UploadProtocolTests(GatewayFixture fixture)
         return request;
     }
 
-    private static ByteArrayContent Part(byte[] bytes) => new(bytes) { Headers = { ContentType = new MediaTypeHeaderValue("application/partial-upload") } };
+    private static ByteArrayContent Part(byte[] bytes) =>
+        new(bytes) { Headers = { ContentType = new MediaTypeHeaderValue("application/partial-upload") } };
 
-    private static string? Header(HttpResponseMessage answer, string name) => answer.Headers.NonValidated.TryGetValues(name, out HeaderStringValues values) ? values.ToString() : null;
+    private static string? Header(HttpResponseMessage answer, string name) =>
+        answer.Headers.NonValidated.TryGetValues(name, out HeaderStringValues values) ? values.ToString() : null;
 
     private static async Task<string> ProblemAsync(HttpResponseMessage answer)
     {

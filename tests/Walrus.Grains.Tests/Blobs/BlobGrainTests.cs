@@ -9,7 +9,8 @@ public sealed class BlobGrainTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly SharedResult Failure = new(null, "INSUFFICIENT_CONFIRMATIONS", "no quorum");
-    private static readonly SharedResult Success = new(new CreatedBlob(default, default, default, default, default, default, 1, "registerFromScratch", 0, 1, null));
+    private static readonly SharedResult Success =
+        new(new CreatedBlob(default, default, default, default, default, default, 1, "registerFromScratch", 0, 1, null));
 
     private readonly FakeTimeProvider _time = new();
     private readonly StoreClaim _leader = Claim();
@@ -24,7 +25,8 @@ public sealed class BlobGrainTests
     public async Task An_equal_store_that_waits_gets_the_result_and_another_gets_the_lead(bool succeeds)
     {
         Assert.True(await LeadsAsync(_leader) && await LeadsAsync(_leader));
-        Task<StoreTurn> equal = _grain.JoinAsync(Claim(), wait: true), other = _grain.JoinAsync(Claim() with { Fingerprint = "other" }, wait: true);
+        Task<StoreTurn> equal = _grain.JoinAsync(Claim(), wait: true),
+            other = _grain.JoinAsync(Claim() with { Fingerprint = "other" }, wait: true);
         Assert.False(equal.IsCompleted || other.IsCompleted);
         await _grain.FinishAsync(_leader, succeeds ? Success : Failure);
         Assert.Same(succeeds ? Success : Failure, (await equal).Result);

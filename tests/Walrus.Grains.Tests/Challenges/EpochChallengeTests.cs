@@ -30,7 +30,8 @@ public sealed class EpochChallengeTests
         await network.Nodes[3].Store.DropAllAsync(Test);
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(14), Test);
         await NodeWatch.EventuallyAsync(
-            () => network.Ledger.Read(static machine => machine.CountUnproven("node-3")) == network.Nodes[3].Weight, "the wiped node has proven nothing");
+            () => network.Ledger.Read(static machine => machine.CountUnproven("node-3")) == network.Nodes[3].Weight,
+            "the wiped node has proven nothing");
         Assert.Equal(0, network.Ledger.Read(static machine => machine.CountUnproven("node-4")));
         ChallengeAuditReport report = await AuditAsync(network);
         await network.Clock.AdvanceEpochsAsync(1, Test);
@@ -40,7 +41,9 @@ public sealed class EpochChallengeTests
         Assert.Equal(network.Nodes[3].Id, failed.Node);
         Assert.All(failed.Unproven, static shard => Assert.Equal(UnprovenReason.NotCommitted, shard.Reason));
         Assert.Equal(second.Applied, report.Applied);
-        Assert.Equal(failed.Unproven.Select(static unproven => unproven.Shard), report.Shards.Where(static finding => !finding.IsPaid).Select(static finding => finding.Shard));
+        Assert.Equal(
+            failed.Unproven.Select(static unproven => unproven.Shard),
+            report.Shards.Where(static finding => !finding.IsPaid).Select(static finding => finding.Shard));
         foreach (StoredBlob blob in blobs)
             await NodeWatch.EventuallyHoldsAsync(network, 3, blob.BlobId);
     }
@@ -58,7 +61,8 @@ public sealed class EpochChallengeTests
         ChallengeSettled settled = Assert.Single(Settlements.Of(network));
         Assert.True(settled.Applied);
         Dictionary<ObjectId, UnprovenReason> unpaid = settled.Members
-            .Where(static member => !member.Unproven.IsEmpty).ToDictionary(static member => member.Node, static member => member.Unproven[0].Reason);
+            .Where(static member => !member.Unproven.IsEmpty).ToDictionary(
+                static member => member.Node, static member => member.Unproven[0].Reason);
         Assert.Equal(new Dictionary<ObjectId, UnprovenReason>
         {
             [network.Nodes[1].Id] = UnprovenReason.Refuted,
@@ -70,7 +74,8 @@ public sealed class EpochChallengeTests
     public async Task A_rehearsal_tells_what_would_fail()
     {
         Assert.True(AdminToken.TryCreate("a-token-of-this-test", out AdminToken? token));
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 1, Seed = 73, AdminToken = token });
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 1, Seed = 73, AdminToken = token });
         network.Gateway.DefaultRequestHeaders.Authorization = new("Bearer", "a-token-of-this-test");
         StoredBlob blob = (await NodeWatch.StoreAsync(network, 40_000))[0];
         Assert.Equal((1, 0, 0), await RehearseAsync(network, 2));
@@ -83,17 +88,21 @@ public sealed class EpochChallengeTests
 
     private static async Task<(int Blobs, int Failing, int Lacking)> RehearseAsync(WalrusNetwork network, int node)
     {
-        using HttpResponseMessage answer = await network.Gateway.PostAsync(new Uri($"/admin/v1/nodes/{node}/rehearse", UriKind.Relative), content: null, Test);
+        using HttpResponseMessage answer =
+            await network.Gateway.PostAsync(new Uri($"/admin/v1/nodes/{node}/rehearse", UriKind.Relative), content: null, Test);
         string body = await answer.Content.ReadAsStringAsync(Test);
         Assert.True(answer.IsSuccessStatusCode, body);
         using JsonDocument report = JsonDocument.Parse(body);
-        return (report.RootElement.GetProperty("blobs").GetInt32(), report.RootElement.GetProperty("failing").GetArrayLength(), report.RootElement.GetProperty("lacking").GetArrayLength());
+        return (
+            report.RootElement.GetProperty("blobs").GetInt32(), report.RootElement.GetProperty("failing").GetArrayLength(),
+            report.RootElement.GetProperty("lacking").GetArrayLength());
     }
 
     /// <summary>The gateway shows what there is to know before the epoch ends, and anybody can check it.</summary>
     private static async Task<ChallengeAuditReport> AuditAsync(WalrusNetwork network)
     {
-        await using Stream json = await network.Gateway.GetStreamAsync(new Uri($"/v1/challenges/{network.Clock.Read().Epoch}", UriKind.Relative), Test);
+        await using Stream json =
+            await network.Gateway.GetStreamAsync(new Uri($"/v1/challenges/{network.Clock.Read().Epoch}", UriKind.Relative), Test);
         return ChallengeAudit.Verify(ChallengeTranscript.Read(json));
     }
 }

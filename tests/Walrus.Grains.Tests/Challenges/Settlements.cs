@@ -8,7 +8,8 @@ internal static class Settlements
 {
     /// <summary>Those that the ledger still keeps the events of, oldest first.</summary>
     public static IEnumerable<ChallengeSettled> Of(WalrusNetwork network) =>
-        network.Ledger.Read(static machine => machine.Events(machine.FirstRetainedEvent, int.MaxValue)).Select(static entry => entry.Body).OfType<ChallengeSettled>();
+        network.Ledger.Read(static machine => machine.Events(machine.FirstRetainedEvent, int.MaxValue))
+            .Select(static entry => entry.Body).OfType<ChallengeSettled>();
 
     /// <summary>The last one paid every shard.</summary>
     public static void AssertAllProven(WalrusNetwork network, string when)
@@ -17,6 +18,8 @@ internal static class Settlements
         Assert.Equal(network.Clock.Read().Epoch.Value - 1, settled.Epoch.Value);
         Assert.True(settled.Applied, $"Epoch {settled.Epoch}, {when}: the challenge has no consequences.");
         Assert.All(settled.Members, member => Assert.True(
-            member.Unproven.IsEmpty, $"Epoch {settled.Epoch}, {when}: {member.Node} is not paid for {string.Join(", ", member.Unproven.Select(static shard => $"{shard.Shard} ({shard.Reason})"))}."));
+            member.Unproven.IsEmpty,
+            $"Epoch {settled.Epoch}, {when}: {member.Node} is not paid for "
+                + $"{string.Join(", ", member.Unproven.Select(static shard => $"{shard.Shard} ({shard.Reason})"))}."));
     }
 }

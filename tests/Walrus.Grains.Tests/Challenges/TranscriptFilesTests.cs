@@ -15,7 +15,9 @@ public sealed class TranscriptFilesTests
             TranscriptFiles files = new(folder.FullName);
             foreach (uint epoch in (uint[])[3, 5, 8, 14, 17])
                 files.Write(new ChallengeTranscript(default, default, epoch, [], [], [], []));
-            Assert.Equal(["epoch-14.json", "epoch-17.json", "epoch-8.json"], folder.GetFiles().Select(static file => file.Name).Order(StringComparer.Ordinal));
+            Assert.Equal(
+                ["epoch-14.json", "epoch-17.json", "epoch-8.json"],
+                folder.GetFiles().Select(static file => file.Name).Order(StringComparer.Ordinal));
             using Stream? last = files.Open(new Epoch(17));
             Assert.Equal(17u, ChallengeTranscript.Read(last!).Epoch);
         }

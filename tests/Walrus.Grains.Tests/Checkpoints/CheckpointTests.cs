@@ -88,14 +88,17 @@ public sealed class CheckpointTests
         LedgerArchive archive = network.Services(0).GetRequiredService<LedgerArchive>();
         BlockHeader head = replica.Read(static machine => machine.Head.Header);
         await GuardOf(head).RequireAsync();
-        await Assert.ThrowsAsync<Walrus.Ledger.Errors.LedgerDivergedException>(() => GuardOf(head with { Height = head.Height + 1000 }).RequireAsync());
-        await Assert.ThrowsAsync<Walrus.Ledger.Errors.LedgerDivergedException>(() => GuardOf(head with { TimestampMs = head.TimestampMs + 1 }).RequireAsync());
+        await Assert.ThrowsAsync<Walrus.Ledger.Errors.LedgerDivergedException>(
+            () => GuardOf(head with { Height = head.Height + 1000 }).RequireAsync());
+        await Assert.ThrowsAsync<Walrus.Ledger.Errors.LedgerDivergedException>(
+            () => GuardOf(head with { TimestampMs = head.TimestampMs + 1 }).RequireAsync());
 
         CheckpointGuard GuardOf(BlockHeader signed)
         {
             MemoryCheckpointStore store = new();
             Certificate certificate = new(new byte[96], new byte[1], Checkpoint.MessageOf(signed).ToBytes());
-            store.PutCheckpointAsync(signed.Height, BcsFormat.ToBytes(new Checkpoint(signed, certificate))).AsTask().GetAwaiter().GetResult();
+            store.PutCheckpointAsync(signed.Height, BcsFormat.ToBytes(new Checkpoint(signed, certificate)))
+                .AsTask().GetAwaiter().GetResult();
             return new CheckpointGuard(store, replica, archive);
         }
     }
@@ -115,6 +118,7 @@ public sealed class CheckpointTests
     private static async Task<Checkpoint> CertifyHeadAsync(WalrusNetwork network, ICheckpointGrain grain)
     {
         ulong height = network.Ledger.Read(static machine => machine.Head.Height);
-        return BcsFormat.FromBytes<Checkpoint>(await grain.CertifyAsync(height) ?? throw new InvalidOperationException("Too few nodes signed."));
+        return BcsFormat.FromBytes<Checkpoint>(
+            await grain.CertifyAsync(height) ?? throw new InvalidOperationException("Too few nodes signed."));
     }
 }

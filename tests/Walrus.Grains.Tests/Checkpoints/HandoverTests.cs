@@ -92,7 +92,8 @@ public sealed class HandoverTests
 
         using AvailabilityProver prover = new(follower.Replica, keeper, follower.Clock, new RemoteProofs(gateway, keeper));
         AvailabilityProof proof = await prover.ProveAsync(blob.BlobId, new Epoch(1));
-        AvailabilityVerifier verifier = new(network.Genesis.ComputeNetworkId(), CommitteeRoster.First(network.Genesis), new CertificateVerifier());
+        AvailabilityVerifier verifier =
+            new(network.Genesis.ComputeNetworkId(), CommitteeRoster.First(network.Genesis), new CertificateVerifier());
         Assert.Equal(new Epoch(Turns + 1), verifier.RequireCertified(proof, blob.BlobId).Statement.Epoch);
         Assert.True(keeper.Newest!.Header.Height >= proof.Checkpoint.Header.Height);
     }
@@ -101,7 +102,8 @@ public sealed class HandoverTests
     public async Task A_hand_over_that_nobody_signs_is_waited_for_to_the_limit_and_one_that_is_not_due_not_at_all()
     {
         await using WalrusNetwork network = await StartAsync(seed: 45);
-        await using FollowingProcess follower = await FollowingProcess.StartAsync(network, new MemoryLedgerSnapshots(), new MemoryCheckpointStore());
+        await using FollowingProcess follower =
+            await FollowingProcess.StartAsync(network, new MemoryLedgerSnapshots(), new MemoryCheckpointStore());
         CheckpointKeeper keeper = await follower.KeepAsync(new SilentSource());
         Assert.Null(await keeper.WaitForHandoverAsync(new Epoch(1), TimeSpan.FromMilliseconds(100)));
         Assert.Null(await keeper.WaitForHandoverAsync(new Epoch(Turns + 1), Timeout.InfiniteTimeSpan));

@@ -15,7 +15,8 @@ internal sealed class AccountStatements
 {
     private readonly Dictionary<Address, ulong> _balances;
 
-    private AccountStatements(Genesis genesis) => _balances = genesis.Accounts.ToDictionary(static account => account.Address, static account => account.Balance);
+    private AccountStatements(Genesis genesis) =>
+        _balances = genesis.Accounts.ToDictionary(static account => account.Address, static account => account.Balance);
 
     /// <summary>
     /// Executes a journal again on a ledger of its own. After every block each account must have what its entries add up to, and every
@@ -30,7 +31,9 @@ internal sealed class AccountStatements
                 continue;
             statements.Enter(block, machine.Apply(block));
             foreach ((Address address, ulong balance) in statements._balances)
-                Assert.True(machine.FindAccount(address)?.Balance == balance, $"block {block.Header.Height}: {address} has {machine.FindAccount(address)?.Balance}, its entries {balance}");
+                Assert.True(
+                    machine.FindAccount(address)?.Balance == balance,
+                    $"block {block.Header.Height}: {address} has {machine.FindAccount(address)?.Balance}, its entries {balance}");
             if (block.Transactions.Length > 0)
                 Assert.Empty(LedgerInvariants.Check(machine));
         }

@@ -20,7 +20,8 @@ public sealed class EpochStepsTests
     [InlineData(3)]
     public async Task A_silo_lost_at_any_step_of_an_epoch_loses_no_step(int victim)
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)(60 + victim) });
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)(60 + victim) });
         StoredBlob stored = await network.Client.StoreAsync(Content.Of(victim, 9_000), epochs: 20);
 
         // Lost in the open epoch: the voting ends without it.
@@ -101,8 +102,10 @@ public sealed class EpochStepsTests
         Assert.Equal(Numbers(2, epoch), events.OfType<EpochChangeStart>().Select(static start => start.Epoch.Value));
         Assert.Equal(Numbers(1, epoch), events.OfType<EpochChangeDone>().Select(static done => done.Epoch.Value));
         Assert.Empty(events.OfType<EpochSyncOverdue>());
-        Assert.All(events.OfType<ShardsReceived>().GroupBy(static item => (item.Epoch, item.Shards[0])), static received => Assert.Single(received));
+        Assert.All(events.OfType<ShardsReceived>().GroupBy(static item => (item.Epoch, item.Shards[0])), static received =>
+            Assert.Single(received));
     }
 
-    private static IEnumerable<uint> Numbers(uint first, uint last) => Enumerable.Range((int)first, (int)(last - first + 1)).Select(static number => (uint)number);
+    private static IEnumerable<uint> Numbers(uint first, uint last) =>
+        Enumerable.Range((int)first, (int)(last - first + 1)).Select(static number => (uint)number);
 }

@@ -32,7 +32,8 @@ public sealed class FiftyEpochsTests
 
     private async Task RunAsync(int epochs)
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Newcomers = 3, Shards = Shards, Silos = 2, Seed = 50 });
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = 10, Newcomers = 3, Shards = Shards, Silos = 2, Seed = 50 });
         Random random = new(50);
         Queue<ObjectId> staked = [];
         for (int epoch = 1; epoch <= epochs; epoch++)
@@ -50,9 +51,11 @@ public sealed class FiftyEpochsTests
         Assert.NotEmpty(_left);
         // Members attest also after a quorum has: until all have, the ledger moves.
         await Networks.NodeWatch.EventuallyAsync(
-            () => network.Ledger.Read(static machine => machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)),
+            () => network.Ledger.Read(static machine =>
+                machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)),
             "every member has attested");
-        LedgerMachine replayed = await AccountStatements.CheckAsync(network.Journal, new LedgerMachine(network.Genesis, new CertificateVerifier()));
+        LedgerMachine replayed =
+            await AccountStatements.CheckAsync(network.Journal, new LedgerMachine(network.Genesis, new CertificateVerifier()));
         await network.Ledger.CatchUpAsync();
         Assert.Equal(network.Ledger.Read(static machine => machine.StateHash()), replayed.StateHash());
     }
@@ -65,7 +68,8 @@ public sealed class FiftyEpochsTests
             await network.Nodes[known - 1].RegisterAsync(new NodeVotes(100, 2000, 0, 1UL << 36), commissionBp: 1000);
         WalrusTestNode favourite = epoch % 4 == 0 ? network.Nodes[known - 1] : network.Nodes[random.Next(known)];
         staked.Enqueue(await network.Holder.StakeAsync(favourite, Share));
-        await network.Nodes[random.Next(10)].VoteAsync(new NodeVotes((ulong)random.Next(50, 200), (ulong)random.Next(1000, 3000), 0, 1UL << 37));
+        await network.Nodes[random.Next(10)].VoteAsync(
+            new NodeVotes((ulong)random.Next(50, 200), (ulong)random.Next(1000, 3000), 0, 1UL << 37));
         if (staked.Count > 8)
             await LeaveAsync(network, staked.Dequeue());
         if (_leaving.Count > 2)
@@ -116,7 +120,8 @@ public sealed class FiftyEpochsTests
 
     private void CheckCommittee(WalrusNetwork network, Dictionary<string, ulong> stakes)
     {
-        WalrusTestNode[] candidates = [.. network.Nodes.Where(node => stakes.ContainsKey(node.Name)).OrderByDescending(node => stakes[node.Name])];
+        WalrusTestNode[] candidates =
+            [.. network.Nodes.Where(node => stakes.ContainsKey(node.Name)).OrderByDescending(node => stakes[node.Name])];
         Assert.Equal(Shards, candidates.Sum(static node => node.Weight));
         for (int i = 1; i < candidates.Length; i++)
         {
@@ -140,7 +145,9 @@ public sealed class FiftyEpochsTests
         foreach (Entry entry in _stored.Where(entry => entry.End > now).OrderBy(_ => random.Next()).Take(3))
             Assert.Equal(entry.Bytes, await network.Client.ReadAsync(entry.Blob.BlobId));
         foreach (Entry entry in _stored.Where(entry => entry.End <= now))
-            Assert.False(network.Ledger.Read(machine => machine.IsCertified(entry.Blob.BlobId)), $"blob {entry.Blob.BlobId} ended with epoch {entry.End}");
+            Assert.False(
+                network.Ledger.Read(machine => machine.IsCertified(entry.Blob.BlobId)),
+                $"blob {entry.Blob.BlobId} ended with epoch {entry.End}");
     }
 
     private sealed class Entry(byte[] bytes, StoredBlob blob)

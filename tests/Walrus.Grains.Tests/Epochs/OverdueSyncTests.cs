@@ -29,7 +29,9 @@ public sealed class OverdueSyncTests
         await AttestedAsync(network, 5);
         await PassAsync(network, Hour);
         await SyncEndsAsync(network);
-        Assert.Equal([new EpochSyncOverdue(new Epoch(2), 5, Forced: true), new EpochSyncOverdue(new Epoch(3), 5, Forced: true)], await AlarmsAsync(network));
+        Assert.Equal(
+            [new EpochSyncOverdue(new Epoch(2), 5, Forced: true), new EpochSyncOverdue(new Epoch(3), 5, Forced: true)],
+            await AlarmsAsync(network));
     }
 
     [Fact]
@@ -76,5 +78,6 @@ public sealed class OverdueSyncTests
 
     private static EpochStatus Status(WalrusNetwork network) => network.Ledger.Read(static machine => machine.EpochStatus);
 
-    private static async Task<List<EpochSyncOverdue>> AlarmsAsync(WalrusNetwork network) => [.. (await JournalEvents.ReadAsync(network)).OfType<EpochSyncOverdue>()];
+    private static async Task<List<EpochSyncOverdue>> AlarmsAsync(WalrusNetwork network) =>
+        [.. (await JournalEvents.ReadAsync(network)).OfType<EpochSyncOverdue>()];
 }

@@ -236,7 +236,8 @@ public sealed class AccountSubmitterTests
             LedgerFounding founding = new(ledger._genesis, new BlsAggregateVerifier());
             ledger._replica = new LedgerReplica(ledger._journal, founding, ledger._clock);
             ledger.Sequencer = await LedgerSequencer.StartAsync(
-                ledger._journal, founding, ledger._replica, ledger._clock, new LedgerSequencerOptions { EarlyNonceWait = earlyNonceWait ?? TimeSpan.FromMilliseconds(20) },
+                ledger._journal, founding, ledger._replica, ledger._clock,
+                new LedgerSequencerOptions { EarlyNonceWait = earlyNonceWait ?? TimeSpan.FromMilliseconds(20) },
                 NullLogger.Instance, TestContext.Current.CancellationToken);
             return ledger;
         }
@@ -249,7 +250,8 @@ public sealed class AccountSubmitterTests
             AccountSubmitter[] submitters = [.. Enumerable.Range(0, grain is null ? 1 : 2).Select(_ => CreateSubmitter(grain))];
             ulong[] amounts = [.. Enumerable.Range(1, payments).Select(number => areEqual ? 1 : (ulong)number)];
             TransactionEffects[] effects = await Task.WhenAll(amounts
-                .Select((amount, index) => submitters[index % submitters.Length].SubmitAsync(new TransactionBuilder().Add(new TransferWal(Receiver, amount)), TestContext.Current.CancellationToken)));
+                .Select((amount, index) => submitters[index % submitters.Length].SubmitAsync(
+                    new TransactionBuilder().Add(new TransferWal(Receiver, amount)), TestContext.Current.CancellationToken)));
             Assert.Equal(payments, effects.Select(static effect => effect.Digest).Distinct().Count());
             Assert.Equal(amounts.Aggregate(0ul, static (sum, amount) => sum + amount), Received);
         }

@@ -35,7 +35,8 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await _replica.StartAsync(Cancel);
-        _sequencer = await LedgerSequencer.StartAsync(_journal, _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+        _sequencer = await LedgerSequencer.StartAsync(
+            _journal, _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
     }
 
     public async ValueTask DisposeAsync()
@@ -51,7 +52,8 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
     {
         await StoreAsync();
         for (int node = 0; node < Nodes; node++)
-            await SubmitAsync(NetworkFounder.NodeName(node), new EpochSyncDone(Genesis.NodeId(NetworkId.Of(_founding.Genesis), node), new Epoch(1)));
+            await SubmitAsync(
+                NetworkFounder.NodeName(node), new EpochSyncDone(Genesis.NodeId(NetworkId.Of(_founding.Genesis), node), new Epoch(1)));
         await _sequencer.AdvanceClockAsync(TimeSpan.FromMilliseconds(_founding.Genesis.EpochDurationMs / 2.0));
         await SubmitAsync(NetworkFounder.DevelopmentAccount, new VotingEnd());
         ulong pause = _replica.Read(static machine => machine.ChallengeSchedule!.PauseMs(0));
@@ -74,7 +76,8 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
         BlobId blob = BlobIdDerivation.Derive(EncodingType.RS2, 1000, root);
         ulong encoded = (ulong)new RedStuffParameters(_founding.Genesis.Shards).EncodedLength(1000);
         await SubmitAsync(
-            NetworkFounder.DevelopmentAccount, new ReserveSpace(encoded, 10), new RegisterBlob(ObjectArgument.Created(0), blob, root, 1000, 1, false));
+            NetworkFounder.DevelopmentAccount, new ReserveSpace(encoded, 10),
+            new RegisterBlob(ObjectArgument.Created(0), blob, root, 1000, 1, false));
         using Ed25519Account owner = Keys.Account(NetworkFounder.DevelopmentAccount);
         (ObjectId item, Committee committee) = _replica.Read(machine =>
             (machine.OwnedObjects(owner.Address).Single(id => machine.FindBlobObject(id) is not null), machine.CurrentCommittee));

@@ -20,7 +20,8 @@ internal sealed class HinderedJournal : ILedgerJournal
         return await _inner.AcquireWriterAsync(cancellationToken);
     }
 
-    public async ValueTask<long> AppendAsync(long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default)
+    public async ValueTask<long> AppendAsync(
+        long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default)
     {
         await BeforeAppend();
         return await _inner.AppendAsync(expectedPosition, records, cancellationToken);
@@ -28,7 +29,8 @@ internal sealed class HinderedJournal : ILedgerJournal
 
     public ValueTask ReleaseWriterAsync() => _inner.ReleaseWriterAsync();
 
-    public async IAsyncEnumerable<JournalRecord> ReadAsync(long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<JournalRecord> ReadAsync(
+        long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         await BeforeRead();
         await foreach (JournalRecord record in _inner.ReadAsync(from, cancellationToken))
@@ -41,7 +43,8 @@ internal sealed class HinderedJournal : ILedgerJournal
         return await _inner.GetHeadAsync(cancellationToken);
     }
 
-    public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) => _inner.WaitForAppendAsync(position, cancellationToken);
+    public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) =>
+        _inner.WaitForAppendAsync(position, cancellationToken);
 
     public ValueTask DisposeAsync() => _inner.DisposeAsync();
 }

@@ -94,7 +94,8 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
     public void That_something_is_unknown_yet_is_understood_in_other_processes()
     {
         Serializer serializer = _network.Services(0).GetRequiredService<Serializer>();
-        Exception? heard = serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(new LedgerBehindException(new IOException("away"))));
+        Exception? heard =
+            serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(new LedgerBehindException(new IOException("away"))));
         Assert.IsType<LedgerBehindException>(heard);
     }
 
@@ -104,7 +105,8 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
         seed[0] = number;
         Ed25519Account account = Ed25519Account.FromSeed(seed);
         using StringContent body = new($"{{\"address\":\"{account.Address}\",\"amount\":{Funds}}}");
-        using HttpResponseMessage paid = await _network.Gateway.PostAsync(new Uri("/dev/v1/faucet", UriKind.Relative), body, TestContext.Current.CancellationToken);
+        using HttpResponseMessage paid =
+            await _network.Gateway.PostAsync(new Uri("/dev/v1/faucet", UriKind.Relative), body, TestContext.Current.CancellationToken);
         Assert.True(paid.IsSuccessStatusCode);
         return account;
     }

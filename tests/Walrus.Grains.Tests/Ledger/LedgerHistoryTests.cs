@@ -53,7 +53,9 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
         Assert.Equal(0UL, process.History.First);
         List<LedgerEvent> all = await ReadAllAsync(process, from: 0);
         RequireWhole(process, all, from: 0);
-        Assert.Equal(Enumerable.Range(1, 1500).Select(static amount => (ulong)amount), all.Select(static item => item.Body).OfType<WalBurned>().Select(static burned => burned.Amount));
+        Assert.Equal(
+            Enumerable.Range(1, 1500).Select(static amount => (ulong)amount),
+            all.Select(static item => item.Body).OfType<WalBurned>().Select(static burned => burned.Amount));
         foreach (ulong height in (ulong[])[0, 1, 700, 1500])
             Assert.Equal(all.Where(item => item.Height == height), await process.History.OfBlockAsync(height, Cancel));
     }
@@ -115,7 +117,9 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
             await BurnAsync(process, 1500);
             ulong remembered = process.Replica.Read(static machine => machine.FirstRetainedEvent);
             Assert.Equal(remembered, process.History.First);
-            Assert.Equal(remembered, (await Assert.ThrowsAsync<EventsNotKeptException>(() => process.History.ReadAsync(remembered - 1, 10, Cancel))).First);
+            Assert.Equal(
+                remembered,
+                (await Assert.ThrowsAsync<EventsNotKeptException>(() => process.History.ReadAsync(remembered - 1, 10, Cancel))).First);
             Assert.Null(await process.History.OfBlockAsync(100, Cancel));
             RequireWhole(process, await ReadAllAsync(process, remembered), remembered);
         }
@@ -142,12 +146,14 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
 
     private async Task<Process> StartAsync(LedgerSnapshotOptions? options = null)
     {
-        FaultyDevice device = new(_events, operation => _diskFull && operation.Kind == DeviceOperationKind.Write ? new DeviceFault(DeviceFaultKind.NoSpace) : default);
+        FaultyDevice device = new(_events, operation =>
+            _diskFull && operation.Kind == DeviceOperationKind.Write ? new DeviceFault(DeviceFaultKind.NoSpace) : default);
         LocalEventLog log = new(device, NetworkId.Of(Founding.Genesis).Bytes);
         NetworkClock clock = new(TimeProvider.System, Begin);
         LedgerReplica replica = new(_journal, Founding, clock, new LocalLedgerSnapshots(_snapshots), options, events: log);
         await replica.StartAsync(Cancel);
-        LedgerSequencer sequencer = await LedgerSequencer.StartAsync(_journal, Founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+        LedgerSequencer sequencer =
+            await LedgerSequencer.StartAsync(_journal, Founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
         return new Process(replica, sequencer, log);
     }
 

@@ -26,7 +26,8 @@ public sealed class LedgerPastTests
         Assert.Equal(before.Hash, await past.ReadAsync(before.Height, static machine => machine.StateHash(), Cancel));
         Assert.Equal(0, await past.ReadAsync(before.Height, static machine => machine.CertifiedCount, Cancel));
         Assert.Equal(1u, await past.ReadAsync(0, static machine => machine.Epoch.Value, Cancel));
-        LedgerPastException refusal = await Assert.ThrowsAsync<LedgerPastException>(() => past.ReadAsync(1_000_000, static machine => machine.Epoch, Cancel));
+        LedgerPastException refusal =
+            await Assert.ThrowsAsync<LedgerPastException>(() => past.ReadAsync(1_000_000, static machine => machine.Epoch, Cancel));
         Assert.StartsWith("Block 1000000 is not made yet", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -40,7 +41,9 @@ public sealed class LedgerPastTests
         await snapshots.WriteAsync(position, frames.Select(static frame => (ReadOnlyMemory<byte>)frame), Cancel);
         await network.Client.StoreAsync(new byte[100], epochs: 3);
         (ulong Height, Bytes32 Hash) after = network.Ledger.Read(static machine => (machine.Head.Height, machine.StateHash()));
-        using LedgerPast past = new(new LedgerFounding(network.Genesis, new BlsAggregateVerifier()), new CutJournal(network.Journal, position), network.Ledger, snapshots);
+        using LedgerPast past = new(
+            new LedgerFounding(network.Genesis, new BlsAggregateVerifier()),
+            new CutJournal(network.Journal, position), network.Ledger, snapshots);
         Assert.Equal(after.Hash, await past.ReadAsync(after.Height, static machine => machine.StateHash(), Cancel));
     }
 
@@ -55,19 +58,24 @@ public sealed class LedgerPastTests
     /// <summary>A journal of which nobody may read what a snapshot covers.</summary>
     private sealed class CutJournal(ILedgerJournal journal, long first) : ILedgerJournal
     {
-        public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) => journal.AcquireWriterAsync(cancellationToken);
+        public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) =>
+            journal.AcquireWriterAsync(cancellationToken);
 
         public ValueTask ReleaseWriterAsync() => journal.ReleaseWriterAsync();
 
-        public ValueTask<long> AppendAsync(long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) =>
+        public ValueTask<long> AppendAsync(
+            long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) =>
             journal.AppendAsync(expectedPosition, records, cancellationToken);
 
         public IAsyncEnumerable<JournalRecord> ReadAsync(long from, CancellationToken cancellationToken = default) =>
-            from >= first ? journal.ReadAsync(from, cancellationToken) : throw new InvalidOperationException($"Entry {from} is covered by the snapshot.");
+            from >= first
+                ? journal.ReadAsync(from, cancellationToken)
+                : throw new InvalidOperationException($"Entry {from} is covered by the snapshot.");
 
         public ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default) => journal.GetHeadAsync(cancellationToken);
 
-        public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) => journal.WaitForAppendAsync(position, cancellationToken);
+        public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) =>
+            journal.WaitForAppendAsync(position, cancellationToken);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

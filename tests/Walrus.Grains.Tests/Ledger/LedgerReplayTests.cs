@@ -95,7 +95,8 @@ public sealed class LedgerReplayTests : IAsyncDisposable
     private async Task<LedgerSequencer> StartAsync()
     {
         await _replay.StartAsync(Cancel);
-        return await LedgerSequencer.StartAsync(_journal, _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+        return await LedgerSequencer.StartAsync(
+            _journal, _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
     }
 
     /// <summary>The header that a node signs at a height, or null if it signs none.</summary>
@@ -158,7 +159,8 @@ public sealed class LedgerReplayTests : IAsyncDisposable
             }
         }
 
-        public async IAsyncEnumerable<JournalRecord> ReadAsync(long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        public async IAsyncEnumerable<JournalRecord> ReadAsync(
+            long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
         {
             await foreach (JournalRecord record in inner.ReadAsync(from, cancellationToken))
             {
@@ -184,13 +186,16 @@ public sealed class LedgerReplayTests : IAsyncDisposable
             }
         }
 
-        public async ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default) => Math.Min(Shown, await inner.GetHeadAsync(cancellationToken));
+        public async ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default) =>
+            Math.Min(Shown, await inner.GetHeadAsync(cancellationToken));
 
-        public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) => inner.AcquireWriterAsync(cancellationToken);
+        public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) =>
+            inner.AcquireWriterAsync(cancellationToken);
 
         public ValueTask ReleaseWriterAsync() => inner.ReleaseWriterAsync();
 
-        public ValueTask<long> AppendAsync(long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) =>
+        public ValueTask<long> AppendAsync(
+            long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) =>
             inner.AppendAsync(expectedPosition, records, cancellationToken);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -58,7 +58,8 @@ public sealed class LedgerSequencerTests
         LedgerFounding founding = new(SmallNetwork.Found(new KeyRing(folder: null, seed)), new BlsAggregateVerifier());
         NetworkClock clock = new(TimeProvider.System, Begin);
         return LedgerSequencer.StartAsync(
-            journal, founding, new LedgerReplica(journal, founding, clock), clock, new LedgerSequencerOptions(), NullLogger.Instance, TestContext.Current.CancellationToken);
+            journal, founding, new LedgerReplica(journal, founding, clock), clock, new LedgerSequencerOptions(),
+            NullLogger.Instance, TestContext.Current.CancellationToken);
     }
 
     private sealed class UnreadableJournal(ILedgerJournal inner) : ILedgerJournal
@@ -77,14 +78,17 @@ public sealed class LedgerSequencerTests
             return inner.ReleaseWriterAsync();
         }
 
-        public IAsyncEnumerable<JournalRecord> ReadAsync(long from, CancellationToken cancellationToken = default) => throw new IOException("The disk is away.");
+        public IAsyncEnumerable<JournalRecord> ReadAsync(long from, CancellationToken cancellationToken = default) =>
+            throw new IOException("The disk is away.");
 
-        public ValueTask<long> AppendAsync(long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) =>
+        public ValueTask<long> AppendAsync(
+            long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) =>
             inner.AppendAsync(expectedPosition, records, cancellationToken);
 
         public ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default) => inner.GetHeadAsync(cancellationToken);
 
-        public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) => inner.WaitForAppendAsync(position, cancellationToken);
+        public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) =>
+            inner.WaitForAppendAsync(position, cancellationToken);
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }

@@ -101,7 +101,8 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
         MemoryLedgerJournal other = new();
         NetworkClock clock = new(TimeProvider.System, Begin);
         LedgerReplica first = new(other, Founding, clock);
-        await using (LedgerSequencer sequencer = await LedgerSequencer.StartAsync(other, Founding, first, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel))
+        await using (LedgerSequencer sequencer =
+            await LedgerSequencer.StartAsync(other, Founding, first, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel))
         {
             for (int i = 0; i < 12; i++)
                 await sequencer.AdvanceClockAsync(TimeSpan.FromSeconds(7));
@@ -130,7 +131,8 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
 
     private LocalLedgerSnapshots Store() => new(_disk);
 
-    private LedgerReplica Replica(NetworkClock clock, LedgerSnapshotOptions options) => new(_journal, Founding, clock, Store(), options, logger: _warnings);
+    private LedgerReplica Replica(NetworkClock clock, LedgerSnapshotOptions options) =>
+        new(_journal, Founding, clock, Store(), options, logger: _warnings);
 
     /// <summary>Runs an orderer for some blocks, and stops it as a process that ends does.</summary>
     private async Task<(Bytes32 Hash, TimeSpan Offset)> RunAsync(int blocks, LedgerSnapshotOptions options, bool stopNeatly = true)
@@ -138,7 +140,8 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
         NetworkClock clock = new(TimeProvider.System, Begin);
         using LedgerReplica replica = Replica(clock, options);
         await replica.StartAsync(Cancel);
-        await using (LedgerSequencer sequencer = await LedgerSequencer.StartAsync(_journal, Founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel))
+        await using (LedgerSequencer sequencer =
+            await LedgerSequencer.StartAsync(_journal, Founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel))
         {
             for (int i = 0; i < blocks; i++)
                 await sequencer.AdvanceClockAsync(TimeSpan.FromSeconds(1));

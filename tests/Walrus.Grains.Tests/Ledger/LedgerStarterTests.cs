@@ -23,7 +23,8 @@ public sealed class LedgerStarterTests
         await founding.FoundAsync(journal, Cancel);
         await replica.StartAsync(Cancel);
         CountingOrderer orderer = new();
-        using LedgerStarter starter = new(orderer, replica, clock, new LedgerSequencerOptions { IdleBlock = TimeSpan.FromMilliseconds(20) });
+        using LedgerStarter starter =
+            new(orderer, replica, clock, new LedgerSequencerOptions { IdleBlock = TimeSpan.FromMilliseconds(20) });
         await starter.StartAsync(Cancel);
         await NodeWatch.EventuallyAsync(() => orderer.Starts > 3, "another orderer was asked for");
         Assert.Contains("no block came", replica.Trouble, StringComparison.Ordinal);

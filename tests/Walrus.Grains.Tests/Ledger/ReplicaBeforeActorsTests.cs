@@ -77,7 +77,9 @@ public sealed class ReplicaBeforeActorsTests(NetworkFixture fixture) : IClassFix
 
         public IAsyncEnumerable<JournalRecord> ReadAsync(long from, CancellationToken cancellationToken = default) => throw Away();
 
-        public ValueTask<long> AppendAsync(long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) => throw Away();
+        public ValueTask<long> AppendAsync(
+            long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) =>
+            throw Away();
 
         public ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default) => throw Away();
 

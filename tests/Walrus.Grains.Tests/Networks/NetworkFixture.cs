@@ -7,7 +7,8 @@ public sealed class NetworkFixture : IAsyncLifetime
 {
     public WalrusNetwork Network { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = 7 });
+    public async ValueTask InitializeAsync() =>
+        Network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = 7 });
 
     public async ValueTask DisposeAsync() => await Network.DisposeAsync();
 }

@@ -53,12 +53,14 @@ internal static class NodeWatch
         LocalNode local = node.Services.GetRequiredService<LocalNodes>().Get($"node-{node.Index}");
         int backlog = node.Services.GetRequiredService<NodeHealers>().For(local).Backlog;
         return node.Services.GetRequiredService<LedgerReplica>().Read(machine =>
-            $"Node {node.Index} at event {machine.NextEventPosition}: certified {machine.IsCertified(blob)}, {node.Store.ListSlivers(blob).Count} slivers, {backlog} to heal.");
+            $"Node {node.Index} at event {machine.NextEventPosition}: certified {machine.IsCertified(blob)}, "
+            + $"{node.Store.ListSlivers(blob).Count} slivers, {backlog} to heal.");
     }
 
     /// <summary>Waits until the node holds what it owes of a blob.</summary>
     public static Task EventuallyHoldsAsync(WalrusNetwork network, int index, BlobId blob) => EventuallyAsync(
-        () => network.Nodes[index].Store.ContainsMetadata(blob) && Member(network, index).Shards.All(shard => network.Nodes[index].Store.HoldsPair(blob, shard)),
+        () => network.Nodes[index].Store.ContainsMetadata(blob)
+            && Member(network, index).Shards.All(shard => network.Nodes[index].Store.HoldsPair(blob, shard)),
         $"node {index} holds what it owes of blob {blob}");
 
     /// <summary>What the node answers verifies, sliver by sliver.</summary>
@@ -66,7 +68,8 @@ internal static class NodeWatch
     {
         StorageNodeClient node = Clients(network).For(Member(network, index).Url);
         using PooledBytes metadata = await node.GetMetadataAsync(blob, Test);
-        VerifiedBlobMetadata verified = VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadataWithId>(metadata.Memory.Span).Metadata, Committee(network).Parameters);
+        VerifiedBlobMetadata verified = VerifiedBlobMetadata.Verify(
+            blob, BcsFormat.FromBytes<BlobMetadataWithId>(metadata.Memory.Span).Metadata, Committee(network).Parameters);
         foreach (ShardIndex shard in Member(network, index).Shards)
         {
             foreach (Axis axis in new[] { Axis.Primary, Axis.Secondary })
@@ -88,9 +91,11 @@ internal static class NodeWatch
         .Select(name => network.Nodes.Single(node => node.Name == name).Index)
         .Distinct();
 
-    public static CommitteeSnapshot Committee(WalrusNetwork network) => network.Services(0).GetRequiredService<CommitteeDirectory>().Current;
+    public static CommitteeSnapshot Committee(WalrusNetwork network) =>
+        network.Services(0).GetRequiredService<CommitteeDirectory>().Current;
 
-    public static CommitteeMember Member(WalrusNetwork network, int index) => Committee(network).Members.Single(member => member.Name == $"node-{index}");
+    public static CommitteeMember Member(WalrusNetwork network, int index) =>
+        Committee(network).Members.Single(member => member.Name == $"node-{index}");
 
     public static StorageNodeClient Client(WalrusNetwork network, int index) => Clients(network).For(Member(network, index).Url);
 

@@ -15,7 +15,8 @@ public sealed class SiloLossTests
     [InlineData(3)]
     public async Task A_killed_silo_costs_nothing_that_was_acknowledged(int victim)
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)victim });
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Silos = 4, Seed = (ulong)victim });
         byte[] before = Content.Of(victim, 15_000);
         StoredBlob old = await network.Client.StoreAsync(before, epochs: 5);
 
@@ -54,7 +55,8 @@ public sealed class SiloLossTests
         LedgerMachine again = new(network.Genesis, new CertificateVerifier(new BlsAggregateVerifier()));
         await foreach (JournalRecord record in network.Journal.ReadAsync(0, TestContext.Current.CancellationToken))
         {
-            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Block: var block } && block.Header.Height <= height)
+            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Block: var block }
+                && block.Header.Height <= height)
                 again.Apply(block);
         }
 

@@ -13,7 +13,8 @@ public sealed class LostActorTests(NetworkFixture fixture) : IClassFixture<Netwo
     [Fact]
     public async Task A_call_whose_process_ended_is_repeated()
     {
-        Queue<Exception> losses = new([new SiloUnavailableException(), new TimeoutException(), new OperationCanceledException("Message expired before placement could complete.")]);
+        Queue<Exception> losses = new([new SiloUnavailableException(), new TimeoutException(),
+            new OperationCanceledException("Message expired before placement could complete.")]);
         int answer = await LostActor.RepeatAsync(
             () => losses.TryDequeue(out Exception? loss) ? Task.FromException<int>(loss) : Task.FromResult(7), TimeProvider.System, Test);
         Assert.Equal((7, 0), (answer, losses.Count));

@@ -15,7 +15,8 @@ public sealed class NodePinnedTests(NetworkFixture fixture) : IClassFixture<Netw
         IManagementGrain management = fixture.Network.Cluster.Client.GetGrain<IManagementGrain>(0);
         for (int index = 0; index < 10; index++)
         {
-            ISliverGrain sliver = fixture.Network.Cluster.Client.GetGrain<ISliverGrain>(SliverGrainKey.Of($"node-{index}", new ShardIndex(index)));
+            ISliverGrain sliver =
+                fixture.Network.Cluster.Client.GetGrain<ISliverGrain>(SliverGrainKey.Of($"node-{index}", new ShardIndex(index)));
             await sliver.ReportAsync();
             SiloAddress expected = fixture.Network.Services(index % 4).GetRequiredService<ILocalSiloDetails>().SiloAddress;
             Assert.Equal(expected, await management.GetActivationAddress(sliver));

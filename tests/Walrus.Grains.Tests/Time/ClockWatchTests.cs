@@ -81,7 +81,9 @@ public sealed class ClockWatchTests : IAsyncDisposable
         await using Process process = await StartAsync(others: () => _machine.Now);
         await process.WatchAsync(200);
         Assert.Equal(_machine.Now, await process.MakeBlockAsync(), Second);
-        Assert.StartsWith("The clock of this machine is 24 hours ahead of the clocks of other storage nodes", process.Watch.Trouble, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The clock of this machine is 24 hours ahead of the clocks of other storage nodes",
+            process.Watch.Trouble, StringComparison.Ordinal);
         // For the steady clock that is a leap like any other.
         _machine.Off = TimeSpan.Zero;
         await process.WatchAsync(62);
@@ -112,13 +114,16 @@ public sealed class ClockWatchTests : IAsyncDisposable
     {
         NetworkClock clock = new(_machine);
         LedgerReplica replica = new(_journal, _founding, clock);
-        LedgerSequencer sequencer = await LedgerSequencer.StartAsync(_journal, _founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+        LedgerSequencer sequencer = await LedgerSequencer.StartAsync(
+            _journal, _founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
         StorageNodeClients clients = new(new OtherMachines(others), new RedStuffParameters(_founding.Genesis.Shards), TimeProvider.System);
-        ClockWatch watch = new(clock, replica, new CommitteeDirectory(replica), new LocalNodes([]), clients, NullLogger<ClockWatch>.Instance);
+        ClockWatch watch =
+            new(clock, replica, new CommitteeDirectory(replica), new LocalNodes([]), clients, NullLogger<ClockWatch>.Instance);
         return new Process(_machine, clock, replica, sequencer, watch);
     }
 
-    private sealed record Process(LeapingMachine Machine, NetworkClock Clock, LedgerReplica Replica, LedgerSequencer Sequencer, ClockWatch Watch) : IAsyncDisposable
+    private sealed record Process(
+        LeapingMachine Machine, NetworkClock Clock, LedgerReplica Replica, LedgerSequencer Sequencer, ClockWatch Watch) : IAsyncDisposable
     {
         /// <summary>So many seconds pass, and the clocks are looked at in each.</summary>
         public async Task WatchAsync(int seconds)

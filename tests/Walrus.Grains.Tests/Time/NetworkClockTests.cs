@@ -47,7 +47,8 @@ public sealed class NetworkClockTests
         NetworkClock clock = new(TimeProvider.System);
         clock.RaiseOffset(TimeSpan.FromHours(1));
         TaskCompletionSource rung = new();
-        await using ITimer timer = clock.CreateTimer(_ => rung.TrySetResult(), null, TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+        await using ITimer timer =
+            clock.CreateTimer(_ => rung.TrySetResult(), null, TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
         await rung.Task.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
         Assert.True(clock.GetUtcNow() > TimeProvider.System.GetUtcNow() + TimeSpan.FromMinutes(59));
     }

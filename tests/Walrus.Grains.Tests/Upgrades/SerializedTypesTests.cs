@@ -31,11 +31,13 @@ public sealed class SerializedTypesTests
 
     private static IEnumerable<string> Describe() => new[] { typeof(IBlobGrain), typeof(NodeMemory), typeof(NodeGrain) }
         .SelectMany(static type => type.Assembly.GetTypes())
-        .SelectMany(static type => type.IsEnum && type.Assembly == typeof(IBlobGrain).Assembly ? DescribeNumbers(type) : DescribeFields(type))
+        .SelectMany(
+            static type => type.IsEnum && type.Assembly == typeof(IBlobGrain).Assembly ? DescribeNumbers(type) : DescribeFields(type))
         .Order(StringComparer.Ordinal);
 
     private static IEnumerable<string> DescribeFields(Type type) =>
-        from property in type.GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+        from property in type.GetProperties(
+            BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly)
         let id = property.GetCustomAttribute<IdAttribute>()
         where id is not null
         select string.Create(CultureInfo.InvariantCulture, $"{NameOf(type)} {id.Id}: {NameOf(property.PropertyType)}");

@@ -14,15 +14,18 @@ public sealed class OpenApiCommandTests
         using TemporaryFolder folder = new();
         Assert.Equal(0, await new ServerCommand().RunAsync(["openapi", folder.Path], static _ => Task.FromResult(1)));
 
-        ReadResult read = OpenApiDocument.Parse(await File.ReadAllTextAsync(Path.Combine(folder.Path, file), TestContext.Current.CancellationToken), "json");
+        ReadResult read = OpenApiDocument.Parse(
+            await File.ReadAllTextAsync(Path.Combine(folder.Path, file), TestContext.Current.CancellationToken), "json");
 
         Assert.Empty(read.Diagnostic!.Errors);
         Assert.Empty(read.Diagnostic.Warnings);
-        (string Path, OpenApiOperation Operation)[] calls = [.. read.Document!.Paths.SelectMany(static path => path.Value.Operations!.Values.Select(operation => (path.Key, operation)))];
+        (string Path, OpenApiOperation Operation)[] calls =
+            [.. read.Document!.Paths.SelectMany(static path => path.Value.Operations!.Values.Select(operation => (path.Key, operation)))];
         Assert.Equal(calls.Length, calls.DistinctBy(static call => call.Operation.OperationId).Count());
         Assert.All(calls, static call => Assert.Equal(
             call.Path.Split('/').Where(static segment => segment.StartsWith('{')),
-            (call.Operation.Parameters ?? []).Where(static parameter => parameter.In == ParameterLocation.Path).Select(static parameter => $"{{{parameter.Name}}}")));
+            (call.Operation.Parameters ?? []).Where(static parameter => parameter.In == ParameterLocation.Path)
+                .Select(static parameter => $"{{{parameter.Name}}}")));
     }
 
     [Fact]
@@ -34,7 +37,8 @@ public sealed class OpenApiCommandTests
         {
             string text = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
             HashSet<string> schemas = [.. OpenApiDocument.Parse(text, "json").Document!.Components!.Schemas!.Keys];
-            Assert.All(text.Split("\"#/components/schemas/").Skip(1).Select(static rest => rest.Split('"')[0]), name => Assert.Contains(name, schemas));
+            Assert.All(text.Split("\"#/components/schemas/").Skip(1).Select(static rest => rest.Split('"')[0]), name =>
+                Assert.Contains(name, schemas));
         }
     }
 

@@ -28,6 +28,8 @@ public sealed class SocketGatewayListenerTests
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.ConfigureKestrel(static kestrel => kestrel.ListenOnSocket(new IPEndPoint(IPAddress.Loopback, 0)));
         await using WebApplication application = builder.Build();
-        Assert.InRange(application.Services.GetRequiredService<IOptions<KestrelServerOptions>>().Value.Limits.KeepAliveTimeout, TimeSpan.FromMinutes(10.5), TimeSpan.FromMinutes(15));
+        Assert.InRange(
+            application.Services.GetRequiredService<IOptions<KestrelServerOptions>>().Value.Limits.KeepAliveTimeout,
+            TimeSpan.FromMinutes(10.5), TimeSpan.FromMinutes(15));
     }
 }

@@ -87,7 +87,8 @@ public sealed class ServerOptionsTests
     {
         IEnumerable<string> keys = ServerOption.All.Select(static option => option.Key).Concat(["Walrus:Topology", "Walrus:Image"]);
         foreach (string key in keys.SelectMany(static key => new[] { key, key.ToUpperInvariant() }))
-            UnknownOptions.Refuse(new ConfigurationBuilder().AddInMemoryCollection([new(key, "x"), new("Walrus", "a folder, perhaps")]).Build());
+            UnknownOptions.Refuse(
+                new ConfigurationBuilder().AddInMemoryCollection([new(key, "x"), new("Walrus", "a folder, perhaps")]).Build());
     }
 
     [Theory]
@@ -103,5 +104,6 @@ public sealed class ServerOptionsTests
 
     private static string Refuse(params string[] settings) => Assert.Throws<OptionException>(() => Read(settings)).Message;
 
-    private static ServerOptions Read(params string[] settings) => ServerOptions.From(new ConfigurationBuilder().AddCommandLine(settings).Build());
+    private static ServerOptions Read(params string[] settings) =>
+        ServerOptions.From(new ConfigurationBuilder().AddCommandLine(settings).Build());
 }

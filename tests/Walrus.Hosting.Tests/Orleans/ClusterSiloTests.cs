@@ -35,8 +35,10 @@ public sealed class ClusterSiloTests
         host.Configuration["Walrus:Data"] = "memory";
         ServerOptions options = ServerOptions.From(host.Configuration);
         host.UseOrleans(silo => silo.UseWalrusCluster(options, host.Configuration));
-        ClusterMembershipOptions membership = host.Services.BuildServiceProvider().GetRequiredService<IOptions<ClusterMembershipOptions>>().Value;
-        Assert.InRange(membership.MaxProbeTimeout * membership.NumMissedProbesLimit, TimeSpan.Zero, new PostgresJournalOptions().SilenceLimit);
+        ClusterMembershipOptions membership =
+            host.Services.BuildServiceProvider().GetRequiredService<IOptions<ClusterMembershipOptions>>().Value;
+        Assert.InRange(
+            membership.MaxProbeTimeout * membership.NumMissedProbesLimit, TimeSpan.Zero, new PostgresJournalOptions().SilenceLimit);
     }
 
     private static string Refusal(string port)

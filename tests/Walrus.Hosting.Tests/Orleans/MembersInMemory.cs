@@ -27,7 +27,8 @@ internal sealed class MembersInMemory(params SiloAddress[] silos) : IMembershipT
     {
         Interlocked.Increment(ref _reads);
         lock (_lock)
-            return Task.FromResult(new MembershipTableData([.. silos.Select(silo => Tuple.Create(Entry(silo), "1"))], new TableVersion(1, "1")));
+            return Task.FromResult(
+                new MembershipTableData([.. silos.Select(silo => Tuple.Create(Entry(silo), "1"))], new TableVersion(1, "1")));
     }
 
     public Task<bool> UpdateRow(MembershipEntry entry, string etag, TableVersion tableVersion)

@@ -48,7 +48,8 @@ public sealed class OneWriterGrainStorageTests
     public async Task A_write_that_fails_fails_alone()
     {
         using OneWriterGrainStorage storage = new(_held);
-        Task first = storage.WriteStateAsync("a", Id(0), new GrainState<int>()), second = storage.WriteStateAsync("b", Id(0), new GrainState<int>());
+        Task first = storage.WriteStateAsync("a", Id(0), new GrainState<int>()),
+            second = storage.WriteStateAsync("b", Id(0), new GrainState<int>());
         _held.Fail(0, new InconsistentStateException("stale"));
         await Assert.ThrowsAsync<InconsistentStateException>(() => first).WaitAsync(Patience);
         await _held.BegunAsync(2);
@@ -62,7 +63,8 @@ public sealed class OneWriterGrainStorageTests
         using TemporaryFolder folder = new();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(folder.Path);
         Assert.IsType<DerivedGrainStorage>(cluster.Silos[0].ServiceProvider.GetRequiredKeyedService<IGrainStorage>("Default"));
-        int[] sums = await Task.WhenAll(Enumerable.Range(0, 40).Select(i => cluster.Client.GetGrain<ICounterGrain>($"{i}").AddAsync(i))).WaitAsync(Patience);
+        int[] sums = await Task.WhenAll(Enumerable.Range(0, 40).Select(i => cluster.Client.GetGrain<ICounterGrain>($"{i}").AddAsync(i)))
+            .WaitAsync(Patience);
         Assert.Equal(Enumerable.Range(0, 40), sums);
     }
 

@@ -32,7 +32,8 @@ public sealed class ConsoleLogTests
     public void While_it_serves(string category, LogLevel level, bool isShown, bool isSent)
     {
         _log.IsServing = true;
-        Assert.Equal((isShown, isSent), (Passes<ConsoleLoggerProvider>(category, level), Passes<OpenTelemetryLoggerProvider>(category, level)));
+        Assert.Equal(
+            (isShown, isSent), (Passes<ConsoleLoggerProvider>(category, level), Passes<OpenTelemetryLoggerProvider>(category, level)));
     }
 
     [Theory]
@@ -40,8 +41,10 @@ public sealed class ConsoleLogTests
     [InlineData("Orleans.Runtime", LogLevel.Error, false, true)]
     [InlineData("Orleans.Runtime", LogLevel.Warning, false, false)]
     public void While_it_starts(string category, LogLevel level, bool isShown, bool isSent) =>
-        Assert.Equal((isShown, isSent), (Passes<ConsoleLoggerProvider>(category, level), Passes<OpenTelemetryLoggerProvider>(category, level)));
+        Assert.Equal(
+            (isShown, isSent), (Passes<ConsoleLoggerProvider>(category, level), Passes<OpenTelemetryLoggerProvider>(category, level)));
 
     private bool Passes<TProvider>(string category, LogLevel level) =>
-        _rules.Rules.Single(static rule => rule.ProviderName == typeof(TProvider).FullName).Filter!(typeof(TProvider).FullName, category, level);
+        _rules.Rules.Single(static rule => rule.ProviderName == typeof(TProvider).FullName).Filter!(
+            typeof(TProvider).FullName, category, level);
 }

@@ -15,12 +15,15 @@ public sealed class ServerFailureTests
     public static TheoryData<Exception> Passing =>
     [
         new IOException("The ledger journal cannot be reached.", new NpgsqlException("refused", new SocketException(111))),
-        new IOException("The database of Orleans cannot be used.", new PostgresException("the database system is starting up", "FATAL", "FATAL", "57P03")),
+        new IOException(
+            "The database of Orleans cannot be used.",
+            new PostgresException("the database system is starting up", "FATAL", "FATAL", "57P03")),
         new StoreUnreachableException("The service does not answer."),
         new JournalLockedException("a database"),
         new JournalFullException("a folder"),
         new TimeoutException(),
-        new StackExchange.Redis.RedisConnectionException(StackExchange.Redis.ConnectionFailureType.UnableToConnect, "It was not possible to connect."),
+        new StackExchange.Redis.RedisConnectionException(
+            StackExchange.Redis.ConnectionFailureType.UnableToConnect, "It was not possible to connect."),
         new AggregateException(new SocketException(111)),
     ];
 

@@ -19,7 +19,8 @@ public sealed class ServerProcessTests
         configuration["Walrus:GatewayPort"] = $"{LocalPorts.FindFree()}";
         configuration["Walrus:Nodes"] = "1";
         configuration["Walrus:NodeBasePort"] = $"{LocalPorts.FindFree()}";
-        await using ServerProcess process = await ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
+        await using ServerProcess process =
+            await ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
         ulong capacity = process.Parts.Founding.Genesis.Nodes.Aggregate(0UL, static (sum, node) => sum + node.Votes.NodeCapacity);
         // The smallest blob is charged for a symbol and the metadata at every shard.
         Assert.True(capacity / (66 << 20) > SmallBlobs);
@@ -40,7 +41,8 @@ public sealed class ServerProcessTests
         configuration["Walrus:Nodes"] = "2";
         configuration["Walrus:Roles"] = "node";
         configuration["Walrus:NodeBasePort"] = $"{FindTwoPorts()}";
-        Task<ServerProcess> opening = ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
+        Task<ServerProcess> opening =
+            ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
         if (lost == 2)
         {
             IOException refused = await Assert.ThrowsAsync<IOException>(() => opening);
@@ -51,7 +53,10 @@ public sealed class ServerProcessTests
         await using ServerProcess process = await opening;
         Assert.Equal(["node-1"], process.Parts.Nodes.Select(static hosted => hosted.Node.Name));
         string fault = Assert.Single(process.Parts.Faults);
-        Assert.StartsWith($"Storage node node-0 is not running: its folder {slivers}/node-0 is a link to {folder.Path}/not mounted, which does not exist.", fault, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Storage node node-0 is not running: "
+                + $"its folder {slivers}/node-0 is a link to {folder.Path}/not mounted, which does not exist.",
+            fault, StringComparison.Ordinal);
     }
 
     private static int FindTwoPorts()

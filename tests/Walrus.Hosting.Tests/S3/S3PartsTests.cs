@@ -46,7 +46,8 @@ public sealed class S3PartsTests : IDisposable
         Assert.False(File.Exists(Path.Combine(options.KeysFolder!, "buckets.key")));
     }
 
-    private string? FindObstacle(ServerOptions options) => S3Parts.Open(options, new KeyRing(options.KeysFolder, seed: null), _data, sponsor: null).Obstacle;
+    private string? FindObstacle(ServerOptions options) =>
+        S3Parts.Open(options, new KeyRing(options.KeysFolder, seed: null), _data, sponsor: null).Obstacle;
 
     private ServerOptions Parse(string settings) => ServerOptions.From(new ConfigurationBuilder()
         .AddCommandLine([.. settings.Split('|').Append($"Data={_data}").Select(static setting => $"Walrus:{setting}")]).Build());

@@ -58,8 +58,11 @@ public sealed class ConnectionMemoryTests
 
         using HttpClient client = new();
         using ByteArrayContent body = new(new byte[1 << 20]);
-        using HttpResponseMessage answer = await client.PutAsync(new Uri(application.Urls.Single()), body, TestContext.Current.CancellationToken);
-        int longest = int.Parse(await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), System.Globalization.CultureInfo.InvariantCulture);
+        using HttpResponseMessage answer =
+            await client.PutAsync(new Uri(application.Urls.Single()), body, TestContext.Current.CancellationToken);
+        int longest = int.Parse(
+            await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken),
+            System.Globalization.CultureInfo.InvariantCulture);
 
         Assert.InRange(longest, webServersOwn + 1, BlockBytes);
     }

@@ -69,7 +69,9 @@ public sealed class MemoryListenersTests : IAsyncDisposable
         });
         await _server.StartAsync(Cancellation);
         StorageNodeClient node = new(_client, new RedStuffParameters(10), TimeProvider.System);
-        Assert.Equal(StoreOutcome.Stored, await node.PutSliverAsync(new BlobId(new byte[32]), new SliverPairIndex(1), Axis.Primary, sliver, Cancellation));
+        Assert.Equal(
+            StoreOutcome.Stored,
+            await node.PutSliverAsync(new BlobId(new byte[32]), new SliverPairIndex(1), Axis.Primary, sliver, Cancellation));
 
         (int pieces, byte[] bytes) = await seen.Task;
         Assert.Equal(1, pieces);
@@ -116,7 +118,8 @@ public sealed class MemoryListenersTests : IAsyncDisposable
     [InlineData(9_000_000)]
     public async Task The_server_hears_of_a_client_that_gives_up(int length)
     {
-        TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously), aborted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously),
+            aborted = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await StartAsync(async http =>
         {
             http.RequestAborted.Register(aborted.SetResult);

@@ -20,7 +20,8 @@ public sealed class ReservationShapesTests
         if (vector.Abort is { } abort)
             Assert.Equal(abort, Assert.Throws<LedgerException>(() => Apply(vector)).Reason);
         else
-            Assert.Equal(vector.Expect.GetProperty("result").ToString().Replace(" ", string.Empty, StringComparison.Ordinal), Apply(vector));
+            Assert.Equal(
+                vector.Expect.GetProperty("result").ToString().Replace(" ", string.Empty, StringComparison.Ordinal), Apply(vector));
     }
 
     private static string Apply(VectorCase vector)
@@ -42,7 +43,8 @@ public sealed class ReservationShapesTests
     private static StorageReservation Reservation(JsonElement triple) =>
         new(Make.Id(1), Make.Address(1), new Epoch((uint)triple[0].U64()), new Epoch((uint)triple[1].U64()), triple[2].U64());
 
-    private static string Describe((StorageReservation Kept, StorageReservation Cut) split) => $"[{Describe(split.Kept)},{Describe(split.Cut)}]";
+    private static string Describe((StorageReservation Kept, StorageReservation Cut) split) =>
+        $"[{Describe(split.Kept)},{Describe(split.Cut)}]";
 
     private static string Describe(StorageReservation reservation) => $"[{reservation.Start},{reservation.End},{reservation.Size}]";
 }

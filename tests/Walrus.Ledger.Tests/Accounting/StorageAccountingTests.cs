@@ -174,14 +174,16 @@ public sealed class StorageAccountingTests
         EpochState epochs = bench.State.Epochs.Value;
         (RingEntry ended, FutureAccounting ring) = system.Ring.Pop();
         BucketSplit split = BucketSplit.Divide(
-            ended.Rewards, ended.UsedCapacity, [.. epochs.Current.Members.Select(member => new RewardShare(member.Node, member.Weight, 0))]);
+            ended.Rewards, ended.UsedCapacity,
+            [.. epochs.Current.Members.Select(member => new RewardShare(member.Node, member.Weight, 0))]);
         ring = ring.AddNow(split.Carried);
         ulong capacity = EpochChange.TotalCapacity(step.U64("votedCapacity"), ring.Entries[0].UsedCapacity);
         bench.State.System.Value = system with { Ring = ring, TotalCapacity = capacity };
         bench.State.Epochs.Value = epochs with { Current = new Committee(epochs.Current.Epoch.Plus(1), epochs.Current.Members) };
 
         IEnumerable<ulong> rewards = epochs.Current.Members.Select(member =>
-            expected.GetProperty("rewards").EnumerateObject().Single(reward => Make.Id(ulong.Parse(reward.Name, null)) == member.Node).Value.U64());
+            expected.GetProperty("rewards").EnumerateObject()
+                .Single(reward => Make.Id(ulong.Parse(reward.Name, null)) == member.Node).Value.U64());
         Assert.Equal(rewards, split.Rewards);
         Assert.Equal(expected.U64("carriedOver"), split.Carried);
         CheckCapacity(bench, expected);

@@ -58,7 +58,8 @@ public sealed class AvailabilityEvidenceTests
 
     private AvailabilityEvidence Prove(BlobId blob)
     {
-        AvailabilityEvidence evidence = BcsFormat.FromBytes<AvailabilityEvidence>(BcsFormat.ToBytes(_ledger.Machine.ProveAvailability(blob)));
+        AvailabilityEvidence evidence =
+            BcsFormat.FromBytes<AvailabilityEvidence>(BcsFormat.ToBytes(_ledger.Machine.ProveAvailability(blob)));
         Assert.True(evidence.IsShownBy(_ledger.Machine.Head.Header));
         return evidence;
     }

@@ -11,7 +11,8 @@ public sealed class SparseMerkleMapTests
     // Keys from few bytes share long prefixes, so that deep trees and collapses occur.
     private static readonly Gen<Bytes32> Keys = Gen.Byte[0, 3].Array[32].Select(bytes => new Bytes32(bytes));
     private static readonly Gen<(Bytes32 Key, byte Value)[]> Changes = Gen.Select(
-        Gen.OneOf(Keys, Gen.Byte.Array[32].Select(bytes => new Bytes32(bytes)), Gen.ULong[0, 7].Select(Make.Bytes)), Gen.Byte[0, 3]).Array[0, 40];
+        Gen.OneOf(Keys, Gen.Byte.Array[32].Select(bytes => new Bytes32(bytes)), Gen.ULong[0, 7].Select(Make.Bytes)),
+        Gen.Byte[0, 3]).Array[0, 40];
 
     [Fact]
     public void The_root_depends_on_the_contents_alone() => Changes.Sample(changes =>

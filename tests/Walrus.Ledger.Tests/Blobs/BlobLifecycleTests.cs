@@ -49,7 +49,9 @@ public sealed class BlobLifecycleTests
         if (expected.ValueKind != JsonValueKind.Object)
             return;
         if (expected.Has("events"))
-            Assert.Equal(expected.GetProperty("events").EnumerateArray().Select(Describe), effects.Events.Select(item => Describe(item.Body)).OfType<string>());
+            Assert.Equal(
+                expected.GetProperty("events").EnumerateArray().Select(Describe),
+                effects.Events.Select(item => Describe(item.Body)).OfType<string>());
         if (expected.Has("removed"))
             Assert.Equal(expected.Text("removed"), before.Attributes!.Find(step.Text("key")));
         if (expected.Has("returnedStorage"))
@@ -84,7 +86,8 @@ public sealed class BlobLifecycleTests
         ulong size = step.U64("unencodedSize");
         bool matches = !step.Has("idMatches") || step.GetProperty("idMatches").GetBoolean();
         return new RegisterBlob(
-            Storage(step.GetProperty("storage")).Id, Make.Blob(matches ? 7u : 8u, size), Make.Bytes(7), size, 1, step.GetProperty("deletable").GetBoolean());
+            Storage(step.GetProperty("storage")).Id, Make.Blob(matches ? 7u : 8u, size),
+            Make.Bytes(7), size, 1, step.GetProperty("deletable").GetBoolean());
     }
 
     private CertifyBlob Certify(JsonElement step, string label)
@@ -100,7 +103,8 @@ public sealed class BlobLifecycleTests
     private StorageReservation Storage(JsonElement triple) =>
         _bench.GiveStorage(_nextStorage++, (uint)triple[0].U64(), (uint)triple[1].U64(), triple[2].U64());
 
-    private static string Describe(JsonElement item) => string.Join(' ', item.EnumerateObject().Select(field => $"{field.Name}={field.Value}"));
+    private static string Describe(JsonElement item) =>
+        string.Join(' ', item.EnumerateObject().Select(field => $"{field.Name}={field.Value}"));
 
     // Kinds beyond the table of 1.9 are not compared.
     private static string? Describe(EventBody body) => body switch

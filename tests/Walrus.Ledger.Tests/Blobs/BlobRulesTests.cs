@@ -52,12 +52,15 @@ public sealed class BlobRulesTests
         Assert.Equal(Reason.ENotEnoughStake, Certify(blob, Make.Certificate(Machine.CurrentCommittee, message, 0, 1)));
         Assert.Equal(Reason.EInvalidSignature, Certify(blob, new Certificate(valid.Signature, new byte[] { 7 }, valid.Message)));
         Assert.Equal(Reason.EInvalidBitmap, Certify(blob, new Certificate(valid.Signature, new byte[] { 0x1f }, valid.Message)));
-        Assert.Equal(Reason.EIncorrectEpoch, Certify(blob, Make.Certificate(Machine.CurrentCommittee, Make.Confirmation(2, blob.BlobId, blob.Id))));
+        Assert.Equal(
+            Reason.EIncorrectEpoch, Certify(blob, Make.Certificate(Machine.CurrentCommittee, Make.Confirmation(2, blob.BlobId, blob.Id))));
         byte[] invalid = Make.Message(1, new InvalidBlobIdMessage(blob.BlobId));
         Assert.Equal(Reason.EInvalidMsgType, Certify(blob, Make.Certificate(Machine.CurrentCommittee, invalid)));
         Assert.Equal(Reason.EInvalidMessage, Certify(blob, Make.Certificate(Machine.CurrentCommittee, [1, 2, 3])));
         Assert.Equal(Reason.EInvalidBlobId, Certify(other, valid));
-        Assert.Equal(Reason.EInvalidBlobObject, Certify(blob, Make.Certificate(Machine.CurrentCommittee, Make.Confirmation(1, blob.BlobId, other.Id))));
+        Assert.Equal(
+            Reason.EInvalidBlobObject,
+            Certify(blob, Make.Certificate(Machine.CurrentCommittee, Make.Confirmation(1, blob.BlobId, other.Id))));
         Assert.False(Machine.IsCertified(blob.BlobId));
         Assert.Null(Certify(blob, valid));
     }
@@ -89,8 +92,11 @@ public sealed class BlobRulesTests
     public void Sizes_and_encodings_that_cannot_be_are_refused()
     {
         ObjectId storage = Assert.Single(_ledger.Ok(_ledger.Developer, new ReserveSpace(10_000_000, 2)).Created);
-        _ledger.Aborts(Reason.EResourceSize, _ledger.Developer, new RegisterBlob(storage, Make.Blob(1, ulong.MaxValue), Make.Bytes(1), ulong.MaxValue, 1, true));
-        _ledger.Aborts(Reason.EInvalidEncodingType, _ledger.Developer, new RegisterBlob(storage, Make.Blob(1, 5), Make.Bytes(1), 5, 0, true));
+        _ledger.Aborts(
+            Reason.EResourceSize, _ledger.Developer,
+            new RegisterBlob(storage, Make.Blob(1, ulong.MaxValue), Make.Bytes(1), ulong.MaxValue, 1, true));
+        _ledger.Aborts(
+            Reason.EInvalidEncodingType, _ledger.Developer, new RegisterBlob(storage, Make.Blob(1, 5), Make.Bytes(1), 5, 0, true));
         _ledger.Aborts(Reason.EInvalidBlobId, _ledger.Developer, new RegisterBlob(storage, Make.Blob(1, 6), Make.Bytes(1), 5, 1, true));
     }
 
@@ -108,8 +114,10 @@ public sealed class BlobRulesTests
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1, deletable: true);
         byte[] message = Make.Message(1, new InvalidBlobIdMessage(blob.BlobId));
-        _ledger.Aborts(Reason.ENotEnoughStake, _ledger.Treasury, new InvalidateBlobId(Make.Certificate(Machine.CurrentCommittee, message, 1)));
-        TransactionEffects effects = _ledger.Ok(_ledger.Treasury, new InvalidateBlobId(Make.Certificate(Machine.CurrentCommittee, message, 0, 1)));
+        _ledger.Aborts(
+            Reason.ENotEnoughStake, _ledger.Treasury, new InvalidateBlobId(Make.Certificate(Machine.CurrentCommittee, message, 1)));
+        TransactionEffects effects =
+            _ledger.Ok(_ledger.Treasury, new InvalidateBlobId(Make.Certificate(Machine.CurrentCommittee, message, 0, 1)));
         Assert.Equal(new InvalidBlobID(new Epoch(1), blob.BlobId), Assert.Single(effects.Events).Body);
         _ledger.Certify(_ledger.Developer, blob);
         _ledger.Ok(_ledger.Developer, new DeleteBlob(blob.Id));
@@ -169,7 +177,8 @@ public sealed class BlobRulesTests
     [Fact]
     public void Certified_blobs_are_followed_in_the_order_of_their_certification()
     {
-        BlobId[] blobs = [.. Enumerable.Range(1, 5).Select(root => _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, (ulong)root)).BlobId)];
+        BlobId[] blobs = [.. Enumerable.Range(1, 5)
+            .Select(root => _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, (ulong)root)).BlobId)];
         Assert.Equal(blobs, Machine.CertifiedBlobs(position: 0, limit: 10).Select(item => item.BlobId));
         ulong third = Machine.CertifiedBlobs(position: 0, limit: 3)[^1].Position;
         Assert.Equal(blobs[3..], Machine.CertifiedBlobs(third + 1, 10).Select(item => item.BlobId));

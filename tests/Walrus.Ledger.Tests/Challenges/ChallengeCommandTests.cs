@@ -26,9 +26,11 @@ public sealed class ChallengeCommandTests
         Assert.Equal(5ul, _bench.Machine.EligibleBlobs);
         Assert.Equal(0, _bench.Machine.RunningRound!.Number);
         foreach (ObjectId node in _nodes)
-            Assert.Equal(new ChallengeNonceRevealed(_bench.Machine.Epoch, 0, node), _bench.Ok(node, _bench.Nonce(node, 0)).Events.Single().Body);
+            Assert.Equal(
+                new ChallengeNonceRevealed(_bench.Machine.Epoch, 0, node), _bench.Ok(node, _bench.Nonce(node, 0)).Events.Single().Body);
         var opened = (ChallengeOpened)_bench.Ledger.Ok(_bench.Ledger.Treasury, _bench.Opening(0)).Events.Single().Body;
-        Assert.Equal(ChallengeSeed.OfRound(_bench.Opening(0).Preimage, _nodes.Order().Select(node => _bench.Nonce(node, 0).Signature)), opened.Seed);
+        Assert.Equal(
+            ChallengeSeed.OfRound(_bench.Opening(0).Preimage, _nodes.Order().Select(node => _bench.Nonce(node, 0).Signature)), opened.Seed);
         Assert.Equal((5ul, 16u, _bench.Ledger.NowMs + 5052), (opened.Eligible, opened.Windows, opened.CommitByMs));
         foreach (ObjectId node in _nodes)
             _bench.Ok(node, _bench.Answers(node, 0));
@@ -61,7 +63,8 @@ public sealed class ChallengeCommandTests
         _bench.Ledger.Aborts(Reason.ENotEnoughStake, _bench.Ledger.Treasury, _bench.Opening(0));
         Reveal(0);
         _bench.Ledger.Aborts(Reason.EInvalidPreimage, _bench.Ledger.Treasury, _bench.Opening(0) with { Preimage = default });
-        _bench.Ledger.Aborts(Reason.EInvalidPreimage, _bench.Ledger.Treasury, _bench.Opening(0) with { Preimage = _bench.Opening(1).Preimage });
+        _bench.Ledger.Aborts(
+            Reason.EInvalidPreimage, _bench.Ledger.Treasury, _bench.Opening(0) with { Preimage = _bench.Opening(1).Preimage });
         _bench.Aborts(Reason.EWrongChallengeStep, _nodes[0], _bench.Answers(_nodes[0], 0));
         _bench.Ledger.Ok(_bench.Ledger.Treasury, _bench.Opening(0));
         _bench.Ledger.Aborts(Reason.EWrongChallengeStep, _bench.Ledger.Treasury, _bench.Opening(0));
@@ -133,8 +136,10 @@ public sealed class ChallengeCommandTests
         IReadOnlyList<BlobId> challenged = _bench.Machine.ChallengedBlobs(0)!;
         Assert.Equal(
             challenged,
-            new ChallengeSelection(_bench.Machine.Challenge.Rounds[0].Opening!.Seed, _bench.Machine.Epoch, 16).Of(_bench.Machine.CertifiedBlobs(null, 100)));
-        foreach (ObjectId blob in _bench.Machine.OwnedObjects(_bench.Ledger.Developer.Address).Where(id => _bench.Machine.FindBlobObject(id) is not null).ToList())
+            new ChallengeSelection(_bench.Machine.Challenge.Rounds[0].Opening!.Seed, _bench.Machine.Epoch, 16)
+                .Of(_bench.Machine.CertifiedBlobs(null, 100)));
+        foreach (ObjectId blob in _bench.Machine.OwnedObjects(_bench.Ledger.Developer.Address)
+            .Where(id => _bench.Machine.FindBlobObject(id) is not null).ToList())
             _bench.Ledger.Ok(_bench.Ledger.Developer, new DeleteBlob(blob));
         Assert.Equal(0ul, _bench.Machine.EligibleBlobs);
         Assert.Equal(challenged, _bench.Machine.ChallengedBlobs(0));

@@ -70,9 +70,12 @@ public sealed class ChallengeRoundVectorTests
         ChallengeNonceMessage nonce = new(Hex(_vectors, "network_id"), (byte)vector.U64("round"));
         Assert.Equal(vector.Text("nonce_message_hex"), Convert.ToHexStringLower(new ProtocolMessage(epoch, nonce).ToBytes()));
         ChallengeSeed seed = ChallengeSeed.OfRound(
-            Hex(vector, "preimage"), vector.GetProperty("nonces").EnumerateArray().Select(static item => (ReadOnlyMemory<byte>)Convert.FromHexString(item.Text("signature"))));
+            Hex(vector, "preimage"),
+            vector.GetProperty("nonces").EnumerateArray()
+                .Select(static item => (ReadOnlyMemory<byte>)Convert.FromHexString(item.Text("signature"))));
         Assert.Equal(vector.Text("seed"), seed.Bytes.ToString());
-        BlobId[] eligible = [.. vector.GetProperty("blobs").EnumerateArray().Select(static blob => new BlobId(Hex(blob, "blob_id_hex"))).Order()];
+        BlobId[] eligible =
+            [.. vector.GetProperty("blobs").EnumerateArray().Select(static blob => new BlobId(Hex(blob, "blob_id_hex"))).Order()];
         Assert.Equal(
             vector.GetProperty("challenged").EnumerateArray().Select(static id => id.GetString()),
             new ChallengeSelection(seed, epoch, vector.Int("windows")).Of(eligible).Select(static blob => blob.Bytes.ToString()));

@@ -80,8 +80,10 @@ public sealed class ChallengeSelectionTests
         Assert.False(ChallengeStrength.IsFailing(5, 10));
     }
 
-    private static bool IsChallenged(BlobId blob, ChallengeSelection selection, int eligible) => Enumerable.Range(0, selection.Windows).Any(i =>
-        Distance(blob.Bytes, selection.Seed.WindowStart(selection.Epoch, selection.Lane, (uint)i)) < ChallengeWindow.LengthFor((ulong)eligible));
+    private static bool IsChallenged(BlobId blob, ChallengeSelection selection, int eligible) =>
+        Enumerable.Range(0, selection.Windows).Any(i =>
+            Distance(blob.Bytes, selection.Seed.WindowStart(selection.Epoch, selection.Lane, (uint)i))
+            < ChallengeWindow.LengthFor((ulong)eligible));
 
     private static BigInteger Distance(Bytes32 id, Bytes32 start)
     {

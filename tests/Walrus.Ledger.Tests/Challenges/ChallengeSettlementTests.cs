@@ -30,7 +30,8 @@ public sealed class ChallengeSettlementTests
         _bench.Hold(0);
         ChallengeSettled settled = _bench.Settle()!;
         Assert.True(settled.Applied);
-        Assert.All(settled.Members, static member => Assert.Equal((0, 0ul, 0ul), (member.Unproven.Length, member.Forfeited, member.Penalty)));
+        Assert.All(
+            settled.Members, static member => Assert.Equal((0, 0ul, 0ul), (member.Unproven.Length, member.Forfeited, member.Penalty)));
         Assert.Equal(13, settled.Members.Sum(static member => member.Proven));
     }
 
@@ -74,7 +75,8 @@ public sealed class ChallengeSettlementTests
             Commission = 30,
             BlockedCommission = 5,
         };
-        StakingPool some = pool.Advance(new Epoch(1), reward: 100, penalty: 60), all = pool.Advance(new Epoch(1), reward: 100, penalty: 130);
+        StakingPool some = pool.Advance(new Epoch(1), reward: 100, penalty: 60),
+            all = pool.Advance(new Epoch(1), reward: 100, penalty: 130);
         Assert.Equal((0ul, 0ul, 70ul, 1070ul), (some.Commission, some.BlockedCommission, some.RewardsPool, some.WalBalance));
         Assert.Equal((0ul, 0ul, 0ul, 1000ul), (all.Commission, all.BlockedCommission, all.RewardsPool, all.WalBalance));
     }
@@ -165,7 +167,8 @@ public sealed class ChallengeSettlementTests
         old.Certify(old.Developer, old.Register(old.Developer, 1, epochs: 10));
         Dictionary<ObjectId, Ed25519Account> accounts = Enumerable.Range(0, 4).ToDictionary(old.NodeId, index => old.NodeAccounts[index]);
         await JointVote.AdoptAsync(
-            [.. accounts.Keys], new GovernedChange.SetParameter(GovernedParameter.ChallengeRounds, 3), (node, command) => Task.FromResult(old.Ok(accounts[node], command)));
+            [.. accounts.Keys], new GovernedChange.SetParameter(GovernedParameter.ChallengeRounds, 3),
+            (node, command) => Task.FromResult(old.Ok(accounts[node], command)));
         old.NextEpoch();
         old.EndVoting();
         Assert.Null(old.Machine.ChallengeSchedule);

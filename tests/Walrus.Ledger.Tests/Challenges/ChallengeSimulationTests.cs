@@ -39,7 +39,8 @@ public sealed class ChallengeSimulationTests(ITestOutputHelper output)
 
     private static int RunHonest(int seed, int epochs, SimulatedNode[] others)
     {
-        ChallengeSimulation simulation = new(seed, [.. Enumerable.Repeat(Honest, Shards - others.Length), .. others], Shards, blobs: 5, (uint)epochs + 2);
+        ChallengeSimulation simulation =
+            new(seed, [.. Enumerable.Repeat(Honest, Shards - others.Length), .. others], Shards, blobs: 5, (uint)epochs + 2);
         for (int epoch = 0; epoch < epochs; epoch++)
             simulation.RunEpoch();
         Assert.Equal(0, simulation.Unpaid);
@@ -55,7 +56,8 @@ public sealed class ChallengeSimulationTests(ITestOutputHelper output)
         for (int seed = 0; seed < networks; seed++)
         {
             ChallengeSimulation simulation = new(
-                seed, [.. Enumerable.Repeat(Honest, Shards - lacking.Length), .. lacking.Select(static part => new SimulatedNode(part))], Shards, Blobs, (uint)epochs + 2);
+                seed, [.. Enumerable.Repeat(Honest, Shards - lacking.Length), .. lacking.Select(static part => new SimulatedNode(part))],
+                Shards, Blobs, (uint)epochs + 2);
             for (int epoch = 0; epoch < epochs; epoch++)
                 simulation.RunEpoch();
             Assert.Equal(0, simulation.Unpaid);
@@ -64,7 +66,8 @@ public sealed class ChallengeSimulationTests(ITestOutputHelper output)
 
         for (int i = 0; i < lacking.Length; i++)
         {
-            output.WriteLine($"without {lacking[i]:P0} of the data: passed {sums[i].Passed} of {sums[i].Challenges}, computed {sums[i].Expected:F1}, {sums[i].Deviation:F1} deviations off");
+            output.WriteLine($"without {lacking[i]:P0} of the data: passed {sums[i].Passed} of {sums[i].Challenges}, "
+                + $"computed {sums[i].Expected:F1}, {sums[i].Deviation:F1} deviations off");
             Assert.True(sums[i].Challenges > 0 && sums[i].Deviation < 4);
         }
     }

@@ -52,7 +52,8 @@ public sealed class ChallengeVectorTests
     {
         VectorCase vector = Vectors.Case(Topic, id);
         BlobId[] blobs = [.. Enumerable.Range(0, vector.Given.Int("eligibleCount"))
-            .Select(static k => new BlobId(Blake2b256.Hash(Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"blob-{k}")))))];
+            .Select(static k =>
+                new BlobId(Blake2b256.Hash(Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"blob-{k}")))))];
         ChallengeSelection selection = new(Seed(vector), EpochOf(vector), LaneOf(vector), vector.Given.Int("windows"));
         IReadOnlyList<BlobId> challenged = selection.Of([.. blobs.Order()]);
         Assert.Equal(challenged.Order(), challenged);
@@ -97,8 +98,10 @@ public sealed class ChallengeVectorTests
         Assert.Equal(bucket, split.Paid.Aggregate(split.Burned + split.Forfeited + split.Carried, static (sum, paid) => sum + paid));
     }
 
-    private static IEnumerable<ProvenShare> Members(JsonElement given) => given.GetProperty("members").EnumerateArray().Select(static (member, index) =>
-        new ProvenShare(new RewardShare(Make.Id((ulong)index + 1), member.Int("weight"), member.U64("denyListSize")), member.Int("proven")));
+    private static IEnumerable<ProvenShare> Members(JsonElement given) =>
+        given.GetProperty("members").EnumerateArray().Select(static (member, index) =>
+            new ProvenShare(
+                new RewardShare(Make.Id((ulong)index + 1), member.Int("weight"), member.U64("denyListSize")), member.Int("proven")));
 
     private static ChallengeSeed Seed(VectorCase vector) => new(new Bytes32(Convert.FromHexString(vector.Given.Text("seedHex"))));
 

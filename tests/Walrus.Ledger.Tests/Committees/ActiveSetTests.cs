@@ -25,8 +25,11 @@ public sealed class ActiveSetTests
         }
 
         Assert.Equal(vector.Expect.GetProperty("results").EnumerateArray().Select(result => result.GetBoolean()), results);
-        Assert.Equal(vector.Expect.GetProperty("order").EnumerateArray().Select(node => Make.Id(node.U64())), set.Entries.Select(entry => entry.Node));
-        Assert.Equal(vector.Expect.GetProperty("stakes").EnumerateArray().Select(stake => stake.U64()), set.Entries.Select(entry => entry.Stake));
+        Assert.Equal(
+            vector.Expect.GetProperty("order").EnumerateArray().Select(node => Make.Id(node.U64())),
+            set.Entries.Select(entry => entry.Node));
+        Assert.Equal(
+            vector.Expect.GetProperty("stakes").EnumerateArray().Select(stake => stake.U64()), set.Entries.Select(entry => entry.Stake));
         Assert.Equal(vector.Expect.U64("totalStake"), set.TotalStake);
     }
 

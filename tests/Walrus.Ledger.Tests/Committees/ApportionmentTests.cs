@@ -23,7 +23,9 @@ public sealed class ApportionmentTests
         if (vector.Abort is { } abort)
             Assert.Equal(abort, Assert.Throws<LedgerException>(() => Apportionment.Apportion(stakes, shards)).Reason);
         else
-            Assert.Equal(vector.Expect.GetProperty("shards").EnumerateArray().Select(count => count.GetInt32()), Apportionment.Apportion(stakes, shards));
+            Assert.Equal(
+                vector.Expect.GetProperty("shards").EnumerateArray().Select(count => count.GetInt32()),
+                Apportionment.Apportion(stakes, shards));
     }
 
     [Theory, MemberData(nameof(Large))]

@@ -24,8 +24,11 @@ public sealed class CertificateVectorTests
         int shards = vector.Given.Int("n");
         Assert.Equal(vector.Expect.Int("maxFaulty"), ShardWeights.MaxFaulty(shards));
         Assert.Equal(vector.Expect.Int("minCorrect"), ShardWeights.MinCorrect(shards));
-        Assert.Equal(vector.Expect.Int("minQuorum"), Enumerable.Range(0, shards + 1).First(weight => ShardWeights.IsQuorum(weight, shards)));
-        Assert.Equal(vector.Expect.Int("minOneCorrect"), Enumerable.Range(0, shards + 1).First(weight => ShardWeights.HasOneCorrect(weight, shards)));
+        Assert.Equal(
+            vector.Expect.Int("minQuorum"), Enumerable.Range(0, shards + 1).First(weight => ShardWeights.IsQuorum(weight, shards)));
+        Assert.Equal(
+            vector.Expect.Int("minOneCorrect"),
+            Enumerable.Range(0, shards + 1).First(weight => ShardWeights.HasOneCorrect(weight, shards)));
     }
 
     [Theory, MemberData(nameof(Certificates))]

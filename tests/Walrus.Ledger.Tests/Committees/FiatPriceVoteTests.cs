@@ -32,5 +32,6 @@ public sealed class FiatPriceVoteTests
 
     [Fact]
     public void Every_kind_of_case_is_tested() => Assert.Equal(
-        ["capacity", "price", "pricesFlow", "systemCapacity", "usdPrice"], Vectors.Load(Topic).Select(item => item.Kind).Distinct().Order());
+        ["capacity", "price", "pricesFlow", "systemCapacity", "usdPrice"],
+        Vectors.Load(Topic).Select(item => item.Kind).Distinct().Order());
 }

@@ -63,7 +63,8 @@ public sealed class NodeRulesTests
     public void Profiles_keep_to_their_bounds()
     {
         NodeProfile sound = Make.Profile("x");
-        NodeMetadata large = NodeMetadata.Empty with { Extra = BlobAttributes.Empty.With("k", new string('v', NodeProfile.MaxMetadataLength)) };
+        NodeMetadata large =
+            NodeMetadata.Empty with { Extra = BlobAttributes.Empty.With("k", new string('v', NodeProfile.MaxMetadataLength)) };
         NodeProfile[] wrong =
         [
             sound with { Name = string.Empty },

@@ -76,7 +76,8 @@ public sealed class DenyListTests
     {
         BlobObject blob = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1));
         byte[] message = Make.Message(1, new DenyListedBlobDeletedMessage(blob.BlobId));
-        _ledger.Aborts(Reason.ENotEnoughStake, _ledger.Treasury, new DeleteDeniedBlob(Make.Certificate(Machine.CurrentCommittee, message, 1)));
+        _ledger.Aborts(
+            Reason.ENotEnoughStake, _ledger.Treasury, new DeleteDeniedBlob(Make.Certificate(Machine.CurrentCommittee, message, 1)));
         LedgerEvent denied = Assert.Single(
             _ledger.Ok(_ledger.Treasury, new DeleteDeniedBlob(Make.Certificate(Machine.CurrentCommittee, message, 0, 1))).Events);
         Assert.Equal(new DenyListBlobDeleted(new Epoch(1), blob.BlobId), denied.Body);
@@ -96,8 +97,9 @@ public sealed class DenyListTests
     private UpdateProtocolVersion Version(uint start) => new(Node, Make.Certificate(
         Machine.CurrentCommittee, Make.Message(Machine.Epoch.Value, new ProtocolVersionMessage(new Epoch(start), 5))));
 
-    private CertifyDenyList Certification(ObjectId node, ulong sequence, ulong size = 1, ushort[]? signers = null) => new(node, Make.Certificate(
-        Machine.CurrentCommittee,
-        Make.Message(Machine.Epoch.Value, new DenyListUpdateMessage(node, sequence, size, Make.Bytes(7))),
-        signers ?? []));
+    private CertifyDenyList Certification(ObjectId node, ulong sequence, ulong size = 1, ushort[]? signers = null) => new(
+        node, Make.Certificate(
+            Machine.CurrentCommittee,
+            Make.Message(Machine.Epoch.Value, new DenyListUpdateMessage(node, sequence, size, Make.Bytes(7))),
+            signers ?? []));
 }

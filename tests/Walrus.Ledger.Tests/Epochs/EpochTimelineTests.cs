@@ -124,7 +124,8 @@ public sealed class EpochTimelineTests
     }
 
     private void CheckRewards(JsonElement expected, EpochRewardsPaid paid) => Assert.Equal(
-        expected.EnumerateObject().Select(reward => new NodeReward(_nodes[ulong.Parse(reward.Name, null)], reward.Value.U64())).OrderBy(reward => reward.Node),
+        expected.EnumerateObject().Select(reward => new NodeReward(_nodes[ulong.Parse(reward.Name, null)], reward.Value.U64()))
+            .OrderBy(reward => reward.Node),
         paid.Rewards);
 
     private void CheckState(JsonElement expected)
@@ -146,7 +147,8 @@ public sealed class EpochTimelineTests
 
     private SortedDictionary<ObjectId, int>? Shards(JsonElement committee) => committee.ValueKind == JsonValueKind.Null
         ? null
-        : new(committee.EnumerateObject().ToDictionary(member => _nodes[ulong.Parse(member.Name, null)], member => member.Value.GetInt32()));
+        : new(
+            committee.EnumerateObject().ToDictionary(member => _nodes[ulong.Parse(member.Name, null)], member => member.Value.GetInt32()));
 
     private static string Describe(JsonElement fields) => string.Join(' ', fields.EnumerateArray().Select(field => field.ToString()));
 

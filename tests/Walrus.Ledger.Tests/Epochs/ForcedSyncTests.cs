@@ -28,7 +28,9 @@ public sealed class ForcedSyncTests
         _ledger.Aborts(Reason.EWrongEpochState, _ledger.Treasury, new ForceSyncDone());
         _ledger.NowMs += 1;
         TransactionEffects effects = _ledger.Ok(_ledger.Treasury, new ForceSyncDone());
-        Assert.Equal([new EpochSyncOverdue(new Epoch(2), Synced, Forced: true), new EpochChangeDone(new Epoch(2))], effects.Events.Select(item => item.Body));
+        Assert.Equal(
+            [new EpochSyncOverdue(new Epoch(2), Synced, Forced: true), new EpochChangeDone(new Epoch(2))],
+            effects.Events.Select(item => item.Body));
         Assert.Equal(_ledger.NowMs, Machine.EpochStatus.StartMs);
         Assert.Null(Machine.SyncTimeoutMs);
         _ledger.Aborts(Reason.EWrongEpochState, _ledger.Treasury, new ForceSyncDone());
@@ -58,7 +60,8 @@ public sealed class ForcedSyncTests
     [InlineData(100_000, 100_000)]
     public void The_bound_is_governed_and_never_below_an_epoch(ulong permille, ulong timeoutMs)
     {
-        Genesis genesis = Make.Genesis(epochMs: 1000) with { Parameters = [new GenesisParameter(GovernedParameter.SyncTimeoutPermille, permille)] };
+        Genesis genesis =
+            Make.Genesis(epochMs: 1000) with { Parameters = [new GenesisParameter(GovernedParameter.SyncTimeoutPermille, permille)] };
         Assert.Equal(timeoutMs, Make.Machine(genesis).SyncTimeoutMs);
     }
 

@@ -19,7 +19,8 @@ public sealed class EventBlobTests
         TestLedger ledger = new(capacity: 1_000_000);
         ulong free = ledger.Machine.TotalCapacity - ledger.Machine.UsedCapacity;
         ledger.Ok(ledger.Developer, new ReserveSpace(free, 1));
-        TransactionEffects[] attested = [.. Enumerable.Range(0, 3).Select(node => ledger.Ok(ledger.NodeAccounts[node], Attestation(ledger, node)))];
+        TransactionEffects[] attested =
+            [.. Enumerable.Range(0, 3).Select(node => ledger.Ok(ledger.NodeAccounts[node], Attestation(ledger, node)))];
         Assert.All(attested[..2], effects => Assert.Empty(effects.Events));
         BlobRegistered registered = Assert.Single(attested[2].Events.Select(item => item.Body).OfType<BlobRegistered>());
         Assert.Equal(new Epoch(1 + ledger.Machine.Genesis.MaxEpochsAhead), registered.EndEpoch);

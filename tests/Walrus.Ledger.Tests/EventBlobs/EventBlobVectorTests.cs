@@ -46,9 +46,12 @@ public sealed class EventBlobVectorTests
             return;
         EventBlobState state = _bench.State.Markets.EventBlobs.Value;
         JsonElement latest = expected.GetProperty("latest");
-        EventBlob? named = latest.ValueKind == JsonValueKind.Null ? null : new EventBlob(Make.Blob(latest[1].GetString()![0], Size), latest[0].U64());
+        EventBlob? named = latest.ValueKind == JsonValueKind.Null
+            ? null
+            : new EventBlob(Make.Blob(latest[1].GetString()![0], Size), latest[0].U64());
         Assert.Equal(named, state.Latest);
         Assert.Equal(expected.Int("tracked"), state.Candidates.Count);
-        Assert.Equal(expected.Has("certified"), effects.Events.Any(item => item.Body is BlobCertified { Deletable: false, IsExtension: false }));
+        Assert.Equal(
+            expected.Has("certified"), effects.Events.Any(item => item.Body is BlobCertified { Deletable: false, IsExtension: false }));
     }
 }

@@ -80,9 +80,13 @@ public sealed class RefusalTests
         Refused(Reason.EBlobNotDeletable, new DeleteBlob(_permanent.Id));
         Refused(Reason.ENotCertified, new ExtendBlob(_deletable.Id, 1));
         Refused(Reason.EInvalidEpochsAhead, new ExtendBlob(_permanent.Id, 0));
-        Refused(Reason.EResourceBounds, new ReserveSpace(_permanent.Storage.Size, 1), new ExtendBlobWithReservation(_permanent.Id, ObjectArgument.Created(0)));
+        Refused(
+            Reason.EResourceBounds, new ReserveSpace(_permanent.Storage.Size, 1),
+            new ExtendBlobWithReservation(_permanent.Id, ObjectArgument.Created(0)));
         Refused(Reason.EMissingMetadata, new RemoveAttribute(_permanent.Id, "absent"));
-        Refused(Reason.EDuplicateMetadata, new SetAttribute(_permanent.Id, "key", "value"), new AddAttributes(_permanent.Id, BlobAttributes.Empty));
+        Refused(
+            Reason.EDuplicateMetadata, new SetAttribute(_permanent.Id, "key", "value"),
+            new AddAttributes(_permanent.Id, BlobAttributes.Empty));
     }
 
     [Fact]
@@ -100,7 +104,9 @@ public sealed class RefusalTests
         Refused(Reason.EInvalidBlobId, Certify(Make.Certificate(Members, Make.Confirmation(now, _permanent.BlobId, null))));
         Refused(Reason.EInvalidBlobPersistenceType, Certify(Make.Certificate(Members, Make.Confirmation(now, _deletable.BlobId, null))));
         Refused(Reason.EInvalidBlobObject, Certify(Make.Certificate(Members, Make.Confirmation(now, _deletable.BlobId, Make.Id(3)))));
-        Refused(Reason.EAlreadyCertified, new CertifyBlob(_permanent.Id, Make.Certificate(Members, Make.Confirmation(now, _permanent.BlobId, null))));
+        Refused(
+            Reason.EAlreadyCertified,
+            new CertifyBlob(_permanent.Id, Make.Certificate(Members, Make.Confirmation(now, _permanent.BlobId, null))));
         _ledger.Ok(_ledger.Developer, Certify(good));
     }
 

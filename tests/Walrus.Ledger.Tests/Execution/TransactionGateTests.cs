@@ -76,7 +76,8 @@ public sealed class TransactionGateTests
     {
         SignedTransaction signed = _ledger.Developer.Sign(Transfer());
         int command = signed.Transaction.Bytes.Length - 41;
-        Assert.Equal(Reason.EUnknownCommand, Assert.Throws<LedgerException>(() => SignedTransaction.FromBytes(With(signed, command, 9))).Reason);
+        Assert.Equal(
+            Reason.EUnknownCommand, Assert.Throws<LedgerException>(() => SignedTransaction.FromBytes(With(signed, command, 9))).Reason);
         Assert.Throws<BcsException>(() => SignedTransaction.FromBytes(With(signed, 0, 2)));
         Assert.Throws<BcsException>(() => SignedTransaction.FromBytes(With(signed, signed.Transaction.Bytes.Length, 1)));
     }

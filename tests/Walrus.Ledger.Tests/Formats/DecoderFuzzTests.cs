@@ -55,15 +55,21 @@ public sealed class DecoderFuzzTests
     public void Damaged_rosters() => Check<CommitteeRoster>([BcsFormat.ToBytes(Samples.Roster)]);
 
     [Fact]
-    public void Damaged_hand_overs() => Check<CommitteeHandover>([BcsFormat.ToBytes(new CommitteeHandover(Samples.Checkpoint, Samples.Roster))]);
+    public void Damaged_hand_overs() =>
+        Check<CommitteeHandover>([BcsFormat.ToBytes(new CommitteeHandover(Samples.Checkpoint, Samples.Roster))]);
 
     [Fact]
     public void Damaged_proofs() => Check<AvailabilityProof>(
-        [BcsFormat.ToBytes(new AvailabilityProof(Samples.Checkpoint, Samples.Evidence, [new CommitteeHandover(Samples.Checkpoint, Samples.Roster)]))]);
+        [BcsFormat.ToBytes(
+            new AvailabilityProof(Samples.Checkpoint, Samples.Evidence, [new CommitteeHandover(Samples.Checkpoint, Samples.Roster)]))]);
 
     [Fact]
     public void Damaged_journal_entries() => Check<JournalEntry>(
-        [[0, .. Example("Genesis")], [1, .. Example("BlockHeader"), 1, (byte)(SignedBytes.Length & 0x7f | 0x80), (byte)(SignedBytes.Length >> 7), .. SignedBytes], [2, 1, 2, 3, 0, 0, 0, 0, 0]]);
+        [
+            [0, .. Example("Genesis")],
+            [1, .. Example("BlockHeader"), 1, (byte)(SignedBytes.Length & 0x7f | 0x80), (byte)(SignedBytes.Length >> 7), .. SignedBytes],
+            [2, 1, 2, 3, 0, 0, 0, 0, 0],
+        ]);
 
     [Fact]
     public void A_clock_that_is_millennia_ahead_is_written_as_it_was_read()
@@ -88,7 +94,8 @@ public sealed class DecoderFuzzTests
     private static void Check<T>(byte[][] samples) where T : IBcs<T>
     {
         Gen<byte[]> random = Gen.Byte.Array[0, 200];
-        Gen<byte[]> damaged = Gen.Select(Gen.Int[0, samples.Length - 1].Select(i => samples[i]), Gen.Int[0, int.MaxValue], Gen.Byte, Gen.Int[0, 3], Damage);
+        Gen<byte[]> damaged =
+            Gen.Select(Gen.Int[0, samples.Length - 1].Select(i => samples[i]), Gen.Int[0, int.MaxValue], Gen.Byte, Gen.Int[0, 3], Damage);
         Gen.OneOf(random, damaged).Sample(bytes =>
         {
             try

@@ -9,7 +9,8 @@ internal static class FormatDocument
     /// <summary>Rows of the table under a heading, given without its number: the cells.</summary>
     public static IReadOnlyList<string[]> Rows(string heading, [CallerFilePath] string source = "")
     {
-        string document = File.ReadAllText(Path.Combine(Path.GetDirectoryName(source)!, "..", "..", "..", "docs", "spec", "ledger-format.md"));
+        string document =
+            File.ReadAllText(Path.Combine(Path.GetDirectoryName(source)!, "..", "..", "..", "docs", "spec", "ledger-format.md"));
         string section = document.Split("\n## ").Single(part => part.Split(' ', 2)[1].StartsWith(heading + "\n", StringComparison.Ordinal));
         string[][] rows = [.. section.Split('\n').Where(line => line.StartsWith("| ", StringComparison.Ordinal)).Skip(1)
             .Select(line => line.Split('|')[1..^1].Select(cell => cell.Trim().Trim('`')).ToArray())];

@@ -56,14 +56,16 @@ public sealed class FormatTests
         LedgerEvent item = new(100, 9, 1, 2, new EpochChangeStart(Samples.Next));
         CheckBytes(Example("LedgerEvent"), item);
         CheckBytes(Example("TransactionEffects"), new TransactionEffects(
-            new TransactionDigest(Samples.Repeated(0x99)), 9, TransactionStatus.Ok, new TransactionCost(1, 2, 3), [Samples.First], [], [Samples.Second], [item]));
+            new TransactionDigest(Samples.Repeated(0x99)), 9, TransactionStatus.Ok,
+            new TransactionCost(1, 2, 3), [Samples.First], [], [Samples.Second], [item]));
     }
 
     [Fact]
     public void Headers_and_availability_have_their_bytes()
     {
         CheckBytes(Example("BlockHeader"), Samples.Header);
-        CheckBytes(Example("AvailabilityValue"), new AvailabilityValue(false, Samples.End, [new DeletableEnd(Samples.First, Samples.Next)]));
+        CheckBytes(
+            Example("AvailabilityValue"), new AvailabilityValue(false, Samples.End, [new DeletableEnd(Samples.First, Samples.Next)]));
         CheckBytes(Example("SparseMerklePath"), new SparseMerklePath(
             [Samples.Repeated(0x99), default], new SparseMerkleLeaf(Samples.Blob.Bytes, Samples.Repeated(0xaa))));
     }
@@ -117,7 +119,9 @@ public sealed class FormatTests
         CheckBytes(Example("Checkpoint"), checkpoint);
         CheckBytes(Example("CommitteeHandover"), new CommitteeHandover(checkpoint, Samples.Roster));
         CheckBytes(Example("AvailabilityEvidence"), Samples.Evidence);
-        CheckBytes(Example("AvailabilityProof"), new AvailabilityProof(checkpoint, Samples.Evidence, [new CommitteeHandover(checkpoint, Samples.Roster)]));
+        CheckBytes(
+            Example("AvailabilityProof"),
+            new AvailabilityProof(checkpoint, Samples.Evidence, [new CommitteeHandover(checkpoint, Samples.Roster)]));
         Assert.Equal(47, checkpoint.Certificate.Message.Length);
         Assert.Equal(checkpoint.Certificate.Message.ToArray(), Checkpoint.MessageOf(checkpoint.Header).ToBytes());
     }
@@ -136,15 +140,19 @@ public sealed class FormatTests
         // Computed apart from this program, with another BLAKE2b.
         Transaction transaction = new(Network, Samples.Account, 4, Samples.Now, [new BurnWal(1_000_000_000)]);
         Assert.Equal("48q2W1z4qFfU3aYoKfGgwVskNCMJosg3yL9kVJnoTfgx", transaction.Digest.ToString());
-        Assert.Equal("0x95d5cb23490a6825a9610477dc3ce21f240e0b43ed04edb8ba93c04ece75b91f", ObjectIds.Derive(Samples.Repeated(0x99), 3).ToString());
-        Assert.Equal("0xced875e06e2db0746aea4c524dd2ff8310fdd3c485e584c3d7a6ea19cdc43fd7", ObjectIds.Derive(ObjectIds.EpochSeed(Samples.Next), 0).ToString());
+        Assert.Equal(
+            "0x95d5cb23490a6825a9610477dc3ce21f240e0b43ed04edb8ba93c04ece75b91f", ObjectIds.Derive(Samples.Repeated(0x99), 3).ToString());
+        Assert.Equal(
+            "0xced875e06e2db0746aea4c524dd2ff8310fdd3c485e584c3d7a6ea19cdc43fd7",
+            ObjectIds.Derive(ObjectIds.EpochSeed(Samples.Next), 0).ToString());
         BlockHeader header = BcsFormat.FromBytes<BlockHeader>(FormatDocument.Bytes(Example("BlockHeader")));
         Assert.Equal("b8d65284b1bcd5fd3c8b6a691f7c2e957729a3b77f3df7aa33f8c76f28181a02", header.ComputeHash().ToString());
         Genesis genesis = BcsFormat.FromBytes<Genesis>(FormatDocument.Bytes(Example("Genesis")));
         Assert.Equal("0x5fd12590797a87fd95a4e6ae32213ad655e14d1b9c6b04ab25878b38acc5851a", NetworkId.Of(genesis).ToString());
     }
 
-    private static string Example(string type) => FormatDocument.Rows("Types").Concat(FormatDocument.Rows("Checkpoints and proofs")).Single(row => row[0] == type)[2];
+    private static string Example(string type) =>
+        FormatDocument.Rows("Types").Concat(FormatDocument.Rows("Checkpoints and proofs")).Single(row => row[0] == type)[2];
 
     private static int Number(string cell) => int.Parse(cell, CultureInfo.InvariantCulture);
 

@@ -109,6 +109,7 @@ internal static class MarketSamples
         new ReadChannelClosing(Now, First, End),
         new ReadChannelClosed(Now, First, OneWal),
         new ChallengeSettled(
-            Now, true, [new ChallengeOutcome(First, 2, [new UnprovenShard(new ShardIndex(5), UnprovenReason.Refuted)], Forfeited: 100, Penalty: 10)]),
+            Now, true,
+            [new ChallengeOutcome(First, 2, [new UnprovenShard(new ShardIndex(5), UnprovenReason.Refuted)], Forfeited: 100, Penalty: 10)]),
     ];
 }

@@ -24,7 +24,8 @@ internal sealed class RandomRecords(int seed)
     private readonly Random _random = new(seed);
 
     /// <summary>Every kind of a closed hierarchy.</summary>
-    public static IEnumerable<Type> KindsOf<T>() => typeof(T).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(T)) && !type.IsAbstract);
+    public static IEnumerable<Type> KindsOf<T>() =>
+        typeof(T).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(T)) && !type.IsAbstract);
 
     /// <summary>A value of the type.</summary>
     public object Make(Type type) => Type.GetTypeCode(type) switch
@@ -48,13 +49,18 @@ internal sealed class RandomRecords(int seed)
     {
         _ when type == typeof(Bytes32) => new Bytes32(Bytes(32)),
         _ when type == typeof(Certificate) => new Certificate(Bytes(96), Bytes(_random.Next(5)), Bytes(_random.Next(200))),
-        _ when type == typeof(BlobAttributes) => BlobAttributes.Empty.With(Make<string>(), Make<string>()).With(Make<string>(), Make<string>()),
+        _ when type == typeof(BlobAttributes) =>
+            BlobAttributes.Empty.With(Make<string>(), Make<string>()).With(Make<string>(), Make<string>()),
         _ when type == typeof(BlsPublicKey) => Key,
         _ when type == typeof(ObjectArgument) => Coin() ? ObjectArgument.Created(Make<ushort>()) : Make<ObjectId>(),
-        _ when type == typeof(PoolArgument) => Coin() ? PoolArgument.Pool(Make<ObjectArgument>()) : PoolArgument.Bucket(Make<ObjectArgument>(), Coin() ? Make<ObjectArgument>() : null),
+        _ when type == typeof(PoolArgument) => Coin()
+            ? PoolArgument.Pool(Make<ObjectArgument>())
+            : PoolArgument.Bucket(Make<ObjectArgument>(), Coin() ? Make<ObjectArgument>() : null),
         _ when type == typeof(Authority) => Coin() ? Authority.Of(Make<Address>()) : Authority.Of(Make<ObjectId>()),
         _ when type == typeof(SignedVoucher) => BcsFormat.FromBytes<SignedVoucher>(Bytes(32 + 8 + 4 + 32 + 64)),
-        _ when type == typeof(GovernedChange) => Coin() ? new GovernedChange.SetParameter((GovernedParameter)Make<ushort>(), Make<ulong>()) : new GovernedChange.Activate((Feature)Make<ushort>()),
+        _ when type == typeof(GovernedChange) => Coin()
+            ? new GovernedChange.SetParameter((GovernedParameter)Make<ushort>(), Make<ulong>())
+            : new GovernedChange.Activate((Feature)Make<ushort>()),
         _ => null,
     };
 
@@ -64,7 +70,8 @@ internal sealed class RandomRecords(int seed)
         if (type == typeof(ReadOnlyMemory<byte>))
             return new ReadOnlyMemory<byte>(Bytes(BlsSignature.Length));
         if (type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
-            return new Func<ImmutableArray<int>>(MakeArray<int>).Method.GetGenericMethodDefinition().MakeGenericMethod(element).Invoke(this, null)!;
+            return new Func<ImmutableArray<int>>(MakeArray<int>).Method.GetGenericMethodDefinition()
+                .MakeGenericMethod(element).Invoke(this, null)!;
         // An optional value is itself or null, once it is an object.
         return Coin() ? Make(element) : null!;
     }

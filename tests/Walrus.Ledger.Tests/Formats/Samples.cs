@@ -26,12 +26,14 @@ internal static class Samples
     public static readonly Epoch End = new(9);
 
     public const ulong OneWal = 1_000_000_000;
-    public static readonly Certificate Certificate = new(Enumerable.Repeat((byte)0x66, 96).ToArray(), new byte[] { 7 }, new byte[] { 0xaa, 0xbb, 0xcc });
+    public static readonly Certificate Certificate =
+        new(Enumerable.Repeat((byte)0x66, 96).ToArray(), new byte[] { 7 }, new byte[] { 0xaa, 0xbb, 0xcc });
     public static readonly BlobAttributes Attributes = BlobAttributes.Empty.With("key", "value");
 
     public static readonly BlsPublicKey Key = RandomRecords.Key;
     public static readonly BlockHeader Header = new(
-        new NetworkId(Repeated(0x77)), 9, Repeated(0x88), 1_700_000_000_000, Now, Repeated(0x99), Repeated(0xaa), Repeated(0xbb), Repeated(0xcc), Repeated(0xdd));
+        new NetworkId(Repeated(0x77)), 9, Repeated(0x88), 1_700_000_000_000, Now, Repeated(0x99),
+        Repeated(0xaa), Repeated(0xbb), Repeated(0xcc), Repeated(0xdd));
     public static readonly Checkpoint Checkpoint = new(
         Header, new Certificate(Enumerable.Repeat((byte)0x66, 96).ToArray(), new byte[] { 7 }, Checkpoint.MessageOf(Header).ToBytes()));
     public static readonly CommitteeRoster Roster = new(Next, [new RosterMember(First, Key, 7), new RosterMember(Second, Key, 6)]);
@@ -41,7 +43,8 @@ internal static class Samples
         new SparseMerklePath([Repeated(0x99), default], new SparseMerkleLeaf(Blob.Bytes, Repeated(0xaa))));
 
     public static readonly NodeVotes Votes = new(100, 2000, 0, 1_000_000_000_000);
-    public static readonly NodeProfile Profile = new("node-0", "http://n0", new byte[] { 2, 255 }, new NodeMetadata("i", "p", "d", Attributes));
+    public static readonly NodeProfile Profile =
+        new("node-0", "http://n0", new byte[] { 2, 255 }, new NodeMetadata("i", "p", "d", Attributes));
     private static readonly byte[] Proof = [.. Enumerable.Repeat((byte)0x66, 96)];
 
     public static readonly IReadOnlyList<Command> Commands = new Command[]

@@ -26,7 +26,8 @@ public sealed class FeatureSwitchTests
         BlobObject before = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 1, epochs: 9));
         BlobObject after = _ledger.Certify(_ledger.Developer, _ledger.Register(_ledger.Developer, root: 2, epochs: 9));
         StoragePool pool = _ledger.CreatePool(_ledger.Developer, 1_000_000, epochs: 9);
-        PooledBlob pooled = _ledger.CertifyPooled(_ledger.Developer, _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 2, deletable: true), pool.Id);
+        PooledBlob pooled =
+            _ledger.CertifyPooled(_ledger.Developer, _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 2, deletable: true), pool.Id);
         _ledger.Vote(_ledger.Propose(0, new GovernedChange.Activate(Feature.DeniedBlobsEnd)), true, 0, 1, 2);
         _ledger.NextEpoch();
         Deny(before.BlobId);
@@ -35,7 +36,8 @@ public sealed class FeatureSwitchTests
 
         _ledger.NextEpoch();
         Assert.Equal((2ul, new Epoch(3)), (Machine.ProtocolVersion, Machine.ActiveFeatures[Feature.DeniedBlobsEnd]));
-        ProtocolVersionUpdated switched = Machine.Events(0, int.MaxValue).Select(item => item.Body).OfType<ProtocolVersionUpdated>().Single();
+        ProtocolVersionUpdated switched =
+            Machine.Events(0, int.MaxValue).Select(item => item.Body).OfType<ProtocolVersionUpdated>().Single();
         Assert.Equal(new ProtocolVersionUpdated(new Epoch(3), new Epoch(3), 2), switched);
         Assert.True(Machine.IsCertified(before.BlobId));
         Deny(after.BlobId);

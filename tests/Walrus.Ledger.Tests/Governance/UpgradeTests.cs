@@ -74,7 +74,8 @@ public sealed class UpgradeTests
     {
         ObjectId capability = _ledger.CapabilityOf(CapabilityRole.EmergencyUpgrade);
         _ledger.Aborts(Reason.ENotOwner, _ledger.Developer, new EmergencyUpgrade(capability, Digest));
-        _ledger.Aborts(Reason.ENotAuthorized, _ledger.Treasury, new EmergencyUpgrade(_ledger.CapabilityOf(CapabilityRole.SubsidyAdmin), Digest));
+        _ledger.Aborts(
+            Reason.ENotAuthorized, _ledger.Treasury, new EmergencyUpgrade(_ledger.CapabilityOf(CapabilityRole.SubsidyAdmin), Digest));
         _ledger.Ok(_ledger.Treasury, new EmergencyUpgrade(capability, Digest), new CommitUpgrade(Digest), new MigrateUpgrade());
         Assert.Equal(2ul, Machine.CodeVersion.StateVersion);
         _ledger.Ok(_ledger.Treasury, new BurnCapability(capability));

@@ -43,7 +43,9 @@ public sealed class UpgradeVectorTests
             Assert.Equal(expected.Int("weight"), network.Ledger.Machine.UpgradeProposals[digest].Weight);
         if (expected.Has("newVersion"))
             Assert.Equal(expected.U64("newVersion"), network.Ledger.Machine.CodeVersion.Version);
-        string[] events = expected.Has("events") ? [.. expected.GetProperty("events").EnumerateArray().Select(name => name.GetString()!)] : [];
+        string[] events = expected.Has("events")
+            ? [.. expected.GetProperty("events").EnumerateArray().Select(name => name.GetString()!)]
+            : [];
         Assert.Equal(events, effects.Events.Select(item => item.Body.Kind).Where(kind => (int)kind < 64).Select(kind => kind.ToString()));
     }
 }

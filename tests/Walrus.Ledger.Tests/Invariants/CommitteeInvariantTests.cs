@@ -31,7 +31,12 @@ public sealed class CommitteeInvariantTests
         CommitteeMember first = _sound.Current.Members[0];
         Finds("C1", _sound with { Current = Replace(_sound.Current, first with { Shards = first.Shards.Add(new ShardIndex(12)) }) });
         Finds("C1", _sound with { Next = Replace(_sound.Next!, first with { Shards = first.Shards.RemoveAt(0) }) });
-        Finds("C1", _sound with { Previous = new Committee(_sound.Previous!.Epoch, [.. _sound.Previous.Members, new(Make.Id(9), Make.Key(9), [])]) });
+        Finds(
+            "C1",
+            _sound with
+            {
+                Previous = new Committee(_sound.Previous!.Epoch, [.. _sound.Previous.Members, new(Make.Id(9), Make.Key(9), [])]),
+            });
     }
 
     [Fact]

@@ -34,7 +34,8 @@ public sealed class EffectInvariantTests
     [InlineData(100, 3, 40, 40, 17, false)]
     public void T3_a_bucket_comes_apart_whole(ulong bucket, ulong burned, ulong first, ulong second, ulong carried, bool sound)
     {
-        EpochRewardsPaid paid = new(First, bucket, burned, [new NodeReward(Make.Id(1), first), new NodeReward(Make.Id(2), second)], carried);
+        EpochRewardsPaid paid =
+            new(First, bucket, burned, [new NodeReward(Make.Id(1), first), new NodeReward(Make.Id(2), second)], carried);
         if (sound)
             Assert.Empty(EffectInvariants.Check([paid]));
         else

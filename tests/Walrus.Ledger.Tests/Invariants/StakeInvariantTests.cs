@@ -47,7 +47,8 @@ public sealed class StakeInvariantTests
     }
 
     [Fact]
-    public void K4_a_balance_without_positions() => Finds("K4", Pool with { WalBalance = Pool.WalBalance + 3 * Wal, Shares = Pool.Shares + 3 * Wal });
+    public void K4_a_balance_without_positions() =>
+        Finds("K4", Pool with { WalBalance = Pool.WalBalance + 3 * Wal, Shares = Pool.Shares + 3 * Wal });
 
     [Fact]
     public void K4_more_leaves_than_there_is() =>

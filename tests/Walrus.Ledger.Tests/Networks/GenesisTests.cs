@@ -55,7 +55,8 @@ public sealed class GenesisTests
         foreach (Genesis genesis in wrong)
             Refused(Reason.EInvalidGenesis, genesis);
         Refused(Reason.EIncorrectCommissionRate, _genesis with { Nodes = _genesis.Nodes.SetItem(0, node with { CommissionBp = 10_001 }) });
-        Refused(Reason.EInvalidProofOfPossession, _genesis with { Nodes = _genesis.Nodes.SetItem(0, node with { Account = Make.Address(1) }) });
+        Refused(
+            Reason.EInvalidProofOfPossession, _genesis with { Nodes = _genesis.Nodes.SetItem(0, node with { Account = Make.Address(1) }) });
     }
 
     [Fact]

@@ -15,7 +15,8 @@ public sealed class BucketTests
 
     public BucketTests()
     {
-        TransactionEffects effects = _ledger.Ok(_ledger.Developer, new CreatePool(10_000_000, 2), new CreateBucket(ObjectArgument.Created(0)));
+        TransactionEffects effects =
+            _ledger.Ok(_ledger.Developer, new CreatePool(10_000_000, 2), new CreateBucket(ObjectArgument.Created(0)));
         _bucket = effects.Created.Single(id => Machine.FindObject(id) is BlobBucket);
         _capability = effects.Created.Single(id => Machine.FindObject(id) is BlobBucketCapability);
     }
@@ -27,7 +28,8 @@ public sealed class BucketTests
     [Fact]
     public void The_capability_does_everything_and_can_be_passed_on()
     {
-        _ledger.Ok(_ledger.Developer, Registration(WithCapability), new ExtendPool(WithCapability, 1), new IncreasePool(WithCapability, 1000));
+        _ledger.Ok(
+            _ledger.Developer, Registration(WithCapability), new ExtendPool(WithCapability, 1), new IncreasePool(WithCapability, 1000));
         Assert.Equal((10_001_000ul, new Epoch(4)), (Machine.FindStoragePool(_bucket)!.Capacity, Machine.FindStoragePool(_bucket)!.End));
         _ledger.Ok(_ledger.Developer, new TransferObject(_capability, _ledger.Treasury.Address));
         _ledger.Aborts(Reason.ENotOwner, _ledger.Developer, new ExtendPool(WithCapability, 1));
@@ -51,11 +53,13 @@ public sealed class BucketTests
         _ledger.Aborts(Reason.EInvalidBlobBucketCap, _ledger.Developer, Registration(PoolArgument.Bucket(_bucket)));
         TransactionEffects other = _ledger.Ok(_ledger.Developer, new CreatePool(1000, 2), new CreateBucket(ObjectArgument.Created(0)));
         ObjectId foreign = other.Created.Single(id => Machine.FindObject(id) is BlobBucketCapability);
-        _ledger.Aborts(Reason.EInvalidBlobBucketCap, _ledger.Developer, new ExtendPool(PoolArgument.Bucket(_bucket, (ObjectArgument)foreign), 1));
+        _ledger.Aborts(
+            Reason.EInvalidBlobBucketCap, _ledger.Developer, new ExtendPool(PoolArgument.Bucket(_bucket, (ObjectArgument)foreign), 1));
         ObjectId pool = Machine.FindStoragePool(_bucket)!.Id;
         _ledger.Aborts(Reason.ENotOwner, _ledger.Developer, new DestroyPool(pool));
         _ledger.Aborts(Reason.ENotOwner, _ledger.Developer, new DecreasePool(pool, 1));
-        _ledger.Aborts(Reason.EWrongObjectKind, _ledger.Developer, new ExtendPool(PoolArgument.Bucket(pool, (ObjectArgument)_capability), 1));
+        _ledger.Aborts(
+            Reason.EWrongObjectKind, _ledger.Developer, new ExtendPool(PoolArgument.Bucket(pool, (ObjectArgument)_capability), 1));
     }
 
     [Fact]
@@ -70,5 +74,6 @@ public sealed class BucketTests
         Assert.Empty(LedgerInvariants.Check(Machine));
     }
 
-    private static RegisterPooledBlob Registration(PoolArgument pool) => new(pool, Make.Blob(1, 1000), Make.Bytes(1), 1000, 1, Deletable: true);
+    private static RegisterPooledBlob Registration(PoolArgument pool) =>
+        new(pool, Make.Blob(1, 1000), Make.Bytes(1), 1000, 1, Deletable: true);
 }

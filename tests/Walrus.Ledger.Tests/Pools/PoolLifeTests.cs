@@ -140,7 +140,9 @@ public sealed class PoolLifeTests
         BlobId gone = _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 1, deletable: true).BlobId;
         BlobId ended = _ledger.RegisterPooled(_ledger.Developer, pool.Id, root: 2).BlobId;
         foreach (BlobId blob in new[] { gone, ended })
-            _ledger.Ok(_ledger.Treasury, new InvalidateBlobId(Make.Certificate(Machine.CurrentCommittee, Make.Message(1, new InvalidBlobIdMessage(blob)))));
+            _ledger.Ok(
+                _ledger.Treasury,
+                new InvalidateBlobId(Make.Certificate(Machine.CurrentCommittee, Make.Message(1, new InvalidBlobIdMessage(blob)))));
         _ledger.Ok(_ledger.Developer, new DeletePooledBlob(PoolArgument.Pool(pool.Id), gone));
         _ledger.NextEpoch();
         _ledger.Ok(_ledger.Developer, new BurnExpiredPooledBlob(pool.Id, ended), new DestroyPool(pool.Id));

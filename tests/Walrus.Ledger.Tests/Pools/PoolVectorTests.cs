@@ -59,12 +59,15 @@ public sealed class PoolVectorTests
             return;
         if (expected.Has("events"))
         {
-            string[] names = [.. effects.Events.Select(item => item.Body.Kind).Where(kind => (int)kind < 64).Select(kind => kind.ToString())];
+            string[] names =
+                [.. effects.Events.Select(item => item.Body.Kind).Where(kind => (int)kind < 64).Select(kind => kind.ToString())];
             Assert.Equal(expected.GetProperty("events").EnumerateArray().Select(name => name.GetString()!), names);
         }
 
         if (expected.Has("wasCertified"))
-            Assert.Equal(expected.GetProperty("wasCertified").GetBoolean(), effects.Events.Select(item => item.Body).OfType<PooledBlobDeleted>().Single().WasCertified);
+            Assert.Equal(
+                expected.GetProperty("wasCertified").GetBoolean(),
+                effects.Events.Select(item => item.Body).OfType<PooledBlobDeleted>().Single().WasCertified);
         foreach (string name in new[] { "extracted", "returnedStorage" }.Where(name => expected.Has(name)))
             CheckReturned(expected.GetProperty(name), effects);
     }
@@ -103,7 +106,8 @@ public sealed class PoolVectorTests
     {
         ulong size = step.U64("unencodedSize");
         return new RegisterPooledBlob(
-            PoolArgument.Pool(_pool), Make.Blob(Root(step), size), Make.Bytes(Root(step)), size, 1, step.GetProperty("deletable").GetBoolean());
+            PoolArgument.Pool(_pool), Make.Blob(Root(step), size), Make.Bytes(Root(step)),
+            size, 1, step.GetProperty("deletable").GetBoolean());
     }
 
     private CertifyPooledBlob Certify(JsonElement step)

@@ -46,7 +46,8 @@ public sealed class AvailabilityProofTests
         AvailabilityVerifier later = new(Ledger.Machine.Network, verified.Committee, FakeBls.Certificates);
         later.RequireCertified(proof, blob);
         later.RequireCertified(proof with { Handovers = [] }, blob);
-        Assert.Equal(proof, BcsFormat.FromBytes<AvailabilityProof>(BcsFormat.ToBytes(proof)), (left, right) => BcsFormat.ToBytes(left!).SequenceEqual(BcsFormat.ToBytes(right!)));
+        Assert.Equal(proof, BcsFormat.FromBytes<AvailabilityProof>(BcsFormat.ToBytes(proof)), (left, right) =>
+            BcsFormat.ToBytes(left!).SequenceEqual(BcsFormat.ToBytes(right!)));
     }
 
     [Fact]
@@ -58,7 +59,8 @@ public sealed class AvailabilityProofTests
         Assert.Equal((new Epoch(6), false), (statement.CertifiedUntil, statement.IsPermanent));
 
         Ledger.Ok(Ledger.Developer, new DeleteBlob(blob.Id));
-        BlobNotCertifiedException gone = Assert.Throws<BlobNotCertifiedException>(() => _bench.Verifier.RequireCertified(_bench.Prove(blob.BlobId), blob.BlobId));
+        BlobNotCertifiedException gone =
+            Assert.Throws<BlobNotCertifiedException>(() => _bench.Verifier.RequireCertified(_bench.Prove(blob.BlobId), blob.BlobId));
         Assert.Equal(BlobAvailability.Absent, gone.Statement.Availability);
 
         // The old proof is as good as ever: only its age tells, and it cannot be put under the newer header.
@@ -80,8 +82,11 @@ public sealed class AvailabilityProofTests
     public void Invalid_blobs_are_said_to_be_so()
     {
         BlobId blob = Certified(epochs: 3);
-        Ledger.Ok(Ledger.Treasury, new InvalidateBlobId(Make.Certificate(Ledger.Machine.CurrentCommittee, Make.Message(1, new InvalidBlobIdMessage(blob)), 0, 1)));
-        BlobNotCertifiedException invalid = Assert.Throws<BlobNotCertifiedException>(() => _bench.Verifier.RequireCertified(_bench.Prove(blob), blob));
+        Ledger.Ok(
+            Ledger.Treasury,
+            new InvalidateBlobId(Make.Certificate(Ledger.Machine.CurrentCommittee, Make.Message(1, new InvalidBlobIdMessage(blob)), 0, 1)));
+        BlobNotCertifiedException invalid =
+            Assert.Throws<BlobNotCertifiedException>(() => _bench.Verifier.RequireCertified(_bench.Prove(blob), blob));
         Assert.Equal(BlobAvailability.Invalid, invalid.Statement.Availability);
         Assert.Contains("invalid", invalid.Message, StringComparison.Ordinal);
     }
@@ -91,11 +96,15 @@ public sealed class AvailabilityProofTests
     {
         BlobId blob = Certified(epochs: 3);
         AvailabilityProof proof = _bench.Prove(blob);
-        DateTimeOffset time = proof.Checkpoint.Header is { } header ? DateTimeOffset.FromUnixTimeMilliseconds((long)header.TimestampMs) : default;
+        DateTimeOffset time = proof.Checkpoint.Header is { } header
+            ? DateTimeOffset.FromUnixTimeMilliseconds((long)header.TimestampMs)
+            : default;
         _bench.Verifier.RequireCertified(proof, blob, new ProofDemand(proof.Checkpoint.Header.Height, new Epoch(1), time));
-        Assert.Throws<StaleProofException>(() => _bench.Verifier.RequireCertified(proof, blob, new ProofDemand(proof.Checkpoint.Header.Height + 1)));
+        Assert.Throws<StaleProofException>(
+            () => _bench.Verifier.RequireCertified(proof, blob, new ProofDemand(proof.Checkpoint.Header.Height + 1)));
         Assert.Throws<StaleProofException>(() => _bench.Verifier.RequireCertified(proof, blob, new ProofDemand(MinEpoch: new Epoch(2))));
-        Assert.Throws<StaleProofException>(() => _bench.Verifier.RequireCertified(proof, blob, new ProofDemand(NotBefore: time.AddMilliseconds(1))));
+        Assert.Throws<StaleProofException>(
+            () => _bench.Verifier.RequireCertified(proof, blob, new ProofDemand(NotBefore: time.AddMilliseconds(1))));
     }
 
     [Fact]
@@ -144,7 +153,8 @@ public sealed class AvailabilityProofTests
         _bench.Verifier.RequireCertified(proof, blob);
         AssertFault(ProofFault.MissingHandover, proof with { Handovers = [] }, blob);
         AssertFault(ProofFault.MissingHandover, proof with { Handovers = [_bench.Handovers[0], _bench.Handovers[2]] }, blob);
-        AssertFault(ProofFault.MissingHandover, proof with { Handovers = [_bench.Handovers[1], _bench.Handovers[0], _bench.Handovers[2]] }, blob);
+        AssertFault(
+            ProofFault.MissingHandover, proof with { Handovers = [_bench.Handovers[1], _bench.Handovers[0], _bench.Handovers[2]] }, blob);
 
         CommitteeHandover second = _bench.Handovers[1];
         CommitteeRoster usurpers = new(second.Next.Epoch, [new RosterMember(Make.Id(1), Make.Key(77), 13)]);
@@ -152,9 +162,11 @@ public sealed class AvailabilityProofTests
         Checkpoint naming = second.Checkpoint with { Header = second.Checkpoint.Header with { NextCommitteeHash = usurpers.Hash } };
         AssertFault(ProofFault.WrongMessage, WithSecond(proof, new CommitteeHandover(naming, usurpers)), blob);
         Certificate weak = Make.Certificate(Ledger.Machine.CurrentCommittee, Checkpoint.MessageOf(naming.Header).ToBytes(), 0);
-        AssertFault(ProofFault.InvalidCertificate, WithSecond(proof, new CommitteeHandover(naming with { Certificate = weak }, usurpers)), blob);
+        AssertFault(
+            ProofFault.InvalidCertificate, WithSecond(proof, new CommitteeHandover(naming with { Certificate = weak }, usurpers)), blob);
 
-        AvailabilityVerifier ahead = new(Ledger.Machine.Network, new CommitteeRoster(new Epoch(5), _bench.First.Members), FakeBls.Certificates);
+        AvailabilityVerifier ahead =
+            new(Ledger.Machine.Network, new CommitteeRoster(new Epoch(5), _bench.First.Members), FakeBls.Certificates);
         Assert.Equal(ProofFault.MissingHandover, Assert.Throws<InvalidProofException>(() => ahead.Verify(proof, blob)).Fault);
         AvailabilityVerifier other = new(Ledger.Machine.Network, new CommitteeRoster(new Epoch(1), usurpers.Members), FakeBls.Certificates);
         Assert.Equal(ProofFault.WrongCommittee, Assert.Throws<InvalidProofException>(() => other.Verify(proof, blob)).Fault);

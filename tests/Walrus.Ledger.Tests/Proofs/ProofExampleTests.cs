@@ -23,7 +23,8 @@ public sealed class ProofExampleTests
         CommitteeRoster first = CommitteeRoster.First(genesis);
         AvailabilityProof proof = BcsFormat.FromBytes<AvailabilityProof>(Bytes("proof"));
         BlobId blob = BlobId.Parse(Example.GetProperty("blobId").GetString()!);
-        AvailabilityStatement statement = new AvailabilityVerifier(genesis.ComputeNetworkId(), first, new CertificateVerifier()).RequireCertified(proof, blob).Statement;
+        AvailabilityStatement statement =
+            new AvailabilityVerifier(genesis.ComputeNetworkId(), first, new CertificateVerifier()).RequireCertified(proof, blob).Statement;
         Assert.Equal(Example.GetProperty("height").GetUInt64(), statement.Height);
         Assert.Equal(Example.GetProperty("epoch").GetUInt32(), statement.Epoch.Value);
         Assert.Equal(Example.GetProperty("certifiedUntil").GetUInt32(), statement.CertifiedUntil!.Value.Value);

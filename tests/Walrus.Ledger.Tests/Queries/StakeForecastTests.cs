@@ -30,8 +30,11 @@ public sealed class StakeForecastTests
     [Fact]
     public void What_the_ledger_would_refuse_is_not_forecast()
     {
-        Assert.Equal(Reason.EStakeBelowThreshold, Assert.Throws<LedgerException>(() => _ledger.Machine.ForecastStake(_ledger.NodeId(3), 1)).Reason);
+        Assert.Equal(
+            Reason.EStakeBelowThreshold, Assert.Throws<LedgerException>(() => _ledger.Machine.ForecastStake(_ledger.NodeId(3), 1)).Reason);
         _ledger.Ok(_ledger.NodeAccounts[3], new RetireNode(_ledger.NodeId(3)));
-        Assert.Equal(Reason.EPoolIsNotActive, Assert.Throws<LedgerException>(() => _ledger.Machine.ForecastStake(_ledger.NodeId(3), 1_000_000_000)).Reason);
+        Assert.Equal(
+            Reason.EPoolIsNotActive,
+            Assert.Throws<LedgerException>(() => _ledger.Machine.ForecastStake(_ledger.NodeId(3), 1_000_000_000)).Reason);
     }
 }

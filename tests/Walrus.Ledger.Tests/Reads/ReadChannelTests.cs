@@ -27,7 +27,8 @@ public sealed class ReadChannelTests
     public static TestLedger Paid()
     {
         Genesis genesis = Make.Genesis();
-        return new TestLedger(genesis with { Nodes = [.. genesis.Nodes.Select(node => node with { Votes = node.Votes with { ReadPrice = Price } })] });
+        return new TestLedger(
+            genesis with { Nodes = [.. genesis.Nodes.Select(node => node with { Votes = node.Votes with { ReadPrice = Price } })] });
     }
 
     [Fact]
@@ -109,8 +110,10 @@ public sealed class ReadChannelTests
     {
         Deposit(1000);
         ObjectId[] nodes = [.. Enumerable.Range(0, 2).Select(_ledger.NodeId).Order()];
-        Assert.Equal(Reason.EInvalidClaim, Settle(Sign(MiB), new ServedBytes(nodes[1], 1), new ServedBytes(nodes[0], 1)).Status.AbortReason);
-        Assert.Equal(Reason.EInvalidClaim, Settle(Sign(MiB), new ServedBytes(nodes[0], 1), new ServedBytes(nodes[0], 1)).Status.AbortReason);
+        Assert.Equal(
+            Reason.EInvalidClaim, Settle(Sign(MiB), new ServedBytes(nodes[1], 1), new ServedBytes(nodes[0], 1)).Status.AbortReason);
+        Assert.Equal(
+            Reason.EInvalidClaim, Settle(Sign(MiB), new ServedBytes(nodes[0], 1), new ServedBytes(nodes[0], 1)).Status.AbortReason);
         Assert.Equal(Reason.EInvalidClaim, Settle(Sign(MiB), new ServedBytes(nodes[0], 0)).Status.AbortReason);
         Assert.Equal(Reason.EObjectNotFound, Settle(Sign(MiB), new ServedBytes(Make.Id(1), 1)).Status.AbortReason);
         Assert.Equal(Reason.EInvalidAmount, SettleAll([]).Status.AbortReason);
@@ -149,7 +152,8 @@ public sealed class ReadChannelTests
         TestLedger free = new();
         free.Ok(free.Developer, new DepositForReads(free.Treasury.Address, 1));
         ReadChannel channel = free.Machine.FindChannel(free.Developer.Address, free.Treasury.Address)!;
-        SignedVoucher voucher = SignedVoucher.Sign(new Voucher(channel.Id, ulong.MaxValue, free.Machine.Epoch), free.Machine.Network, free.Developer);
+        SignedVoucher voucher =
+            SignedVoucher.Sign(new Voucher(channel.Id, ulong.MaxValue, free.Machine.Epoch), free.Machine.Network, free.Developer);
         free.Ok(free.Treasury, new SettleReads([voucher], []));
         Assert.Equal(1ul, free.Machine.FindChannel(free.Developer.Address, free.Treasury.Address)!.Balance);
     }

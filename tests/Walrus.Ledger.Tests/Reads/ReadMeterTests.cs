@@ -106,7 +106,9 @@ public sealed class ReadMeterTests
         ReadMeter meter = new(Network, Channel, Batch);
         Assert.Equal(Reason.EChannelOverdrawn, Refusal(meter, Sign(11 * MiB)));
         Assert.Equal(Reason.EVoucherExpired, Refusal(meter, Sign(MiB), epoch: 10));
-        Assert.Equal(Reason.EInvalidVoucher, Refusal(meter, SignedVoucher.Sign(new Voucher(Channel.Id, MiB, new Epoch(9)), Network, Make.Account(2))));
+        Assert.Equal(
+            Reason.EInvalidVoucher,
+            Refusal(meter, SignedVoucher.Sign(new Voucher(Channel.Id, MiB, new Epoch(9)), Network, Make.Account(2))));
         Assert.Equal(Reason.EWrongChannel, Refusal(meter, SignedVoucher.Sign(new Voucher(Make.Id(2), MiB, new Epoch(9)), Network, Reader)));
         Assert.Null(Refusal(meter, Sign(5 * MiB)));
         Assert.Equal(Reason.EVoucherReplayed, Refusal(meter, Sign(5 * MiB)));

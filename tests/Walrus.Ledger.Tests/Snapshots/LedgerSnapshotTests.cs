@@ -134,21 +134,27 @@ public sealed class LedgerSnapshotTests
         Fill();
         byte[][] frames = Make.Frames(Machine.BeginSnapshot());
         Bytes32 hash = Machine.StateHash();
-        Gen.Select(Gen.Int[0, frames.Length - 1], Gen.Int[0, int.MaxValue], Gen.Byte, Gen.Int[0, 2]).Sample((frame, position, value, kind) =>
-        {
-            byte[] whole = frames[frame];
-            int at = position % whole.Length;
-            byte[] damaged = kind switch { 0 => whole[..at], 1 => [.. whole[..at], value, .. whole[at..]], _ => [.. whole[..at], value, .. whole[(at + 1)..]] };
-            try
+        Gen.Select(Gen.Int[0, frames.Length - 1], Gen.Int[0, int.MaxValue], Gen.Byte, Gen.Int[0, 2])
+            .Sample((frame, position, value, kind) =>
             {
-                // The effects that are remembered are no part of the state.
-                Assert.Equal(hash, Make.Restored(Machine.Genesis, [.. frames[..frame], damaged, .. frames[(frame + 1)..]]).StateHash());
-            }
-            catch (ProtocolException)
-            {
-                // Refused, which is what damaged bytes deserve.
-            }
-        }, seed: seed, iter: times);
+                byte[] whole = frames[frame];
+                int at = position % whole.Length;
+                byte[] damaged = kind switch
+                {
+                    0 => whole[..at],
+                    1 => [.. whole[..at], value, .. whole[at..]],
+                    _ => [.. whole[..at], value, .. whole[(at + 1)..]],
+                };
+                try
+                {
+                    // The effects that are remembered are no part of the state.
+                    Assert.Equal(hash, Make.Restored(Machine.Genesis, [.. frames[..frame], damaged, .. frames[(frame + 1)..]]).StateHash());
+                }
+                catch (ProtocolException)
+                {
+                    // Refused, which is what damaged bytes deserve.
+                }
+            }, seed: seed, iter: times);
     }
 
     /// <summary>The change of epoch that a block made, by executing all up to it.</summary>

@@ -40,7 +40,8 @@ public sealed class CommissionRulesTests
         _ledger.NextEpoch();
         _ledger.Ok(_ledger.Developer, new ReserveSpace(100_000_000, 1));
         _ledger.NextEpoch();
-        ulong reward = Machine.Events(0, 1000).Select(item => item.Body).OfType<EpochRewardsPaid>().Last().Rewards.Single(item => item.Node == Node).Amount;
+        ulong reward = Machine.Events(0, 1000).Select(item => item.Body).OfType<EpochRewardsPaid>()
+            .Last().Rewards.Single(item => item.Node == Node).Amount;
         Assert.Equal((reward / 2, reward / 2, reward - reward / 2), (Pool.Commission, Pool.BlockedCommission, Pool.RewardsPool));
         ulong before = _ledger.Balance(_ledger.NodeAccounts[0]);
         _ledger.Ok(_ledger.NodeAccounts[0], new CollectCommission(Node));

@@ -33,7 +33,8 @@ public sealed class SlashingRulesTests
         VoteForSlashing vote = new(Make.Id(Candidate), Make.Id(1));
         Assert.True(bench.RunAs(Make.Address(1), vote).Status.IsOk);
         Assert.Equal(Reason.EDuplicateVote, bench.RunAs(Make.Address(1), vote).Status.AbortReason);
-        Assert.Equal(Reason.ENotInCommittee, bench.RunAs(Make.Address(Candidate), vote with { Voter = Make.Id(Candidate) }).Status.AbortReason);
+        Assert.Equal(
+            Reason.ENotInCommittee, bench.RunAs(Make.Address(Candidate), vote with { Voter = Make.Id(Candidate) }).Status.AbortReason);
         Assert.Equal(Reason.EObjectNotFound, bench.RunAs(Make.Address(2), new VoteForSlashing(Make.Id(77), Make.Id(2))).Status.AbortReason);
         Assert.True(bench.RunAs(Make.Address(2), vote with { Voter = Make.Id(2) }).Status.IsOk);
         bench.JumpTo(2);
@@ -43,7 +44,8 @@ public sealed class SlashingRulesTests
 
     private static RuleBench Bench(JsonElement given)
     {
-        (ulong Node, int Weight)[] weights = [.. given.GetProperty("weights").EnumerateArray().Select(pair => (pair[0].U64(), pair[1].GetInt32()))];
+        (ulong Node, int Weight)[] weights =
+            [.. given.GetProperty("weights").EnumerateArray().Select(pair => (pair[0].U64(), pair[1].GetInt32()))];
         RuleBench bench = new(shards: weights.Sum(pair => pair.Weight), epoch: 1);
         NodeVotes votes = new(1, 1, 0, 1);
         bench.AddNodes(weights.Select(pair => pair.Node).Append(Candidate).Select(node => Make.StorageNode(node, votes)));

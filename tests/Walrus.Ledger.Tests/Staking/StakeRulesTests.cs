@@ -63,7 +63,8 @@ public sealed class StakeRulesTests
         Assert.Equal(Reason.EWithdrawEpochNotReached, Machine.FindStake(stake.Id)!.NotNowReason);
         _ledger.Aborts(Reason.ENotStaked, _ledger.Developer, new RequestWithdrawal(stake.Id));
         _ledger.NextEpoch();
-        ulong reward = Machine.Events(0, 1000).Select(item => item.Body).OfType<EpochRewardsPaid>().Last().Rewards.Single(item => item.Node == Node).Amount;
+        ulong reward = Machine.Events(0, 1000).Select(item => item.Body).OfType<EpochRewardsPaid>()
+            .Last().Rewards.Single(item => item.Node == Node).Amount;
         Assert.True(reward > 0);
         StakeView view = Machine.FindStake(stake.Id)!;
         Assert.InRange(view.Rewards, reward / 2 - 1, reward / 2);

@@ -93,7 +93,8 @@ public sealed class StakingPoolTests
 
     private StakingPool Next(JsonElement step, JsonElement result) => step.Text("op") switch
     {
-        "newPool" => StakingPool.Create(new Epoch(_epoch), _selected, step.Has("commissionBp") ? (ushort)step.U64("commissionBp") : (ushort)0),
+        "newPool" =>
+            StakingPool.Create(new Epoch(_epoch), _selected, step.Has("commissionBp") ? (ushort)step.U64("commissionBp") : (ushort)0),
         "stake" => Stake(step, result),
         "advancePool" => Pool.Advance(new Epoch(_epoch), step.U64("rewards")),
         "requestWithdraw" => RequestWithdrawal(step, result),

@@ -66,7 +66,8 @@ public sealed class StakingPropertyTests
             double slack = (_largestRate + 1) * (_positions.Count + _withdrawals);
             double entitled = _positions.Sum(position => (double)Rewards(position));
             Assert.True(_pool.RewardsPool >= entitled - slack, "K3");
-            double active = _positions.Where(position => IsActive(position)).Sum(position => (double)position.Principal + Rewards(position));
+            double active =
+                _positions.Where(position => IsActive(position)).Sum(position => (double)position.Principal + Rewards(position));
             Assert.True(Math.Abs(_pool.WalBalance - active) <= slack, $"K4: {_pool.WalBalance} against {active}");
         }
 
@@ -79,7 +80,10 @@ public sealed class StakingPropertyTests
             catch (LedgerException refusal)
             {
                 Assert.Contains(refusal.Reason, (string[])
-                    [Reason.ENotStaked, Reason.EWithdrawDirectly, Reason.ENotWithdrawing, Reason.EWithdrawEpochNotReached, Reason.EZeroShares]);
+                    [
+                        Reason.ENotStaked, Reason.EWithdrawDirectly, Reason.ENotWithdrawing,
+                        Reason.EWithdrawEpochNotReached, Reason.EZeroShares,
+                    ]);
             }
         }
 

@@ -36,7 +36,9 @@ public sealed class SubsidyTests
         _ledger.Aborts(
             Reason.ENotAuthorized, _ledger.Treasury, new SetSubsidyRates(_ledger.CapabilityOf(CapabilityRole.EmergencyUpgrade), rates));
         _ledger.Aborts(Reason.EInvalidSubsidyRate, _ledger.Treasury, new SetSubsidyRates(capability, new SubsidyRates(1_000_001, 0, 0)));
-        _ledger.Aborts(Reason.EInvalidSubsidyRate, _ledger.Treasury, new SetSubsidyRates(capability, new SubsidyRates(0, 1, ulong.MaxValue / 1000 + 1)));
+        _ledger.Aborts(
+            Reason.EInvalidSubsidyRate, _ledger.Treasury,
+            new SetSubsidyRates(capability, new SubsidyRates(0, 1, ulong.MaxValue / 1000 + 1)));
         _ledger.Ok(_ledger.Treasury, new SetSubsidyRates(capability, rates));
         Assert.Equal(rates, Machine.Subsidies.Rates);
     }

@@ -99,5 +99,6 @@ public sealed class SubsidyVectorTests
         Assert.All(paid.Rewards, reward => Assert.Equal(expected.U64("rewardPerNode"), reward.Amount));
     }
 
-    private static IEnumerable<ulong> Numbers(JsonElement expected, string name) => expected.GetProperty(name).EnumerateArray().Select(number => number.U64());
+    private static IEnumerable<ulong> Numbers(JsonElement expected, string name) =>
+        expected.GetProperty(name).EnumerateArray().Select(number => number.U64());
 }

@@ -20,7 +20,8 @@ internal sealed class ChallengeBench
 
     private readonly ChallengeChain _chain;
 
-    public ChallengeBench(int nodes = 4, ushort shards = 13, uint epochsAhead = 53, ulong secret = 7, params IEnumerable<GenesisParameter> parameters)
+    public ChallengeBench(
+        int nodes = 4, ushort shards = 13, uint epochsAhead = 53, ulong secret = 7, params IEnumerable<GenesisParameter> parameters)
     {
         _chain = new ChallengeChain(Make.Bytes(secret), epochs: 1200);
         Genesis genesis = Make.Genesis(nodes, shards, EpochMs, capacity: 1_000_000_000_000);
@@ -47,7 +48,8 @@ internal sealed class ChallengeBench
     public void Store(int blobs)
     {
         for (int i = 0; i < blobs; i++)
-            Ledger.Certify(Ledger.Developer, Ledger.Register(Ledger.Developer, (ulong)i + 1, deletable: true, Machine.Genesis.MaxEpochsAhead));
+            Ledger.Certify(
+                Ledger.Developer, Ledger.Register(Ledger.Developer, (ulong)i + 1, deletable: true, Machine.Genesis.MaxEpochsAhead));
     }
 
     /// <summary>Goes on to the pause of a round.</summary>
@@ -66,16 +68,19 @@ internal sealed class ChallengeBench
     }
 
     public RevealNonce Nonce(ObjectId node, int round) => new(node, Machine.Epoch, (byte)round, FakeBls.Sign(
-        [Committee.Find(node)!.Key], new ProtocolMessage(Machine.Epoch, new ChallengeNonceMessage(Machine.Network.Bytes, (byte)round)).ToBytes()));
+        [Committee.Find(node)!.Key],
+        new ProtocolMessage(Machine.Epoch, new ChallengeNonceMessage(Machine.Network.Bytes, (byte)round)).ToBytes()));
 
     public OpenChallenge Opening(int round) => new(Machine.Epoch, (byte)round, _chain.Preimage(Machine.Epoch, round)!.Value);
 
     /// <summary>Commits to something for all shards of a node; what it is only nodes compare.</summary>
     public CommitAnswers Answers(ObjectId node, int round) => new(
-        node, Machine.Epoch, (byte)round, [.. Committee.Find(node)!.Shards.Order().Select(shard => new ShardCommitment(shard, Make.Bytes(shard.Value)))]);
+        node, Machine.Epoch, (byte)round,
+        [.. Committee.Find(node)!.Shards.Order().Select(shard => new ShardCommitment(shard, Make.Bytes(shard.Value)))]);
 
     public DisputeAnswers Dispute(ObjectId node, params IEnumerable<ObjectId> others) => new(
-        node, Machine.Epoch, [.. others.SelectMany(other => Committee.Find(other)!.Shards).Where(Machine.Challenge.Commitments.ContainsKey).Order()]);
+        node, Machine.Epoch,
+        [.. others.SelectMany(other => Committee.Find(other)!.Shards).Where(Machine.Challenge.Commitments.ContainsKey).Order()]);
 
     public TransactionEffects Ok(ObjectId node, Command command) => Ledger.Ok(AccountOf(node), command);
 

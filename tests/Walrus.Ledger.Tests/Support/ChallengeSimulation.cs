@@ -75,14 +75,17 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     private HashSet<ObjectId>[] Outages()
     {
         Committee committee = _bench.Committee;
-        Dictionary<ObjectId, int> present = committee.Members.ToDictionary(static member => member.Node, _ => _random.Next(ChallengeSchedule.MostRounds));
+        Dictionary<ObjectId, int> present =
+            committee.Members.ToDictionary(static member => member.Node, _ => _random.Next(ChallengeSchedule.MostRounds));
         return [.. Enumerable.Range(0, ChallengeSchedule.MostRounds).Select(round =>
         {
-            HashSet<ObjectId> away = [.. committee.Members.Where(member => Kind(member.Node).IsSilent).Select(static member => member.Node)];
+            HashSet<ObjectId> away =
+                [.. committee.Members.Where(member => Kind(member.Node).IsSilent).Select(static member => member.Node)];
             int left = ShardWeights.MaxFaulty(committee.Weight) - away.Sum(node => committee.Find(node)!.Weight);
             CommitteeMember[] drawn = [.. committee.Members];
             _random.Shuffle(drawn);
-            foreach (CommitteeMember member in drawn.Where(member => present[member.Node] != round && _random.Next(3) == 0 && !away.Contains(member.Node)))
+            foreach (CommitteeMember member in drawn.Where(
+                member => present[member.Node] != round && _random.Next(3) == 0 && !away.Contains(member.Node)))
             {
                 if (member.Weight <= left && away.Add(member.Node))
                     left -= member.Weight;
@@ -97,7 +100,8 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
         ulong reveal = _bench.Schedule.RevealMs(round);
         // Each reveals when its own clock shows the time.
         (ulong AtMs, ObjectId Node)[] present = [.. _bench.Committee.Members.Where(member => !away.Contains(member.Node))
-            .Select(member => (reveal - ChallengeBench.SkewMs + (ulong)_random.Next(2 * (int)ChallengeBench.SkewMs + 1), member.Node)).Order()];
+            .Select(member => (reveal - ChallengeBench.SkewMs + (ulong)_random.Next(2 * (int)ChallengeBench.SkewMs + 1), member.Node))
+            .Order()];
         foreach ((ulong at, ObjectId node) in present)
         {
             _bench.Ledger.NowMs = Math.Max(_bench.Ledger.NowMs, at);
@@ -106,7 +110,8 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
                 _bench.Ledger.Ok(_bench.Ledger.Treasury, _bench.Opening(round));
         }
 
-        foreach (ObjectId node in present.Select(static item => item.Node).Where(node => !_bench.Machine.Challenge.Answered.ContainsKey(node)).ToList())
+        foreach (ObjectId node in present.Select(static item => item.Node)
+            .Where(node => !_bench.Machine.Challenge.Answered.ContainsKey(node)).ToList())
         {
             _bench.Ledger.NowMs += (ulong)_random.Next(300);
             _bench.Ok(node, _bench.Answers(node, round));
@@ -122,7 +127,8 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     /// <summary>Everybody disputes whose answers are wrong, and liars those of all.</summary>
     private void Compare()
     {
-        ObjectId[] wrong = [.. _bench.Machine.Challenge.Answered.Where(answered => LacksOne(answered.Key, answered.Value)).Select(static answered => answered.Key)];
+        ObjectId[] wrong = [.. _bench.Machine.Challenge.Answered.Where(answered => LacksOne(answered.Key, answered.Value))
+            .Select(static answered => answered.Key)];
         foreach (CommitteeMember member in _bench.Committee.Members.Where(member => !Kind(member.Node).IsSilent))
         {
             IEnumerable<ObjectId> disputed = Kind(member.Node).DisputesAll ? _bench.Machine.Challenge.Answered.Keys : wrong;
@@ -135,7 +141,8 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     /// <summary>Who was passed over wants to be a member again.</summary>
     private void Rejoin()
     {
-        foreach (ObjectId node in Enumerable.Range(0, nodes.Length).Select(_bench.Ledger.NodeId).Where(node => _bench.Machine.StakeOf(node) == 0))
+        foreach (ObjectId node in Enumerable.Range(0, nodes.Length).Select(_bench.Ledger.NodeId)
+            .Where(node => _bench.Machine.StakeOf(node) == 0))
             _bench.Ok(node, new TryJoinActiveSet(node));
     }
 
@@ -157,7 +164,8 @@ internal sealed class ChallengeSimulation(int seed, SimulatedNode[] nodes, ushor
     private static double PartBefore(BlobId[] ascending, int eligible)
     {
         double length = 1.0 / eligible;
-        double[] places = [.. ascending.Select(static blob => (double)new BigInteger(blob.Bytes.ToArray(), isUnsigned: true, isBigEndian: true) / Math.Pow(2, 256))];
+        double[] places = [.. ascending.Select(
+            static blob => (double)new BigInteger(blob.Bytes.ToArray(), isUnsigned: true, isBigEndian: true) / Math.Pow(2, 256))];
         double part = 0;
         for (int i = 0; i < places.Length; i++)
             part += Math.Min(length, i == 0 ? places[0] + 1 - places[^1] : places[i] - places[i - 1]);

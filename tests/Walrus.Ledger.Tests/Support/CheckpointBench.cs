@@ -23,14 +23,17 @@ public sealed class CheckpointBench
     {
         Committee outgoing = Ledger.Machine.CurrentCommittee;
         Ledger.NextEpoch();
-        Handovers.Add(new CommitteeHandover(Sign(Ledger.Machine.Head.Header, outgoing), CommitteeRoster.Of(Ledger.Machine.CurrentCommittee)));
+        Handovers.Add(
+            new CommitteeHandover(Sign(Ledger.Machine.Head.Header, outgoing), CommitteeRoster.Of(Ledger.Machine.CurrentCommittee)));
     }
 
     /// <summary>The committee of the head's epoch signs; only some members, if they are named.</summary>
     public Checkpoint SignHead(params IEnumerable<ushort> signers)
     {
         Epoch epoch = Ledger.Machine.Head.Header.Epoch;
-        Committee committee = Ledger.Machine.CurrentCommittee.Epoch == epoch ? Ledger.Machine.CurrentCommittee : Ledger.Machine.PreviousCommittee!;
+        Committee committee = Ledger.Machine.CurrentCommittee.Epoch == epoch
+            ? Ledger.Machine.CurrentCommittee
+            : Ledger.Machine.PreviousCommittee!;
         return Sign(Ledger.Machine.Head.Header, committee, signers);
     }
 

@@ -30,7 +30,8 @@ public static class Make
     public static Ed25519Account Account(ulong number) => Ed25519Account.FromSeed(Bytes(number).ToArray());
 
     /// <summary>Key pairs take a moment to make; those of small numbers serve many tests.</summary>
-    public static BlsSecretKey SecretKey(ulong number) => SecretKeys.GetOrAdd(number, static seed => BlsSecretKey.FromSeed(Bytes(seed).ToArray()));
+    public static BlsSecretKey SecretKey(ulong number) =>
+        SecretKeys.GetOrAdd(number, static seed => BlsSecretKey.FromSeed(Bytes(seed).ToArray()));
 
     public static BlsPublicKey Key(ulong number) => SecretKey(number).PublicKey;
 
@@ -42,16 +43,18 @@ public static class Make
         Address account = Account(1000 + (ulong)index).Address;
         BlsPublicKey key = Key((ulong)index + 1);
         byte[] proof = FakeBls.Prove(account, key);
-        return new NodeIdentity($"node-{index}", account, key, proof, new byte[] { 2, (byte)index }, $"http://127.0.0.1:{9185 + index}", capacity);
+        return new NodeIdentity(
+            $"node-{index}", account, key, proof, new byte[] { 2, (byte)index }, $"http://127.0.0.1:{9185 + index}", capacity);
     }
 
-    public static Genesis Genesis(int nodes = 4, ushort shards = 13, ulong epochMs = 1000, ulong capacity = 1_000_000_000) => GenesisDefaults.Create(
-        "test",
-        shards,
-        epochMs,
-        [.. Enumerable.Range(0, nodes).Select(index => Node(index, capacity))],
-        Account(1).Address,
-        new GenesisAccount(Account(2).Address, GenesisDefaults.DevelopmentBalance));
+    public static Genesis Genesis(int nodes = 4, ushort shards = 13, ulong epochMs = 1000, ulong capacity = 1_000_000_000) =>
+        GenesisDefaults.Create(
+            "test",
+            shards,
+            epochMs,
+            [.. Enumerable.Range(0, nodes).Select(index => Node(index, capacity))],
+            Account(1).Address,
+            new GenesisAccount(Account(2).Address, GenesisDefaults.DevelopmentBalance));
 
     /// <summary>With the same small stake for every node, and what they had beyond with the first account.</summary>
     public static Genesis WithStakes(Genesis genesis, ulong stake)
@@ -65,7 +68,9 @@ public static class Make
     }
 
     public static LedgerMachine Machine(Genesis genesis, int retainedBlocks = 1024, int retainedEvents = 32_768) =>
-        new(genesis, FakeBls.Certificates, new LedgerOptions { RetainedBlocks = retainedBlocks, RetainedEvents = retainedEvents, Possession = new FakeBls() });
+        new(
+            genesis, FakeBls.Certificates,
+            new LedgerOptions { RetainedBlocks = retainedBlocks, RetainedEvents = retainedEvents, Possession = new FakeBls() });
 
     public static NodeProfile Profile(string name) => new(name, $"http://{name}", new byte[] { 2, 3 }, NodeMetadata.Empty);
 
@@ -73,9 +78,11 @@ public static class Make
     public static LedgerMachine Restored(Genesis genesis, LedgerSnapshot snapshot) => Restored(genesis, Frames(snapshot));
 
     public static LedgerMachine Restored(Genesis genesis, IEnumerable<byte[]> frames) => LedgerMachine.Restore(
-        genesis, FakeBls.Certificates, frames.Select(static frame => (ReadOnlyMemory<byte>)frame), out _, new LedgerOptions { Possession = new FakeBls() });
+        genesis, FakeBls.Certificates, frames.Select(static frame => (ReadOnlyMemory<byte>)frame),
+        out _, new LedgerOptions { Possession = new FakeBls() });
 
-    public static byte[][] Frames(LedgerSnapshot snapshot) => [.. snapshot.Write(journalPosition: 7, clockOffsetMs: 0, []).Select(static frame => frame.ToArray())];
+    public static byte[][] Frames(LedgerSnapshot snapshot) =>
+        [.. snapshot.Write(journalPosition: 7, clockOffsetMs: 0, []).Select(static frame => frame.ToArray())];
 
     public static StorageNode StorageNode(ulong id, NodeVotes votes, Address? account = null) =>
         new(Id(id), account ?? Address(id), Profile($"node-{id}"), Key(id), votes);

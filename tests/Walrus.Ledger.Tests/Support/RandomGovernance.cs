@@ -24,7 +24,8 @@ internal static class RandomGovernance
         4 => [new CleanUpUpgrade(Digest(second))],
         5 or 6 => [new ProposeChange(Node(ledger, account, first), Change(second, third), new Epoch((uint)(third % 9)))],
         7 or 8 or 9 => Votes(ledger, account, first, second),
-        10 or 11 => [.. ledger.Machine.Proposals().Select(proposal => new VoteWithStake(Stake(ledger, account, first), proposal.Id, second % 3 > 0)).Take(1)],
+        10 or 11 => [.. ledger.Machine.Proposals()
+            .Select(proposal => new VoteWithStake(Stake(ledger, account, first), proposal.Id, second % 3 > 0)).Take(1)],
         12 => [DenyList(ledger, account, first, second, third)],
         13 => [Denial(ledger, second, third)],
         14 => [Attestation(ledger, account, first, second)],
@@ -94,8 +95,10 @@ internal static class RandomGovernance
         ulong checkpoint = (ledger.Machine.EventBlobs.Latest?.Checkpoint ?? 0) + 1;
         ulong root = 50 + checkpoint + (ulong)(second % 5 == 0 ? 1 : 0);
         if (second % 2 == 0)
-            OthersFirst(ledger, node => new AttestEventBlob(node, Make.Blob(root, 1000), Make.Bytes(root), 1000, 1, checkpoint, ledger.Machine.Epoch));
-        return new AttestEventBlob(Node(ledger, account, first), Make.Blob(root, 1000), Make.Bytes(root), 1000, 1, checkpoint, ledger.Machine.Epoch);
+            OthersFirst(ledger, node =>
+                new AttestEventBlob(node, Make.Blob(root, 1000), Make.Bytes(root), 1000, 1, checkpoint, ledger.Machine.Epoch));
+        return new AttestEventBlob(
+            Node(ledger, account, first), Make.Blob(root, 1000), Make.Bytes(root), 1000, 1, checkpoint, ledger.Machine.Epoch);
     }
 
     private static Certificate Certificate(TestLedger ledger, MessageBody message)

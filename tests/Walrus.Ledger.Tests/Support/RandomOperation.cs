@@ -19,7 +19,8 @@ public sealed record RandomOperation(int Kind, int First, int Second, int Third)
 
     public Command[] CommandsFor(TestLedger ledger, Ed25519Account account) => Kind switch
     {
-        >= OwnKinds + RandomStaking.Kinds => RandomMarkets.Commands(ledger, account, Kind - OwnKinds - RandomStaking.Kinds, First, Second, Third),
+        >= OwnKinds + RandomStaking.Kinds =>
+            RandomMarkets.Commands(ledger, account, Kind - OwnKinds - RandomStaking.Kinds, First, Second, Third),
         >= OwnKinds => RandomStaking.Commands(ledger, account, Kind - OwnKinds, First, Second, Third),
         0 => [new TransferWal(Account(ledger, First).Address, (ulong)Second * 1_000_000)],
         1 => [new BurnWal((ulong)Second)],
@@ -27,8 +28,10 @@ public sealed record RandomOperation(int Kind, int First, int Second, int Third)
         3 => [new ReserveSpaceFor(Size(), Epoch(ledger, First), Epoch(ledger, First + Third % 5))],
         4 => [new SplitByEpoch(Owned<StorageReservation>(ledger, account, First), Epoch(ledger, Third))],
         5 => [new SplitBySize(Owned<StorageReservation>(ledger, account, First), Size())],
-        6 when Third % 2 == 0 => [.. Halves(ledger, account), new FuseAmount(Owned<StorageReservation>(ledger, account, First), ObjectArgument.Created(0))],
-        7 when Third % 2 == 0 => [.. Periods(ledger, account), new FusePeriods(ObjectArgument.Created(0), Owned<StorageReservation>(ledger, account, First))],
+        6 when Third % 2 == 0 =>
+            [.. Halves(ledger, account), new FuseAmount(Owned<StorageReservation>(ledger, account, First), ObjectArgument.Created(0))],
+        7 when Third % 2 == 0 =>
+            [.. Periods(ledger, account), new FusePeriods(ObjectArgument.Created(0), Owned<StorageReservation>(ledger, account, First))],
         6 => [new Fuse(Owned<StorageReservation>(ledger, account, First), Owned<StorageReservation>(ledger, account, Second))],
         7 => [new FusePeriods(Owned<StorageReservation>(ledger, account, First), Owned<StorageReservation>(ledger, account, Second))],
         8 => [new DestroyReservation(Owned<StorageReservation>(ledger, account, First))],
@@ -36,7 +39,8 @@ public sealed record RandomOperation(int Kind, int First, int Second, int Third)
         10 or 11 or 12 => [new ReserveSpace(Encoded(ledger), (uint)(Third % 4) + 1), Registration(ObjectArgument.Created(0))],
         13 or 14 or 15 => [Certification(ledger, account)],
         16 => [new ExtendBlob(Owned<BlobObject>(ledger, account, First), (uint)(Third % 4))],
-        17 => [new ExtendBlobWithReservation(Owned<BlobObject>(ledger, account, First), Owned<StorageReservation>(ledger, account, Second))],
+        17 =>
+            [new ExtendBlobWithReservation(Owned<BlobObject>(ledger, account, First), Owned<StorageReservation>(ledger, account, Second))],
         18 => [new DeleteBlob(Owned<BlobObject>(ledger, account, First))],
         19 => [new BurnBlob(Owned<BlobObject>(ledger, account, First))],
         20 => [new SetAttribute(Owned<BlobObject>(ledger, account, First), $"key{Second % 3}", $"value{Third}")],
@@ -72,7 +76,8 @@ public sealed record RandomOperation(int Kind, int First, int Second, int Third)
         return Make.Id((ulong)number);
     }
 
-    private static ObjectId OwnedStake(TestLedger ledger, Ed25519Account account, int number) => Owned<StakedWal>(ledger, account, number, stakes: true);
+    private static ObjectId OwnedStake(TestLedger ledger, Ed25519Account account, int number) =>
+        Owned<StakedWal>(ledger, account, number, stakes: true);
 
     private ObjectId Node(TestLedger ledger) => Genesis.NodeId(ledger.Machine.Network, First % (ledger.NodeAccounts.Count + 1));
 
@@ -93,7 +98,8 @@ public sealed record RandomOperation(int Kind, int First, int Second, int Third)
 
     private ulong BlobSize() => (ulong)(Second % 3) * 1000;
 
-    private ulong Encoded(TestLedger ledger) => (ulong)new RedStuffParameters(ledger.Machine.Genesis.Shards).EncodedLength((long)BlobSize());
+    private ulong Encoded(TestLedger ledger) =>
+        (ulong)new RedStuffParameters(ledger.Machine.Genesis.Shards).EncodedLength((long)BlobSize());
 
     private RegisterBlob Registration(ObjectArgument reservation) => new(
         reservation, Make.Blob((ulong)(First % 4), BlobSize()), Make.Bytes((ulong)(First % 4)), BlobSize(), 1, Third % 2 == 0);

@@ -41,7 +41,8 @@ internal static class RandomPayments
         Epoch expiry = third % 11 == 0 ? new Epoch(0) : ledger.Machine.Epoch;
         SignedVoucher voucher = SignedVoucher.Sign(
             new Voucher(channel?.Id ?? default, bytes, expiry), ledger.Machine.Network, third % 13 == 0 ? gateway : reader);
-        ServedBytes[] served = [.. Enumerable.Range(0, first % 4).Select(node => new ServedBytes(ledger.NodeId(node), (ulong)(third + node)))];
+        ServedBytes[] served =
+            [.. Enumerable.Range(0, first % 4).Select(node => new ServedBytes(ledger.NodeId(node), (ulong)(third + node)))];
         return new SettleReads([voucher], [.. served.OrderBy(claim => claim.Node)]);
     }
 }

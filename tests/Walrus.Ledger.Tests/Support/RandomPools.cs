@@ -14,20 +14,24 @@ internal static class RandomPools
 
     public static Command[] Commands(TestLedger ledger, Ed25519Account account, int kind, int first, int second, int third) => kind switch
     {
-        0 or 1 => [new CreatePool(Bytes(second) * 4, (uint)(third % 5)), Registration(PoolArgument.Pool(ObjectArgument.Created(0)), ledger, first, third)],
+        0 or 1 => [new CreatePool(Bytes(second) * 4, (uint)(third % 5)),
+            Registration(PoolArgument.Pool(ObjectArgument.Created(0)), ledger, first, third)],
         2 => [new CreatePoolWithReservation(Owned<StorageReservation>(ledger, account, first))],
         3 or 4 => [Registration(Pool(ledger, account, first), ledger, second, third)],
         5 or 6 or 7 => [Certification(ledger, Pool(ledger, account, first), second, third)],
         8 => [new DeletePooledBlob(Pool(ledger, account, first), Inside(ledger, Pool(ledger, account, first), second))],
         9 => [new ExtendPool(Pool(ledger, account, first), (uint)(third % 4))],
         10 => [new IncreasePool(Pool(ledger, account, first), Bytes(second))],
-        11 => [new IncreasePoolWithReservation(Owned<StoragePool>(ledger, account, first), Owned<StorageReservation>(ledger, account, second))],
+        11 => [new IncreasePoolWithReservation(
+            Owned<StoragePool>(ledger, account, first), Owned<StorageReservation>(ledger, account, second))],
         12 when third % 2 == 0 => [new DecreasePool(Owned<StoragePool>(ledger, account, first), Bytes(second))],
         12 => [new DecreasePoolByPercent(Owned<StoragePool>(ledger, account, first), (byte)(second % 110))],
-        13 => [new BurnExpiredPooledBlob(Owned<StoragePool>(ledger, account, first), Inside(ledger, OwnPool(ledger, account, first), second))],
+        13 => [new BurnExpiredPooledBlob(
+            Owned<StoragePool>(ledger, account, first), Inside(ledger, OwnPool(ledger, account, first), second))],
         14 when third % 3 > 0 => [new DestroyPool(Owned<StoragePool>(ledger, account, first))],
         14 => [new CreateBucket(Owned<StoragePool>(ledger, account, first))],
-        _ => [new SetPooledAttribute(Owned<StoragePool>(ledger, account, first), Inside(ledger, OwnPool(ledger, account, first), second), "key", $"{third}")],
+        _ => [new SetPooledAttribute(
+            Owned<StoragePool>(ledger, account, first), Inside(ledger, OwnPool(ledger, account, first), second), "key", $"{third}")],
     };
 
     private static ulong Bytes(int number) => (ulong)(number % 5) * 500_000;
@@ -59,7 +63,8 @@ internal static class RandomPools
     // A bucket now and then, with the account's capability for it.
     private static PoolArgument Pool(TestLedger ledger, Ed25519Account account, int number)
     {
-        BlobBucketCapability[] rights = [.. ledger.Machine.OwnedObjects(account.Address).Select(ledger.Machine.FindObject).OfType<BlobBucketCapability>()];
+        BlobBucketCapability[] rights =
+            [.. ledger.Machine.OwnedObjects(account.Address).Select(ledger.Machine.FindObject).OfType<BlobBucketCapability>()];
         if (rights.Length == 0 || number % 3 > 0)
             return OwnPool(ledger, account, number);
         BlobBucketCapability right = rights[number % rights.Length];

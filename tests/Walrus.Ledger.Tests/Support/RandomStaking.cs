@@ -22,15 +22,18 @@ internal static class RandomStaking
         3 or 4 or 5 => [new RequestWithdrawal(OwnStake(ledger, account, first))],
         6 or 7 or 8 => [new WithdrawStake(OwnStake(ledger, account, first))],
         9 => [new SplitStake(OwnStake(ledger, account, first), Amount(ledger, account, second, third))],
-        10 => [new SplitStake(OwnStake(ledger, account, first), 1_000_000_000), new JoinStake(OwnStake(ledger, account, first), ObjectArgument.Created(0))],
+        10 => [new SplitStake(OwnStake(ledger, account, first), 1_000_000_000),
+            new JoinStake(OwnStake(ledger, account, first), ObjectArgument.Created(0))],
         11 => [new JoinStake(OwnStake(ledger, account, first), OwnStake(ledger, account, second))],
         12 => [Registration(ledger, account, first, second)],
-        13 => [Registration(ledger, account, first, second), new StakeWal(ObjectArgument.Created(0), Amount(ledger, account, second, third))],
+        13 =>
+            [Registration(ledger, account, first, second), new StakeWal(ObjectArgument.Created(0), Amount(ledger, account, second, third))],
         14 => [new SetCommissionRate(OwnNode(ledger, account, first), (ushort)(second * 11))],
         15 => [new CollectCommission(OwnNode(ledger, account, first))],
         16 => [new AddCommission(AnyNode(ledger, first), (ulong)second)],
         17 => [new TransferObject(OwnStake(ledger, account, first), Account(ledger, second).Address)],
-        18 => [SlashingVote(ledger, account, first, second), new VoteForSlashing(AnyNode(ledger, first), OwnNode(ledger, account, second + 1))],
+        18 => [SlashingVote(ledger, account, first, second),
+            new VoteForSlashing(AnyNode(ledger, first), OwnNode(ledger, account, second + 1))],
         19 => [SlashingVote(ledger, account, first, second)],
         20 => [third % 2 == 0 ? new ExecuteSlashing(AnyNode(ledger, first)) : new CleanUpSlashing(AnyNode(ledger, first))],
         21 => [Change(ledger, account, first, second, third)],
@@ -77,7 +80,9 @@ internal static class RandomStaking
     {
         ObjectId node = OwnNode(ledger, account, first);
         Core.Signatures.BlsPublicKey key = Make.Key(100 + (ulong)(second % Newcomers));
-        Authority authority = third % 3 == 0 ? Authority.Of(Account(ledger, second).Address) : Authority.Of(OwnStake(ledger, account, second));
+        Authority authority = third % 3 == 0
+            ? Authority.Of(Account(ledger, second).Address)
+            : Authority.Of(OwnStake(ledger, account, second));
         return (third % 6) switch
         {
             0 => new ChangeNodeProfile(node, Make.Profile($"newcomer-{second % Newcomers}")),
@@ -92,7 +97,8 @@ internal static class RandomStaking
     // Now and then so dear that a purchase earns stakers as much as they staked.
     private static SetNodeVotes Vote(TestLedger ledger, Ed25519Account account, int first, int second, int third) => new(
         OwnNode(ledger, account, first),
-        new NodeVotes((ulong)(second % 7 == 0 ? 1_000_000 * third : 100 + third), (ulong)third, (ulong)second, 10_000_000 * (ulong)(1 + third % 5)));
+        new NodeVotes(
+            (ulong)(second % 7 == 0 ? 1_000_000 * third : 100 + third), (ulong)third, (ulong)second, 10_000_000 * (ulong)(1 + third % 5)));
 
     // Only after a sync, for which many accounts must act.
     private static VotingEnd EndOfVoting(TestLedger ledger, int second)

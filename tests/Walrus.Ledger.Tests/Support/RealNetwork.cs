@@ -47,9 +47,13 @@ internal sealed class RealNetwork
     public AvailabilityProof Prove()
     {
         ulong encoded = (ulong)new RedStuffParameters(Genesis.Shards).EncodedLength(1000);
-        TransactionEffects registered = Run(_user, new ReserveSpace(encoded, 10), new RegisterBlob(ObjectArgument.Created(0), Blob, Root, 1000, 1, false));
+        TransactionEffects registered =
+            Run(_user, new ReserveSpace(encoded, 10), new RegisterBlob(ObjectArgument.Created(0), Blob, Root, 1000, 1, false));
         ObjectId blob = registered.Created.Single(id => _machine.FindBlobObject(id) is not null);
-        Run(_user, new CertifyBlob(blob, Sign(_machine.CurrentCommittee, new ProtocolMessage(_machine.Epoch, new StorageConfirmation(Blob, BlobPersistence.Permanent)))));
+        Run(_user, new CertifyBlob(
+            blob,
+            Sign(
+                _machine.CurrentCommittee, new ProtocolMessage(_machine.Epoch, new StorageConfirmation(Blob, BlobPersistence.Permanent)))));
         Handovers.AddRange([NextEpoch(), NextEpoch()]);
         Produce();
         return new AvailabilityProof(Checkpoint(_machine.CurrentCommittee), _machine.ProveAvailability(Blob), [.. Handovers]);
@@ -68,7 +72,8 @@ internal sealed class RealNetwork
 
     private TransactionEffects Run(Ed25519Account account, params IEnumerable<Command> commands)
     {
-        Transaction transaction = new(_machine.Network, account.Address, _machine.FindAccount(account.Address)?.Nonce ?? 0, _machine.Epoch.Plus(1), commands);
+        Transaction transaction =
+            new(_machine.Network, account.Address, _machine.FindAccount(account.Address)?.Nonce ?? 0, _machine.Epoch.Plus(1), commands);
         ProducedBlock produced = Produce(account.Sign(transaction));
         Assert.Equal(TransactionStatus.Ok, produced.Outcomes.Single().Effects?.Status);
         return produced.Outcomes.Single().Effects!;
@@ -89,7 +94,8 @@ internal sealed class RealNetwork
         ConfirmationAggregator confirmations = new(committee.Certifying, message);
         for (ushort member = 0; !confirmations.IsEnough; member++)
         {
-            BlsSecretKey key = Enumerable.Range(0, Nodes).Select(index => SecretKey((ulong)index + 1)).Single(key => key.PublicKey.Equals(committee.Members[member].Key));
+            BlsSecretKey key = Enumerable.Range(0, Nodes).Select(index => SecretKey((ulong)index + 1))
+                .Single(key => key.PublicKey.Equals(committee.Members[member].Key));
             confirmations.Add(member, SignedMessage.Sign(key, message.Epoch, message.Body));
         }
 
@@ -101,7 +107,8 @@ internal sealed class RealNetwork
         Address account = Account(1000 + (ulong)index).Address;
         BlsSecretKey key = SecretKey((ulong)index + 1);
         return new NodeIdentity(
-            $"node-{index}", account, key.PublicKey, ProofOfPossession.Prove(key, new Epoch(0), account).Bytes, ReadOnlyMemory<byte>.Empty, $"http://127.0.0.1:{9185 + index}", 1_000_000_000);
+            $"node-{index}", account, key.PublicKey, ProofOfPossession.Prove(key, new Epoch(0), account).Bytes,
+            ReadOnlyMemory<byte>.Empty, $"http://127.0.0.1:{9185 + index}", 1_000_000_000);
     }
 
     private static Ed25519Account Account(ulong number) => Ed25519Account.FromSeed(Seed(number));

@@ -43,14 +43,16 @@ internal sealed class RuleBench
         List<CommitteeMember> list = [];
         foreach ((ulong node, int weight) in members)
         {
-            list.Add(new CommitteeMember(Make.Id(node), Make.Key(node), [.. Enumerable.Range(next, weight).Select(shard => new ShardIndex(shard))]));
+            list.Add(new CommitteeMember(
+                Make.Id(node), Make.Key(node), [.. Enumerable.Range(next, weight).Select(shard => new ShardIndex(shard))]));
             next += weight;
         }
 
         State.Epochs.Value = State.Epochs.Value with { Current = new Committee(new Epoch(epoch), list) };
     }
 
-    public void SetPrices(ulong storage, ulong write) => State.System.Value = State.System.Value with { Prices = new LedgerPrices(storage, write, 0) };
+    public void SetPrices(ulong storage, ulong write) =>
+        State.System.Value = State.System.Value with { Prices = new LedgerPrices(storage, write, 0) };
 
     public void SetCapacity(ulong capacity) => State.System.Value = State.System.Value with { TotalCapacity = capacity };
 

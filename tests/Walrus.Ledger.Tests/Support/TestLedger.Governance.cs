@@ -15,7 +15,8 @@ public sealed partial class TestLedger
         Machine.State.Objects.Sorted().Single(entry => entry.Value is Capability capability && capability.Role == role).Key;
 
     /// <summary>The position that a node's account was given at genesis.</summary>
-    public StakedWal FirstStake(int node) => Machine.OwnedObjects(NodeAccounts[node].Address).Select(Machine.FindObject).OfType<StakedWal>().First();
+    public StakedWal FirstStake(int node) =>
+        Machine.OwnedObjects(NodeAccounts[node].Address).Select(Machine.FindObject).OfType<StakedWal>().First();
 
     public ObjectId Propose(int node, GovernedChange change, uint earliest = 0)
     {

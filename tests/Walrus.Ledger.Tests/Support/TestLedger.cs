@@ -14,7 +14,10 @@ namespace Walrus.Ledger.Tests.Support;
 public sealed partial class TestLedger
 {
     public TestLedger(int nodes = 4, ushort shards = 13, ulong epochMs = 1000, ulong capacity = 1_000_000_000, ulong? stake = null)
-        : this(stake is { } each ? Make.WithStakes(Make.Genesis(nodes, shards, epochMs, capacity), each) : Make.Genesis(nodes, shards, epochMs, capacity)) { }
+        : this(stake is { } each
+            ? Make.WithStakes(Make.Genesis(nodes, shards, epochMs, capacity), each)
+            : Make.Genesis(nodes, shards, epochMs, capacity))
+    { }
 
     public TestLedger(Genesis genesis)
     {

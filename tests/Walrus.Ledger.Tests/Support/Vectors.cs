@@ -17,7 +17,8 @@ public static class Vectors
 {
     public static IReadOnlyList<VectorCase> Load(string topic)
     {
-        using JsonDocument document = JsonDocument.Parse(System.IO.File.ReadAllText(Path.Combine(Folder(), "control-plane", topic + ".json")));
+        using JsonDocument document =
+            JsonDocument.Parse(System.IO.File.ReadAllText(Path.Combine(Folder(), "control-plane", topic + ".json")));
         List<VectorCase> cases = [];
         foreach (JsonElement item in document.RootElement.GetProperty("cases").EnumerateArray())
         {

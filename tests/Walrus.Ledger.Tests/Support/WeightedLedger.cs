@@ -17,7 +17,8 @@ public sealed class WeightedLedger
     public WeightedLedger(JsonElement weights, ushort commissionBp = 0)
     {
         (ulong Node, int Weight)[] members = [.. weights.EnumerateArray().Select(pair => (pair[0].U64(), (int)pair[1].U64()))];
-        Genesis genesis = Make.Genesis(nodes: members.Length + 1, shards: (ushort)members.Sum(member => member.Weight), capacity: 100_000_000_000);
+        Genesis genesis =
+            Make.Genesis(nodes: members.Length + 1, shards: (ushort)members.Sum(member => member.Weight), capacity: 100_000_000_000);
         for (int i = 0; i < members.Length; i++)
             _indices.Add(members[i].Node, i);
         Outsider = members.Length;
@@ -32,7 +33,9 @@ public sealed class WeightedLedger
             Accounts = [.. genesis.Accounts.Select(account =>
                 account.Address == Make.Account(1).Address ? account with { Balance = account.Balance + moved } : account)],
         });
-        Assert.Equal(members.Select(member => member.Weight), members.Select(member => Ledger.Machine.CurrentCommittee.Find(Id(member.Node))!.Weight));
+        Assert.Equal(
+            members.Select(member => member.Weight),
+            members.Select(member => Ledger.Machine.CurrentCommittee.Find(Id(member.Node))!.Weight));
     }
 
     public TestLedger Ledger { get; }

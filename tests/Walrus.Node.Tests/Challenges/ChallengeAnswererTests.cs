@@ -16,7 +16,8 @@ public sealed class ChallengeAnswererTests
     private static readonly ChallengeCase[] Cases = VectorFile.Load<ChallengeFile>("challenge-answers.json").Cases;
     private static readonly Bytes32 Seed = Blake2b256.Hash("seed"u8);
 
-    public static TheoryData<int, bool> CasesInStores => [.. Enumerable.Range(0, Cases.Length).SelectMany(i => new[] { (i, false), (i, true) })];
+    public static TheoryData<int, bool> CasesInStores =>
+        [.. Enumerable.Range(0, Cases.Length).SelectMany(i => new[] { (i, false), (i, true) })];
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -27,10 +28,13 @@ public sealed class ChallengeAnswererTests
         DirectoryInfo folder = Directory.CreateTempSubdirectory("walrus-answers-");
         try
         {
-            ISliverStore store = isOnDisk ? await EmbeddedSliverStore.OpenAsync(folder.FullName, cancellationToken: Test) : new MemorySliverStore();
+            ISliverStore store = isOnDisk
+                ? await EmbeddedSliverStore.OpenAsync(folder.FullName, cancellationToken: Test)
+                : new MemorySliverStore();
             await using ChallengedStore challenged = await ChallengedStore.OfAsync(store, Cases[number]);
             ChallengeQuestion question = challenged.Ask(
-                new Bytes32(Convert.FromHexString(Cases[number].Seed)), Cases[number].Challenged.Select(id => new BlobId(Convert.FromHexString(id))));
+                new Bytes32(Convert.FromHexString(Cases[number].Seed)),
+                Cases[number].Challenged.Select(id => new BlobId(Convert.FromHexString(id))));
             NodeAnswers answers = await challenged.Answerer.AnswerAsync(question, challenged.Shards, _ => false, Test);
             Assert.Empty(answers.Lacking);
             Assert.Equal(Cases[number].Commitments, answers.Shards.Select(shard => shard.ComputeCommitment().ToString()));
@@ -49,7 +53,8 @@ public sealed class ChallengeAnswererTests
         try
         {
             await using ChallengedStore memory = new(new MemorySliverStore(), shards: 7);
-            await using ChallengedStore disk = new(await EmbeddedSliverStore.OpenAsync(folder.FullName, cancellationToken: Test), shards: 7);
+            await using ChallengedStore disk =
+                new(await EmbeddedSliverStore.OpenAsync(folder.FullName, cancellationToken: Test), shards: 7);
             List<BlobId> blobs = [];
             for (int i = 0; i < 40; i++)
             {
@@ -61,7 +66,8 @@ public sealed class ChallengeAnswererTests
             NodeAnswers fromMemory = await memory.Answerer.AnswerAsync(memory.Ask(Seed, blobs), memory.Shards, _ => false, Test);
             NodeAnswers fromDisk = await disk.Answerer.AnswerAsync(disk.Ask(Seed, blobs), disk.Shards, _ => false, Test);
             Assert.Equal(7, fromMemory.Shards.Length);
-            Assert.Equal(fromMemory.Shards.Select(shard => shard.ComputeCommitment()), fromDisk.Shards.Select(shard => shard.ComputeCommitment()));
+            Assert.Equal(
+                fromMemory.Shards.Select(shard => shard.ComputeCommitment()), fromDisk.Shards.Select(shard => shard.ComputeCommitment()));
         }
         finally
         {
@@ -75,7 +81,11 @@ public sealed class ChallengeAnswererTests
         MemorySliverStore store = new();
         await using ChallengedStore challenged = new(store, shards: 4);
         BlobId[] blobs = [await challenged.PutAsync([1, 2, 3]), await challenged.PutAsync([4, 5, 6]), await challenged.PutAsync([7, 8, 9])];
-        SliverKey[] gone = [new(blobs[0], new ShardIndex(1), Axis.Primary), new(blobs[2], new ShardIndex(1), Axis.Secondary), new(blobs[1], new ShardIndex(3), Axis.Secondary)];
+        SliverKey[] gone =
+        [
+            new(blobs[0], new ShardIndex(1), Axis.Primary), new(blobs[2], new ShardIndex(1), Axis.Secondary),
+            new(blobs[1], new ShardIndex(3), Axis.Secondary),
+        ];
         ChallengeQuestion question = challenged.Ask(Seed, blobs);
         NodeAnswers whole = await challenged.Answerer.AnswerAsync(question, challenged.Shards, _ => false, Test);
         foreach (SliverKey key in gone)
@@ -85,7 +95,8 @@ public sealed class ChallengeAnswererTests
         Assert.Equal(gone.OrderBy(key => key.Shard).ThenBy(key => key.Blob), answers.Lacking);
         Assert.Equal([new ShardIndex(1), new ShardIndex(3)], answers.ShardsLeftOut);
         Assert.Equal(
-            new[] { whole.Shards[0], whole.Shards[2] }.Select(shard => shard.ComputeCommitment()), answers.Shards.Select(shard => shard.ComputeCommitment()));
+            new[] { whole.Shards[0], whole.Shards[2] }.Select(shard => shard.ComputeCommitment()),
+            answers.Shards.Select(shard => shard.ComputeCommitment()));
     }
 
     [Fact]
@@ -131,7 +142,8 @@ public sealed class ChallengeAnswererTests
             await stop.CancelAsync();
             await Task.Delay(Timeout.InfiniteTimeSpan, cancellation);
         };
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => challenged.Answerer.AnswerAsync(question, challenged.Shards, _ => false, stop.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => challenged.Answerer.AnswerAsync(question, challenged.Shards, _ => false, stop.Token));
     }
 
     /// <summary>Where no time passes, each wait is as long as all reading until then should take.</summary>
@@ -139,7 +151,8 @@ public sealed class ChallengeAnswererTests
     public async Task All_shards_together_keep_to_the_rate()
     {
         StandingClock clock = new();
-        await using ChallengedStore challenged = new(new MemorySliverStore(), shards: 4, new ScrubOptions { BytesPerSecond = 1000, BytesPerEntry = 100, Time = clock });
+        await using ChallengedStore challenged =
+            new(new MemorySliverStore(), shards: 4, new ScrubOptions { BytesPerSecond = 1000, BytesPerEntry = 100, Time = clock });
         ChallengeQuestion question = challenged.Ask(Seed, await challenged.PutAsync([1, 2, 3]));
         await challenged.Answerer.AnswerAsync(question, challenged.Shards, _ => false, Test);
         // Eight slivers, four of three symbols and four of two.

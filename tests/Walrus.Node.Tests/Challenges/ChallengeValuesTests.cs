@@ -49,7 +49,9 @@ public sealed class ChallengeValuesTests : IAsyncLifetime
         await using (ChallengeValues values = Values())
         {
             byte[]?[] found = await Task.WhenAll(_challenged.Shards.Select(other => values.FindAsync(own, other, Test).AsTask()));
-            Assert.Equal(answers.Shards[own.Value].Answers, found.Select((bytes, other) => AnswerFormat.Answer(Seed, own, new ShardIndex(other), bytes)));
+            Assert.Equal(
+                answers.Shards[own.Value].Answers,
+                found.Select((bytes, other) => AnswerFormat.Answer(Seed, own, new ShardIndex(other), bytes)));
             Assert.Equal(2 * _question.Blobs.Length, _reads);
             Assert.Equal(found[5], await values.FindAsync(own, new ShardIndex(5), Test));
             Assert.Equal(2 * _question.Blobs.Length, _reads);

@@ -55,7 +55,8 @@ internal sealed class ChallengedStore : IAsyncDisposable
         return metadata.BlobId;
     }
 
-    public ChallengeQuestion Ask(Bytes32 seed, params IEnumerable<BlobId> blobs) => Answerer.Ask(seed, blobs.Order(), blob => _lengths[blob]);
+    public ChallengeQuestion Ask(Bytes32 seed, params IEnumerable<BlobId> blobs) =>
+        Answerer.Ask(seed, blobs.Order(), blob => _lengths[blob]);
 
     public async ValueTask DisposeAsync()
     {

@@ -33,12 +33,14 @@ public sealed class DeniedBlobTests
             SliverPairIndex pair = NodeWatch.Committee(network).PairsOf(NodeWatch.Member(network, index), denied).First();
             await AssertForbiddenAsync(() => node.GetMetadataAsync(denied, Test));
             await AssertForbiddenAsync(() => node.GetSliverAsync(denied, pair, Axis.Primary, Test));
-            await AssertForbiddenAsync(() => node.GetRecoverySymbolsAsync(denied, new SymbolFilter.Target(Axis.Primary, new SliverIndex(1), null), 100, Test));
+            await AssertForbiddenAsync(
+                () => node.GetRecoverySymbolsAsync(denied, new SymbolFilter.Target(Axis.Primary, new SliverIndex(1), null), 100, Test));
             Assert.IsType<BlobStatus.Nonexistent>(await node.GetBlobStatusAsync(denied, Test));
         }
 
         await NodeWatch.EventuallyAsync(
-            () => network.Nodes.All(node => !node.Store.ContainsMetadata(denied) && node.Store.ListSlivers(denied).Count == 0), "every node dropped it");
+            () => network.Nodes.All(node => !node.Store.ContainsMetadata(denied) && node.Store.ListSlivers(denied).Count == 0),
+            "every node dropped it");
         Assert.Equal(Content.Of(5_001, 5_001), await network.Client.ReadAsync(blobs[1].BlobId));
     }
 
@@ -46,7 +48,8 @@ public sealed class DeniedBlobTests
     private static async Task ActivateAsync(WalrusNetwork network)
     {
         Epoch earliest = network.Clock.Read().Epoch.Plus(2);
-        await network.Nodes[0].SubmitAsync(new ProposeChange(network.Nodes[0].Id, new GovernedChange.Activate(Feature.DeniedBlobsEnd), earliest));
+        await network.Nodes[0].SubmitAsync(
+            new ProposeChange(network.Nodes[0].Id, new GovernedChange.Activate(Feature.DeniedBlobsEnd), earliest));
         ObjectId proposal = network.Ledger.Read(static machine => machine.Proposals().Single().Id);
         foreach (WalrusTestNode node in network.Nodes)
             await node.SubmitAsync(new VoteOnChange(node.Id, proposal, Support: true));

@@ -21,7 +21,8 @@ public sealed class UnknownBlobsTests
         await store.PutMetadataAsync(Unknown, Content.Of(3, 100), Test);
 
         await network.Clock.AdvanceEpochsAsync(1, Test);
-        await NodeWatch.EventuallyAsync(() => store.FindEnd(Unknown) is not null && store.ListSlivers(expiring).Count == 0, "the node swept its store");
+        await NodeWatch.EventuallyAsync(
+            () => store.FindEnd(Unknown) is not null && store.ListSlivers(expiring).Count == 0, "the node swept its store");
         Epoch noticed = network.Clock.Read().Epoch;
         Assert.Equal(noticed.Plus(2), store.FindEnd(Unknown));
         Assert.True(store.ContainsMetadata(Unknown));

@@ -51,11 +51,14 @@ internal sealed class DishonestWriter
     public async Task StoreAsync()
     {
         IServiceProvider services = _network.Services(0);
-        AccountSubmitter account = services.GetRequiredService<AccountSubmitters>().For(services.GetRequiredService<ProcessAccount>().Account);
+        AccountSubmitter account =
+            services.GetRequiredService<AccountSubmitters>().For(services.GetRequiredService<ProcessAccount>().Account);
         ulong size = (ulong)_metadata.Parameters.EncodedLength(_metadata.UnencodedLength);
         TransactionEffects registered = await account.SubmitAsync(new TransactionBuilder()
             .Add(new ReserveSpace(size, 3), out ObjectArgument space)
-            .Add(new RegisterBlob(space, Blob, _metadata.Metadata.ComputeRoot(), (ulong)_metadata.UnencodedLength, (byte)EncodingType.RS2, Deletable: false)));
+            .Add(new RegisterBlob(
+                space, Blob, _metadata.Metadata.ComputeRoot(), (ulong)_metadata.UnencodedLength,
+                (byte)EncodingType.RS2, Deletable: false)));
         ConfirmationAggregator collected = new(
             _committee.Certifying, new ProtocolMessage(_committee.Epoch, new StorageConfirmation(Blob, BlobPersistence.Permanent)));
         for (ushort index = 0; index < _committee.Members.Length; index++)

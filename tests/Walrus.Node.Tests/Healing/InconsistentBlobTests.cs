@@ -37,11 +37,14 @@ public sealed class InconsistentBlobTests
         WalrusTestNode victim = network.Nodes.Single(node => $"node-{node.Index}" == committee.HolderOf(shard).Name);
         Assert.True(await victim.Store.DeleteSliverAsync(new SliverKey(blob, shard, Axis.Primary), Test));
 
-        victim.Services.GetRequiredService<NodeHealers>().For(victim.Services.GetRequiredService<LocalNodes>().Get($"node-{victim.Index}")).Add(blob);
+        victim.Services.GetRequiredService<NodeHealers>()
+            .For(victim.Services.GetRequiredService<LocalNodes>().Get($"node-{victim.Index}")).Add(blob);
         await NodeWatch.EventuallyAsync(
-            () => network.Ledger.Read(machine => machine.FindBlob(blob)?.Invalid is not null), "the blob is invalid", () => NodeWatch.Describe(victim, blob));
+            () => network.Ledger.Read(machine => machine.FindBlob(blob)?.Invalid is not null),
+            "the blob is invalid", () => NodeWatch.Describe(victim, blob));
         await NodeWatch.EventuallyAsync(
-            () => network.Nodes.All(node => !node.Store.ContainsMetadata(blob) && node.Store.ListSlivers(blob).Count == 0), "every node dropped it",
+            () => network.Nodes.All(node => !node.Store.ContainsMetadata(blob) && node.Store.ListSlivers(blob).Count == 0),
+            "every node dropped it",
             () => string.Join(' ', network.Nodes.Select(node => NodeWatch.Describe(node, blob))));
 
         Assert.False(network.Ledger.Read(machine => machine.IsCertified(blob)));
@@ -61,7 +64,8 @@ public sealed class InconsistentBlobTests
             () => node.PostInconsistencyProofAsync(honest.BlobId, new InconsistencyProof(Axis.Primary, new SliverIndex(1), []), Test));
         Assert.Equal((400, StorageNodeReason.InvalidProof), (refused.HttpStatus, refused.Reason));
         refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(
-            () => node.PostInconsistencyProofAsync(new BlobId(new byte[32]), new InconsistencyProof(Axis.Primary, new SliverIndex(1), []), Test));
+            () => node.PostInconsistencyProofAsync(
+                new BlobId(new byte[32]), new InconsistencyProof(Axis.Primary, new SliverIndex(1), []), Test));
         Assert.Equal((400, StorageNodeReason.MetadataNotFound), (refused.HttpStatus, refused.Reason));
     }
 

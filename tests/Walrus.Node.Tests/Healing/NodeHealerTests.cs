@@ -26,7 +26,8 @@ public sealed class NodeHealerTests
         WaitingShard shard = new();
         NodeHealer healer = new(
             services.GetRequiredService<LocalNodes>().Get("node-0"), GrainsOf(shard), services.GetRequiredService<LedgerReplica>(),
-            services.GetRequiredService<CommitteeDirectory>(), services.GetRequiredService<BlobRebuilder>(), services.GetRequiredService<NetworkClock>(),
+            services.GetRequiredService<CommitteeDirectory>(), services.GetRequiredService<BlobRebuilder>(),
+            services.GetRequiredService<NetworkClock>(),
             NullLogger<NodeHealer>.Instance);
         BlobId blob = new(Enumerable.Repeat((byte)7, 32).ToArray());
 

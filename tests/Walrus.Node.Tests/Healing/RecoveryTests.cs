@@ -121,5 +121,6 @@ public sealed class RecoveryTests
     private static void Tell(RecoveryTally tally) => TestContext.Current.TestOutputHelper?.WriteLine(FormattableString.Invariant(
         $"read {tally.BytesRead}, theory {tally.TheoryBytes}: {(double)tally.BytesRead / tally.TheoryBytes:0.000}; per sliver byte {(double)tally.BytesRead / tally.SliverBytes:0.000}"));
 
-    private static Task<WalrusNetwork> StartAsync(ulong seed) => WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 31, Silos = 1, Seed = seed });
+    private static Task<WalrusNetwork> StartAsync(ulong seed) =>
+        WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 31, Silos = 1, Seed = seed });
 }

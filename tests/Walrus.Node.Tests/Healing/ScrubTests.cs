@@ -33,10 +33,12 @@ public sealed class ScrubTests
         Assert.Equal(JsonValueKind.Null, (await ReadScrubAsync(network)).GetProperty("ended").ValueKind);
         await AssertHealsAsync(network, async () =>
         {
-            using HttpResponseMessage answer = await network.Gateway.PostAsync(new Uri($"/admin/v1/nodes/{Node}/scrub", UriKind.Relative), content: null);
+            using HttpResponseMessage answer =
+                await network.Gateway.PostAsync(new Uri($"/admin/v1/nodes/{Node}/scrub", UriKind.Relative), content: null);
             Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
         });
-        await NodeWatch.EventuallyAsync(async () => (await ReadScrubAsync(network)).GetProperty("ended").ValueKind == JsonValueKind.String, "the walk has ended");
+        await NodeWatch.EventuallyAsync(
+            async () => (await ReadScrubAsync(network)).GetProperty("ended").ValueKind == JsonValueKind.String, "the walk has ended");
         JsonElement ended = await ReadScrubAsync(network);
         Assert.False(ended.GetProperty("running").GetBoolean());
         Assert.InRange(ended.GetProperty("damaged").GetInt64(), 1, ended.GetProperty("entries").GetInt64());
@@ -57,7 +59,8 @@ public sealed class ScrubTests
         await network.Nodes[Node].InjectAsync(new NodeFault(NodeFaultKind.BitRot, Rate: 1, Seed: 3));
         await askForScrub();
         await NodeWatch.EventuallyAsync(
-            () => store.GetStatistics().DamagedRecords >= held.Count && held.SequenceEqual(store.ListSlivers(blob.BlobId)), "all that was damaged is healed",
+            () => store.GetStatistics().DamagedRecords >= held.Count && held.SequenceEqual(store.ListSlivers(blob.BlobId)),
+            "all that was damaged is healed",
             () => NodeWatch.Describe(network.Nodes[Node], blob.BlobId));
         foreach (SliverKey key in held)
         {

@@ -37,9 +37,11 @@ public sealed class BlobStatusRouteTests(NodeFixture fixture)
         await fixture.RegisterAsync(blob, deletable: true);
         await fixture.RegisterAsync(blob, deletable: true);
         Assert.Equal(
-            """{"deletable":{"initialCertifiedEpoch":null,"deletableCounts":{"count_deletable_total":2,"count_deletable_certified":0}}}""", await StatusAsync(blob));
+            """{"deletable":{"initialCertifiedEpoch":null,"deletableCounts":{"count_deletable_total":2,"count_deletable_certified":0}}}""",
+            await StatusAsync(blob));
         Assert.Equal(
-            """{"deletable":{"initialCertifiedEpoch":1,"deletableCounts":{"count_deletable_total":1,"count_deletable_certified":1}}}""", await StatusAsync(fixture.Old));
+            """{"deletable":{"initialCertifiedEpoch":1,"deletableCounts":{"count_deletable_total":1,"count_deletable_certified":1}}}""",
+            await StatusAsync(fixture.Old));
     }
 
     [Fact]

@@ -43,7 +43,8 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
         (await _api.PutAsync(Path(blob), Whole(blob))).AssertRefused(400, "NOT_REGISTERED");
         await fixture.RegisterAsync(blob);
         Assert.Equal("{}", (await _api.PutAsync(Path(blob), Metadata(blob))).Data);
-        (await _api.PutAsync($"{Path(blob)}?confirm=permanent", Entries(blob, Axis.Primary, Pairs(blob)))).AssertRefused(400, "MISSING_SLIVERS");
+        (await _api.PutAsync($"{Path(blob)}?confirm=permanent", Entries(blob, Axis.Primary, Pairs(blob))))
+            .AssertRefused(400, "MISSING_SLIVERS");
         Assert.Equal(201, (await _api.PutAsync($"{Path(blob)}?confirm=permanent", Entries(blob, Axis.Secondary, Pairs(blob)))).Code);
     }
 
@@ -120,12 +121,14 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     [InlineData("GET", "type=primary&pairs=1,65536", "pairs is not a comma-separated list of 16-bit numbers")]
     [InlineData("PUT", "confirm=true", "confirm is neither permanent nor the id of one object")]
     public async Task A_malformed_query_is_refused(string method, string query, string cause) =>
-        (await _api.SendAsync(new HttpMethod(method), $"{Path(fixture.Old)}?{query}")).AssertPlainText(400, $"Failed to deserialize query string: {cause}");
+        (await _api.SendAsync(new HttpMethod(method), $"{Path(fixture.Old)}?{query}"))
+            .AssertPlainText(400, $"Failed to deserialize query string: {cause}");
 
     [Fact]
     public async Task A_body_beyond_the_limit_is_refused()
     {
-        NodeAnswer answer = await _api.SendAsync(HttpMethod.Put, Path(fixture.Old), new ByteArrayContent(new byte[(4 << 20) + 1]), headers: ("Expect", "100-continue"));
+        NodeAnswer answer = await _api.SendAsync(
+            HttpMethod.Put, Path(fixture.Old), new ByteArrayContent(new byte[(4 << 20) + 1]), headers: ("Expect", "100-continue"));
         answer.AssertPlainText(413, "the request body exceeds the limit of 4194304 bytes");
     }
 
@@ -134,11 +137,14 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Silos = 1, Seed = 84 });
         BlobId blob = (await network.Client.StoreAsync(TestBlob.BytesOf(84, 100), epochs: 5)).BlobId;
-        DateTimeOffset start = DateTimeOffset.FromUnixTimeMilliseconds((long)network.Ledger.Read(static machine => machine.ChallengeSchedule!.PauseMs(0)));
+        DateTimeOffset start =
+            DateTimeOffset.FromUnixTimeMilliseconds((long)network.Ledger.Read(static machine => machine.ChallengeSchedule!.PauseMs(0)));
         await network.Clock.AdvanceAsync(start.AddMinutes(-1) - network.Clock.Read().Now, TestContext.Current.CancellationToken);
         FakeTimeProvider time = new();
-        await using ServedNode node = await ServedNode.StartAsync(network.Nodes[0], pause: new ReadPause(network.Ledger, new NetworkClock(time, start)));
-        Task read = ((IBundleNode)node.Service).GetBundleAsync(blob, Axis.Primary, [new SliverPairIndex(0)], TestContext.Current.CancellationToken).AsTask();
+        await using ServedNode node =
+            await ServedNode.StartAsync(network.Nodes[0], pause: new ReadPause(network.Ledger, new NetworkClock(time, start)));
+        Task read = ((IBundleNode)node.Service)
+            .GetBundleAsync(blob, Axis.Primary, [new SliverPairIndex(0)], TestContext.Current.CancellationToken).AsTask();
         time.Advance(TimeSpan.FromSeconds(10));
         Assert.Contains("paused", (await Assert.ThrowsAsync<StorageNodeRefusalException>(() => read)).Message, StringComparison.Ordinal);
     }
@@ -163,11 +169,13 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
 
     private static string Path(TestBlob blob) => $"/v1/blobs/{blob.Id}/slivers/bundle";
 
-    private Task<NodeAnswer> ReadAsync(TestBlob blob, params SliverPairIndex[] pairs) => _api.GetAsync($"{Path(blob)}?type=primary&pairs={string.Join(',', pairs)}");
+    private Task<NodeAnswer> ReadAsync(TestBlob blob, params SliverPairIndex[] pairs) =>
+        _api.GetAsync($"{Path(blob)}?type=primary&pairs={string.Join(',', pairs)}");
 
     private SliverPairIndex[] Pairs(TestBlob blob) => [.. fixture.Committee.PairsOf(fixture.Member, blob.Id)];
 
-    private byte[] Whole(TestBlob blob) => [.. Metadata(blob), .. Entries(blob, Axis.Primary, Pairs(blob)), .. Entries(blob, Axis.Secondary, Pairs(blob))];
+    private byte[] Whole(TestBlob blob) =>
+        [.. Metadata(blob), .. Entries(blob, Axis.Primary, Pairs(blob)), .. Entries(blob, Axis.Secondary, Pairs(blob))];
 
     private static byte[] Entries(TestBlob blob, Axis axis, params SliverPairIndex[] pairs) =>
         [.. pairs.SelectMany(pair => blob.SliverBytes(pair, axis).Prepend(axis == Axis.Primary ? (byte)0 : (byte)1))];

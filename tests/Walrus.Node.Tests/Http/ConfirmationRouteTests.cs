@@ -23,8 +23,10 @@ public sealed class ConfirmationRouteTests(NodeFixture fixture)
         byte[] message = [1, 0, 3, .. epoch, .. blob.Id.Bytes.ToArray(), .. isDeletable ? [1, .. registered.Bytes.ToArray()] : (byte[])[0]];
 
         using NodeApi api = fixture.Api(fixture.Member);
-        string text = (await api.GetAsync($"/v1/blobs/{blob.Id}/confirmation/{(isDeletable ? $"deletable/{registered}" : "permanent")}")).Text;
-        string start = $$$"""{"success":{"code":200,"data":{"signed":{"serializedMessage":"{{{Convert.ToBase64String(message)}}}","signature":""";
+        string text =
+            (await api.GetAsync($"/v1/blobs/{blob.Id}/confirmation/{(isDeletable ? $"deletable/{registered}" : "permanent")}")).Text;
+        string start =
+            $$$"""{"success":{"code":200,"data":{"signed":{"serializedMessage":"{{{Convert.ToBase64String(message)}}}","signature":""";
         Assert.StartsWith(start, text, StringComparison.Ordinal);
         Assert.Matches("^\"[A-Za-z0-9+/]{128}\"}}}}$", text[start.Length..]);
     }

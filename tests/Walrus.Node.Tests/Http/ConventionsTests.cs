@@ -34,7 +34,8 @@ public sealed class ConventionsTests(NodeFixture fixture)
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer answer = await api.SendAsync(HttpMethod.Options, path, headers: [("Access-Control-Request-Headers", "authorization")]);
         Assert.Equal((200, 0L, ""), (answer.Code, answer.Length, answer.Text));
-        Assert.Equal(("*", "authorization"), (answer.Headers["Access-Control-Allow-Methods"], answer.Headers["Access-Control-Allow-Headers"]));
+        Assert.Equal(
+            ("*", "authorization"), (answer.Headers["Access-Control-Allow-Methods"], answer.Headers["Access-Control-Allow-Headers"]));
         Assert.DoesNotContain("Access-Control-Max-Age", answer.Headers.Keys);
     }
 
@@ -44,7 +45,8 @@ public sealed class ConventionsTests(NodeFixture fixture)
         using NodeApi api = fixture.Api(fixture.Member);
         string[] paths =
         [
-            $"{Blob}/metadata", $"{Blob}/metadata/status", Sliver, $"{Sliver}/status", $"{Blob}/status", $"{Blob}/recoverySymbols?targetSliver=7&targetType=primary",
+            $"{Blob}/metadata", $"{Blob}/metadata/status", Sliver, $"{Sliver}/status", $"{Blob}/status",
+            $"{Blob}/recoverySymbols?targetSliver=7&targetType=primary",
             $"{Blob}/decodingSymbols?targetSlivers=1&targetType=primary", $"{Blob}/confirmation/permanent", "/v1/blobs/no-id/metadata",
         ];
         foreach (string path in paths)
@@ -56,7 +58,8 @@ public sealed class ConventionsTests(NodeFixture fixture)
 
     [Theory]
     [InlineData("GET", "/v1/blobs/short/metadata", "the blob id is not 43 characters of URL-safe base64")]
-    [InlineData("GET", "/v1/blobs/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAB/status", "the blob id is not 43 characters of URL-safe base64")]
+    [InlineData(
+        "GET", "/v1/blobs/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAB/status", "the blob id is not 43 characters of URL-safe base64")]
     [InlineData("GET", "{0}/slivers/seven/primary", "the sliver pair index is not a number of 16 bits")]
     [InlineData("GET", "{0}/slivers/1/Primary", "the sliver type is neither primary nor secondary")]
     [InlineData("GET", "{0}/confirmation/deletable/7", "the object id is not 0x and hexadecimal digits")]
@@ -99,7 +102,8 @@ public sealed class ConventionsTests(NodeFixture fixture)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         (await api.GetAsync($"{Blob}/confirmation/deletable/0x7A")).AssertRefused(
-            400, "FAILED_PRECONDITION", "NOT_REGISTERED", $"blob {fixture.Old.Id} is not registered as the deletable object 0x{new string('0', 62)}7a");
+            400, "FAILED_PRECONDITION", "NOT_REGISTERED",
+            $"blob {fixture.Old.Id} is not registered as the deletable object 0x{new string('0', 62)}7a");
     }
 
     [Theory]
@@ -110,6 +114,8 @@ public sealed class ConventionsTests(NodeFixture fixture)
     {
         using NodeApi api = fixture.Api(fixture.Member);
         NodeAnswer answer = await api.GetAsync($"{Blob}/{route}");
-        Assert.Equal((200, new MediaTypeHeaderValue("application/octet-stream"), answer.Body.LongLength), (answer.Code, answer.ContentType, answer.Length));
+        Assert.Equal(
+            (200, new MediaTypeHeaderValue("application/octet-stream"), answer.Body.LongLength),
+            (answer.Code, answer.ContentType, answer.Length));
     }
 }

@@ -47,9 +47,12 @@ public sealed class HostileRequestTests(NodeFixture fixture)
         byte[] sliver = blob.SliverBytes(pair, Axis.Primary);
         // There is memory for one body, so that the next one has to wait for what the broken one holds.
         await using ServedNode node = await ServedNode.StartAsync(
-            fixture.NodeOf(fixture.Member), new StorageNodeApiOptions { BodyMemory = sliver.Length, BodyMemoryWait = TimeSpan.FromMinutes(1) });
+            fixture.NodeOf(fixture.Member),
+            new StorageNodeApiOptions { BodyMemory = sliver.Length, BodyMemoryWait = TimeSpan.FromMinutes(1) });
         for (int i = 0; i < 3; i++)
-            await BreakOffAsync(node.Address, $"PUT {path} HTTP/1.1\r\nHost: node\r\nContent-Length: {sliver.Length}\r\n\r\n", sliver[..(sliver.Length / 2)]);
+            await BreakOffAsync(
+                node.Address, $"PUT {path} HTTP/1.1\r\nHost: node\r\nContent-Length: {sliver.Length}\r\n\r\n",
+                sliver[..(sliver.Length / 2)]);
         Assert.Equal("\"nonexistent\"", (await node.Api.GetAsync($"{path}/status")).Data);
         Assert.Equal(201, (await node.Api.PutAsync(path, sliver)).Code);
         Assert.Empty(node.Log);
@@ -67,7 +70,8 @@ public sealed class HostileRequestTests(NodeFixture fixture)
         using TcpClient client = new();
         await client.ConnectAsync(node.Address.Host, node.Address.Port, TestContext.Current.CancellationToken);
         using StreamReader answer = new(client.GetStream(), Encoding.ASCII);
-        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(request.Replace("{0}", Blob, StringComparison.Ordinal)), TestContext.Current.CancellationToken);
+        await client.GetStream().WriteAsync(
+            Encoding.ASCII.GetBytes(request.Replace("{0}", Blob, StringComparison.Ordinal)), TestContext.Current.CancellationToken);
         Assert.Equal("HTTP/1.1 400 Bad Request", await answer.ReadLineAsync(TestContext.Current.CancellationToken));
         Assert.Empty(node.Log);
     }

@@ -15,14 +15,16 @@ public sealed class InconsistencyRouteTests(NodeFixture fixture)
     {
         TestBlob blob = await fixture.WithMetadataAsync(fixture.NewBlob().WithWrongRoot(new SliverPairIndex(Row.Value)));
         string text = (await PostAsync(blob)).Text;
-        Assert.Matches("""^{"success":{"code":200,"data":{"serializedMessage":"AgAD[A-Za-z0-9+/]+=*","signature":"[A-Za-z0-9+/]{128}"}}}$""", text);
+        Assert.Matches(
+            """^{"success":{"code":200,"data":{"serializedMessage":"AgAD[A-Za-z0-9+/]+=*","signature":"[A-Za-z0-9+/]{128}"}}}$""", text);
     }
 
     [Fact]
     public async Task A_proof_needs_the_blob_s_metadata()
     {
         TestBlob blob = fixture.NewBlob();
-        (await PostAsync(blob)).AssertRefused(400, "FAILED_PRECONDITION", "METADATA_NOT_FOUND", $"this node has no metadata of blob {blob.Id}");
+        (await PostAsync(blob))
+            .AssertRefused(400, "FAILED_PRECONDITION", "METADATA_NOT_FOUND", $"this node has no metadata of blob {blob.Id}");
     }
 
     private async Task<NodeAnswer> PostAsync(TestBlob blob)

@@ -16,7 +16,8 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
     [Fact]
     public async Task A_client_that_gives_up_frees_its_slot_and_is_no_error()
     {
-        await using ServedNode node = await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), new StorageNodeApiOptions { SymbolRequests = 1 });
+        await using ServedNode node =
+            await ServedNode.StartAsync(fixture.NodeOf(fixture.Member), new StorageNodeApiOptions { SymbolRequests = 1 });
         TaskCompletionSource reading = new();
         node.Store.Before = cancellation =>
         {
@@ -52,7 +53,8 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
         {
             HttpRequestException refused = await Assert.ThrowsAsync<HttpRequestException>(() => stopped.GetAsync(path));
             Assert.Equal(HttpRequestError.ConnectionError, refused.HttpRequestError);
-            (await node.Api.GetAsync(path)).AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "a part of this node does not answer; please try again later");
+            (await node.Api.GetAsync(path))
+                .AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "a part of this node does not answer; please try again later");
         }
         finally
         {
@@ -84,7 +86,8 @@ public sealed class RefusalGuardTests(NodeFixture fixture)
 
         node.Store.Before = static _ => throw new StoreUnwritableException("a folder", "the disk is full");
         foreach (Axis axis in Enum.GetValues<Axis>())
-            (await PutAsync(blob, axis)).AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "the node's store takes no writes", """{"cause":"STORE_UNWRITABLE"}""");
+            (await PutAsync(blob, axis))
+                .AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "the node's store takes no writes", """{"cause":"STORE_UNWRITABLE"}""");
 
         node.Store.Before = static _ => Task.CompletedTask;
         Assert.Equal(201, (await PutAsync(blob, Axis.Primary)).Code);

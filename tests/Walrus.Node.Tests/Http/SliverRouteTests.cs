@@ -33,8 +33,9 @@ public sealed class SliverRouteTests(NodeFixture fixture)
     public async Task A_pair_beyond_the_shards_is_out_of_range(string method, string rest)
     {
         using NodeApi api = fixture.Api(fixture.Member);
-        (await api.SendAsync(new HttpMethod(method), NodeApi.Sliver(fixture.Old.Id, new SliverPairIndex(10), Axis.Primary) + rest)).AssertRefused(
-            400, "INVALID_ARGUMENT", "INDEX_OUT_OF_RANGE", "sliver pair 10 is out of range: the network has 10 shards");
+        (await api.SendAsync(new HttpMethod(method), NodeApi.Sliver(fixture.Old.Id, new SliverPairIndex(10), Axis.Primary) + rest))
+            .AssertRefused(
+                400, "INVALID_ARGUMENT", "INDEX_OUT_OF_RANGE", "sliver pair 10 is out of range: the network has 10 shards");
     }
 
     [Theory]
@@ -72,6 +73,7 @@ public sealed class SliverRouteTests(NodeFixture fixture)
         await fixture.Network.Holder.SubmitAsync(new InvalidateBlobId(fixture.Certify(new InvalidBlobIdMessage(blob.Id))));
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);
         using NodeApi api = fixture.Api(fixture.Member);
-        (await api.PutAsync(NodeApi.Sliver(blob.Id, pair, Axis.Primary), blob.SliverBytes(pair, Axis.Primary))).AssertRefused(400, "INVALID_BLOB");
+        (await api.PutAsync(NodeApi.Sliver(blob.Id, pair, Axis.Primary), blob.SliverBytes(pair, Axis.Primary)))
+            .AssertRefused(400, "INVALID_BLOB");
     }
 }

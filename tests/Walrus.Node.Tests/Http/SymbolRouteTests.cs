@@ -18,7 +18,8 @@ public sealed class SymbolRouteTests(NodeFixture fixture)
     public async Task Symbols_that_are_named_come_in_that_order()
     {
         string[] names = [.. Pairs.Reverse().SelectMany(static pair => (string[])[$"{pair}-9", $"{pair}-0"])];
-        GeneralRecoverySymbol[] symbols = await SymbolsAsync($"{string.Join('&', names.Select(static name => $"id={name}"))}&proofAxis=primary");
+        GeneralRecoverySymbol[] symbols =
+            await SymbolsAsync($"{string.Join('&', names.Select(static name => $"id={name}"))}&proofAxis=primary");
         Assert.Equal(names, symbols.Select(static symbol => symbol.Id.ToString()));
     }
 

@@ -73,7 +73,9 @@ public sealed class NodeStandingTests
     private void Enter(uint epoch, bool wasMember, bool isMember, bool lostStore = false)
     {
         ShardIndex[] shards = [new(3)];
-        NodeStatus caughtUp = !isMember ? NodeStatus.Standby : wasMember ? NodeStatus.RecoveryInProgress(new Epoch(epoch)) : NodeStatus.RecoverMetadata;
-        _standing.Enter(new NodeEpoch(new Epoch(epoch), ShardPlan.Of(wasMember ? shards : [], isMember ? shards : [], []), caughtUp), lostStore);
+        NodeStatus caughtUp = !isMember ? NodeStatus.Standby
+            : wasMember ? NodeStatus.RecoveryInProgress(new Epoch(epoch)) : NodeStatus.RecoverMetadata;
+        _standing.Enter(
+            new NodeEpoch(new Epoch(epoch), ShardPlan.Of(wasMember ? shards : [], isMember ? shards : [], []), caughtUp), lostStore);
     }
 }

@@ -71,7 +71,8 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         TestBlob blob = fixture.NewBlob();
         using NodeApi api = fixture.Api(fixture.Member);
         foreach ((string path, byte[] body) in SliversOf(blob).Prepend((NodeApi.Metadata(blob.Id), blob.MetadataBytes)))
-            (await api.PutAsync($"{path}?pending=true", body)).AssertRefused(400, "FAILED_PRECONDITION", "NOT_REGISTERED", $"blob {blob.Id} is not registered");
+            (await api.PutAsync($"{path}?pending=true", body))
+                .AssertRefused(400, "FAILED_PRECONDITION", "NOT_REGISTERED", $"blob {blob.Id} is not registered");
     }
 
     [Fact]
@@ -106,7 +107,8 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         Assert.Equal(202, (await PutMetadataAsync(node, blob)).Code);
         (await node.Api.PutAsync($"{path}?pending=true", [.. sliver, 0])).AssertRefused(400, "INVALID_SLIVER");
         SliverPairIndex theirs = fixture.PairOf(fixture.Stranger, blob);
-        (await node.Api.PutAsync($"{NodeApi.Sliver(blob.Id, theirs, Axis.Primary)}?pending=true", blob.SliverBytes(theirs, Axis.Primary))).AssertRefused(400, "SHARD_NOT_ASSIGNED");
+        (await node.Api.PutAsync($"{NodeApi.Sliver(blob.Id, theirs, Axis.Primary)}?pending=true", blob.SliverBytes(theirs, Axis.Primary)))
+            .AssertRefused(400, "SHARD_NOT_ASSIGNED");
         await fixture.RegisterAsync(closed);
         await fixture.Network.Holder.SubmitAsync(new InvalidateBlobId(fixture.Certify(new InvalidBlobIdMessage(closed.Id))));
         (await node.Api.PutAsync($"{NodeApi.Metadata(closed.Id)}?pending=true", closed.MetadataBytes)).AssertRefused(400, "INVALID_BLOB");
@@ -127,7 +129,8 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         await fixture.RegisterAsync(blob);
         Task<NodeAnswer> again = node.Api.PutAsync(NodeApi.Metadata(blob.Id), blob.MetadataBytes);
         asked.SetResult();
-        (await again).AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "the node's store takes no writes", """{"cause":"STORE_UNWRITABLE"}""");
+        (await again)
+            .AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "the node's store takes no writes", """{"cause":"STORE_UNWRITABLE"}""");
         string expected = $"Warning: What came of blob {blob.Id} before its registration could not be stored.";
         while (!node.Log.Any(line => line.StartsWith(expected, StringComparison.Ordinal)))
             await Task.Yield();

@@ -64,8 +64,10 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
         Dictionary<SliverIndex, List<TaggedDecodingSymbol>> all = [];
         foreach (CommitteeMember member in Committee.Members)
         {
-            using PooledBytes body = await Node(member).GetDecodingSymbolsAsync(Metadata.BlobId, Axis.Primary, targets, Metadata.SymbolSize, Test);
-            IReadOnlyDictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing = DecodingSymbolListing.FromBytes(body.Memory.Span);
+            using PooledBytes body =
+                await Node(member).GetDecodingSymbolsAsync(Metadata.BlobId, Axis.Primary, targets, Metadata.SymbolSize, Test);
+            IReadOnlyDictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing =
+                DecodingSymbolListing.FromBytes(body.Memory.Span);
             Assert.Equal(targets.Order(), listing.Keys);
             foreach ((SliverIndex target, IReadOnlyList<TaggedDecodingSymbol> symbols) in listing)
                 (all.TryGetValue(target, out List<TaggedDecodingSymbol>? list) ? list : all[target] = []).AddRange(symbols);
@@ -73,7 +75,8 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
 
         foreach (SliverIndex target in targets)
         {
-            Sliver sliver = SliverRecovery.Decode(all[target].Select(tagged => tagged.Symbol), Axis.Primary, target, Metadata.SymbolSize, Metadata.Parameters);
+            Sliver sliver = SliverRecovery.Decode(
+                all[target].Select(tagged => tagged.Symbol), Axis.Primary, target, Metadata.SymbolSize, Metadata.Parameters);
             SliverVerifier.Verify(sliver, Metadata);
         }
     }
@@ -85,8 +88,10 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
         SliverPairIndex foreign = Committee.PairsOf(other, Metadata.BlobId).First();
         SymbolId elsewhere = new(new SliverIndex(foreign.Value), Metadata.Parameters.SliverOf(foreign, Axis.Secondary));
         await AssertRefusedAsync(StorageNodeReason.SymbolNotPresentAtShards, 400, new SymbolFilter.Cells([elsewhere], null), member);
-        await AssertRefusedAsync(StorageNodeReason.RecoverySymbolOutOfRange, 400, new SymbolFilter.Cells([new(new(31), new(0))], null), member);
-        await AssertRefusedAsync(StorageNodeReason.RecoverySymbolOutOfRange, 400, new SymbolFilter.Target(Axis.Primary, new(31), null), member);
+        await AssertRefusedAsync(
+            StorageNodeReason.RecoverySymbolOutOfRange, 400, new SymbolFilter.Cells([new(new(31), new(0))], null), member);
+        await AssertRefusedAsync(
+            StorageNodeReason.RecoverySymbolOutOfRange, 400, new SymbolFilter.Target(Axis.Primary, new(31), null), member);
         await AssertRefusedAsync(
             StorageNodeReason.InvalidFilter, 400, new SymbolFilter.Cells([.. Enumerable.Repeat(elsewhere, 32)], null), member);
         await AssertRefusedAsync(
@@ -99,7 +104,8 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
         Assert.Equal(StorageNodeReason.NoTargetSliversSpecified, refused.Reason);
     }
 
-    private async Task AssertRefusedAsync(StorageNodeReason reason, int code, SymbolFilter filter, CommitteeMember member, BlobId? blob = null)
+    private async Task AssertRefusedAsync(
+        StorageNodeReason reason, int code, SymbolFilter filter, CommitteeMember member, BlobId? blob = null)
     {
         StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(
             () => Node(member).GetRecoverySymbolsAsync(blob ?? Metadata.BlobId, filter, Metadata.SymbolSize, Test));
@@ -120,7 +126,8 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
         return symbols;
     }
 
-    private StorageNodeClient Node(CommitteeMember member) => fixture.Network.Services(0).GetRequiredService<StorageNodeClients>().For(member.Url);
+    private StorageNodeClient Node(CommitteeMember member) =>
+        fixture.Network.Services(0).GetRequiredService<StorageNodeClients>().For(member.Url);
 
     /// <summary>A network with one blob.</summary>
     public sealed class StoredFixture : IAsyncLifetime
@@ -134,7 +141,8 @@ public sealed class SymbolAnswersTests(SymbolAnswersTests.StoredFixture fixture)
             Network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 31, Silos = 1, Seed = 61 });
             StoredBlob blob = await Network.Client.StoreAsync(Content.Of(61, 70_000), epochs: 3);
             CommitteeSnapshot committee = Network.Services(0).GetRequiredService<CommitteeDirectory>().Current;
-            Metadata = await Network.Services(0).GetRequiredService<Walrus.Client.Reading.BlobReader>().ReadMetadataAsync(blob.BlobId, committee, default);
+            Metadata = await Network.Services(0).GetRequiredService<Walrus.Client.Reading.BlobReader>()
+                .ReadMetadataAsync(blob.BlobId, committee, default);
         }
 
         public async ValueTask DisposeAsync() => await Network.DisposeAsync();

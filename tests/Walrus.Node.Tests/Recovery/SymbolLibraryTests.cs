@@ -25,7 +25,8 @@ public sealed class SymbolLibraryTests(NodeFixture fixture)
         foreach (CommitteeMember member in fixture.Committee.Members)
         {
             using NodeApi api = fixture.Api(member);
-            NodeAnswer answer = await api.GetAsync($"{Path(fixture.Old)}/recoverySymbols?targetSliver={target}&targetType={Name(axis)}&proofAxis={Name(axis.Orthogonal())}");
+            NodeAnswer answer = await api.GetAsync(
+                $"{Path(fixture.Old)}/recoverySymbols?targetSliver={target}&targetType={Name(axis)}&proofAxis={Name(axis.Orthogonal())}");
             symbols.AddRange(Parse(answer.Body));
         }
 

@@ -18,10 +18,14 @@ public sealed class MetadataGuardTests(NodeFixture fixture)
         ["text"] = static (_, _) => Encoding.UTF8.GetBytes("""{"unencodedLength":5000}"""),
         ["an encoding of the future"] = static (_, good) => [0, 2, .. BcsFormat.ToBytes(good)[2..]],
         ["another blob's"] = static (fixture, _) => fixture.NewBlob().MetadataBytes,
-        ["another root"] = static (_, good) => BcsFormat.ToBytes(good).Select((value, index) => index == 100 ? (byte)~value : value).ToArray(),
-        ["another length"] = static (_, good) => BcsFormat.ToBytes(new BlobMetadata(good.EncodingType, good.UnencodedLength + 1, good.Pairs)),
-        ["a pair too few"] = static (_, good) => BcsFormat.ToBytes(new BlobMetadata(good.EncodingType, good.UnencodedLength, good.Pairs[1..])),
-        ["a blob too large for the network"] = static (_, good) => BcsFormat.ToBytes(new BlobMetadata(good.EncodingType, ulong.MaxValue, good.Pairs)),
+        ["another root"] = static (_, good) =>
+            BcsFormat.ToBytes(good).Select((value, index) => index == 100 ? (byte)~value : value).ToArray(),
+        ["another length"] = static (_, good) =>
+            BcsFormat.ToBytes(new BlobMetadata(good.EncodingType, good.UnencodedLength + 1, good.Pairs)),
+        ["a pair too few"] = static (_, good) =>
+            BcsFormat.ToBytes(new BlobMetadata(good.EncodingType, good.UnencodedLength, good.Pairs[1..])),
+        ["a blob too large for the network"] = static (_, good) =>
+            BcsFormat.ToBytes(new BlobMetadata(good.EncodingType, ulong.MaxValue, good.Pairs)),
     };
 
     [Theory]

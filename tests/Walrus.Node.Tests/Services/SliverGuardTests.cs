@@ -16,11 +16,14 @@ public sealed class SliverGuardTests(NodeFixture fixture)
         ["one byte too many"] = static (_, good) => [.. good.ToBytes(), 0],
         ["a symbol size of zero"] = static (_, good) => [.. good.ToBytes()[..^4], 0, 0, .. good.ToBytes()[^2..]],
         ["another symbol size"] = static (_, good) => new Sliver(good.Axis, good.Index, good.SymbolSize + 2, good.Data).ToBytes(),
-        ["a symbol too few"] = static (_, good) => new Sliver(good.Axis, good.Index, good.SymbolSize, good.Data[good.SymbolSize..]).ToBytes(),
+        ["a symbol too few"] = static (_, good) =>
+            new Sliver(good.Axis, good.Index, good.SymbolSize, good.Data[good.SymbolSize..]).ToBytes(),
         ["another bit"] = static (_, good) => good.ToBytes().Select((value, index) => index == 100 ? (byte)(value ^ 1) : value).ToArray(),
         ["another blob's"] = static (fixture, good) => fixture.NewBlob().SliverBytes(new SliverPairIndex(good.Index.Value), good.Axis),
-        ["another index"] = static (_, good) => new Sliver(good.Axis, new SliverIndex(good.Index.Value ^ 1), good.SymbolSize, good.Data).ToBytes(),
-        ["an index beyond the shards"] = static (_, good) => new Sliver(good.Axis, new SliverIndex(10), good.SymbolSize, good.Data).ToBytes(),
+        ["another index"] = static (_, good) =>
+            new Sliver(good.Axis, new SliverIndex(good.Index.Value ^ 1), good.SymbolSize, good.Data).ToBytes(),
+        ["an index beyond the shards"] = static (_, good) =>
+            new Sliver(good.Axis, new SliverIndex(10), good.SymbolSize, good.Data).ToBytes(),
     };
 
     [Theory]
@@ -51,7 +54,8 @@ public sealed class SliverGuardTests(NodeFixture fixture)
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Member, blob);
         Sliver secondary = blob.Sliver(pair, Axis.Secondary);
-        byte[] disguised = new Sliver(Axis.Primary, fixture.Parameters.SliverOf(pair, Axis.Primary), secondary.SymbolSize, secondary.Data).ToBytes();
+        byte[] disguised =
+            new Sliver(Axis.Primary, fixture.Parameters.SliverOf(pair, Axis.Primary), secondary.SymbolSize, secondary.Data).ToBytes();
         using NodeApi api = fixture.Api(fixture.Member);
         (await api.PutAsync(NodeApi.Sliver(blob.Id, pair, Axis.Primary), disguised)).AssertRefused(400, "INVALID_SLIVER");
     }
@@ -62,7 +66,8 @@ public sealed class SliverGuardTests(NodeFixture fixture)
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex pair = fixture.PairOf(fixture.Stranger, blob);
         using NodeApi api = fixture.Api(fixture.Member);
-        (await api.PutAsync(NodeApi.Sliver(blob.Id, pair, Axis.Primary), blob.SliverBytes(pair, Axis.Primary))).AssertRefused(400, "SHARD_NOT_ASSIGNED");
+        (await api.PutAsync(NodeApi.Sliver(blob.Id, pair, Axis.Primary), blob.SliverBytes(pair, Axis.Primary)))
+            .AssertRefused(400, "SHARD_NOT_ASSIGNED");
     }
 
     [Fact]
@@ -81,8 +86,10 @@ public sealed class SliverGuardTests(NodeFixture fixture)
         TestBlob blob = await fixture.WithMetadataAsync();
         SliverPairIndex[] pairs = [.. fixture.Committee.PairsOf(fixture.Member, blob.Id)];
         using NodeApi api = fixture.Api(fixture.Member);
-        Assert.Equal(201, (await api.PutAsync(NodeApi.Sliver(blob.Id, pairs[0], Axis.Primary), blob.SliverBytes(pairs[0], Axis.Primary))).Code);
+        Assert.Equal(
+            201, (await api.PutAsync(NodeApi.Sliver(blob.Id, pairs[0], Axis.Primary), blob.SliverBytes(pairs[0], Axis.Primary))).Code);
         Assert.True(await fixture.NodeOf(fixture.Member).Store.DeleteBlobAsync(blob.Id, TestContext.Current.CancellationToken));
-        (await api.PutAsync(NodeApi.Sliver(blob.Id, pairs[1], Axis.Primary), blob.SliverBytes(pairs[1], Axis.Primary))).AssertRefused(400, "METADATA_NOT_FOUND");
+        (await api.PutAsync(NodeApi.Sliver(blob.Id, pairs[1], Axis.Primary), blob.SliverBytes(pairs[1], Axis.Primary)))
+            .AssertRefused(400, "METADATA_NOT_FOUND");
     }
 }

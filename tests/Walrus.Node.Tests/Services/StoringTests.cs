@@ -34,14 +34,17 @@ public sealed class StoringTests(NodeFixture fixture)
 
         ProtocolMessage confirmed = (await api.GetAsync($"/v1/blobs/{blob.Id}/confirmation/permanent")).Signed.Verify(Key);
         Assert.Equal(new ProtocolMessage(fixture.Committee.Epoch, new StorageConfirmation(blob.Id, BlobPersistence.Permanent)), confirmed);
-        Assert.Matches("""^{"permanent":{"endEpoch":6,"isCertified":false,.*"initialCertifiedEpoch":null}}$""", (await api.GetAsync($"/v1/blobs/{blob.Id}/status")).Data);
+        Assert.Matches(
+            """^{"permanent":{"endEpoch":6,"isCertified":false,.*"initialCertifiedEpoch":null}}$""",
+            (await api.GetAsync($"/v1/blobs/{blob.Id}/status")).Data);
     }
 
     [Fact]
     public async Task A_deletable_blob_is_confirmed_for_its_own_object_alone()
     {
         TestBlob blob = fixture.NewBlob(), other = fixture.NewBlob();
-        ObjectId registered = await fixture.RegisterAsync(blob, deletable: true), foreign = await fixture.RegisterAsync(other, deletable: true);
+        ObjectId registered = await fixture.RegisterAsync(blob, deletable: true),
+            foreign = await fixture.RegisterAsync(other, deletable: true);
         await fixture.UploadAsync(blob, fixture.Member);
         using NodeApi api = fixture.Api(fixture.Member);
         string path = $"/v1/blobs/{blob.Id}/confirmation";

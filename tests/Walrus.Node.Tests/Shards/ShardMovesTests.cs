@@ -52,7 +52,8 @@ public sealed class ShardMovesTests
         await using WalrusNetwork network = await StartAsync(seed: 92);
         StoredBlob blob = Assert.Single(await NodeWatch.StoreAsync(network, 40_000));
         await JoinAsync(network);
-        ShardIndex[][] locked = [.. (await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync()))).Select(static report => report.ReadOnly)];
+        ShardIndex[][] locked =
+            [.. (await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync()))).Select(static report => report.ReadOnly)];
         Assert.NotEmpty(locked.SelectMany(static shards => shards));
         for (int node = 0; node < locked.Length; node++)
             await AssertSaysReadOnlyAsync(network, node, locked[node]);
@@ -61,12 +62,15 @@ public sealed class ShardMovesTests
 
         // The epoch goes on when a quorum has attested; whose shards are wanted may be among the others.
         await NodeWatch.EventuallyAsync(
-            () => network.Ledger.Read(static machine => machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)),
+            () => network.Ledger.Read(static machine =>
+                machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)),
             "every member has attested");
         await network.Clock.AdvanceEpochsAsync(1, Test);
         await NodeWatch.EventuallyAsync(
-            () => locked.Index().All(node => node.Item.All(shard => !network.Nodes[node.Index].Store.HoldsPair(blob.BlobId, shard))), "old shards are gone");
-        Assert.All(await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync())), static report => Assert.Empty(report.ReadOnly));
+            () => locked.Index().All(node => node.Item.All(shard => !network.Nodes[node.Index].Store.HoldsPair(blob.BlobId, shard))),
+            "old shards are gone");
+        Assert.All(
+            await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync())), static report => Assert.Empty(report.ReadOnly));
     }
 
     [Fact]
@@ -90,7 +94,8 @@ public sealed class ShardMovesTests
         Assert.True(tally.TransferSlivers > 0 && tally.Slivers > 0);
         Assert.All(sources.Intersect([1, 4, 8]), liar => Assert.True(observed.Count($"node-{liar}", NodeObservationKind.Wrong) > 0));
         Assert.NotEmpty(sources.Intersect([1, 4, 8]));
-        Assert.All(Enumerable.Range(0, 10).Except([1, 4, 8]), honest => Assert.Equal(0, observed.Count($"node-{honest}", NodeObservationKind.Wrong)));
+        Assert.All(Enumerable.Range(0, 10).Except([1, 4, 8]), honest =>
+            Assert.Equal(0, observed.Count($"node-{honest}", NodeObservationKind.Wrong)));
     }
 
     [Fact]
@@ -119,7 +124,8 @@ public sealed class ShardMovesTests
         foreach (StoredBlob blob in blobs)
             await NodeWatch.EventuallyHoldsAsync(network, 2, blob.BlobId);
         Assert.Equal(0, network.Services(0).GetRequiredService<RecoveryTally>().TransferSlivers);
-        await NodeWatch.EventuallyAsync(async () => (await network.Nodes[2].ReportAsync()) is { Status: "Active", Backlog: 0, Epoch.Value: 3 }, "it is active");
+        await NodeWatch.EventuallyAsync(
+            async () => (await network.Nodes[2].ReportAsync()) is { Status: "Active", Backlog: 0, Epoch.Value: 3 }, "it is active");
     }
 
     private static async Task AssertSaysReadOnlyAsync(WalrusNetwork network, int index, ShardIndex[] locked)

@@ -45,7 +45,8 @@ public sealed class ShardSourceTests(NodeFixture fixture)
     [Fact]
     public async Task A_node_that_never_had_the_shard_says_so() =>
         (await AskAsync(fixture.Stranger, Good, Good.Epoch)).AssertRefused(
-            400, "FAILED_PRECONDITION", "SHARD_NOT_ASSIGNED", $"shard {Good.Shard} is not assigned to this node, and was not in the previous epoch");
+            400, "FAILED_PRECONDITION", "SHARD_NOT_ASSIGNED",
+            $"shard {Good.Shard} is not assigned to this node, and was not in the previous epoch");
 
     [Fact]
     public async Task A_message_of_another_epoch_than_its_request_is_refused() =>
@@ -66,7 +67,8 @@ public sealed class ShardSourceTests(NodeFixture fixture)
     public async Task Without_a_key_or_a_signed_message_nothing_is_looked_at()
     {
         byte[] body = BcsFormat.ToBytes(SignedMessage.Sign(Key, Good.Epoch, Good));
-        (await PostAsync(fixture.Member, body, null)).AssertPlainText(401, "the Authorization header with the sender's public key is missing");
+        (await PostAsync(fixture.Member, body, null))
+            .AssertPlainText(401, "the Authorization header with the sender's public key is missing");
         (await PostAsync(fixture.Member, body, "Bearer x")).AssertPlainText(400, "the Authorization header is not a public key in base64");
         NodeAnswer malformed = await PostAsync(fixture.Member, body[..^1], Header);
         Assert.StartsWith("the body is not a signed message: ", malformed.Text, StringComparison.Ordinal);

@@ -36,12 +36,15 @@ public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassF
         ISliverStore store = Node(owner).Store;
         List<BlobId> blobs = [];
         BlobId start = First;
-        while (await SyncAsync(owner, new SyncShardRequest(shard, axis, start, (ulong)count, Committee.Epoch), Node(owner).ProtocolKey, async (sliver, token) =>
-        {
-            using System.Buffers.IMemoryOwner<byte>? stored = await store.ReadSliverAsync(new SliverKey(sliver.Blob, shard, axis), token);
-            Assert.Equal(stored!.Memory.ToArray(), sliver.Body.Memory.ToArray());
-            blobs.Add(sliver.Blob);
-        }) is var taken and > 0)
+        while (await SyncAsync(
+            owner, new SyncShardRequest(shard, axis, start, (ulong)count, Committee.Epoch),
+            Node(owner).ProtocolKey, async (sliver, token) =>
+            {
+                using System.Buffers.IMemoryOwner<byte>? stored =
+                    await store.ReadSliverAsync(new SliverKey(sliver.Blob, shard, axis), token);
+                Assert.Equal(stored!.Memory.ToArray(), sliver.Body.Memory.ToArray());
+                blobs.Add(sliver.Blob);
+            }) is var taken and > 0)
         {
             Assert.InRange(taken, 1, count);
             start = After(blobs[^1]);
@@ -61,10 +64,12 @@ public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassF
         await AssertRefusedAsync(StorageNodeReason.RequestUnauthorized, 403, owner, good with { Shard = new ShardIndex(500) }, key);
         await AssertRefusedAsync(StorageNodeReason.SliverCountExceedsLimit, 400, owner, good with { SliverCount = 1001 }, key);
         await AssertRefusedAsync(StorageNodeReason.ShardNotAssigned, 400, stranger, good, key);
-        StorageNodeRefusedException epoch = await AssertRefusedAsync(StorageNodeReason.InvalidEpoch, 400, owner, good with { Epoch = new Epoch(1) }, key);
+        StorageNodeRefusedException epoch =
+            await AssertRefusedAsync(StorageNodeReason.InvalidEpoch, 400, owner, good with { Epoch = new Epoch(1) }, key);
         Assert.Equal("1", epoch.Envelope!.Metadata["request_epoch"]);
         Assert.Equal("2", epoch.Envelope.Metadata["server_epoch"]);
-        SignedMessage forged = new(SignedMessage.Sign(key, good.Epoch, good).SerializedMessage, SignedMessage.Sign(wrong, good.Epoch, good).Signature);
+        SignedMessage forged =
+            new(SignedMessage.Sign(key, good.Epoch, good).SerializedMessage, SignedMessage.Sign(wrong, good.Epoch, good).Signature);
         StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(
             () => Client(owner).SyncShardAsync(forged, key.PublicKey, static (_, _) => ValueTask.CompletedTask, Test));
         Assert.Equal(StorageNodeReason.MessageVerificationFailed, refused.Reason);
@@ -90,7 +95,8 @@ public sealed class ShardSyncTests(ShardSyncTests.SecondEpoch fixture) : IClassF
             },
             Test);
 
-    private StorageNodeClient Client(CommitteeMember member) => Network.Services(0).GetRequiredService<StorageNodeClients>().For(member.Url);
+    private StorageNodeClient Client(CommitteeMember member) =>
+        Network.Services(0).GetRequiredService<StorageNodeClients>().For(member.Url);
 
     private LocalNode Node(CommitteeMember member) => Network.Services(0).GetRequiredService<LocalNodes>().Get(member.Name);
 

@@ -30,7 +30,8 @@ public sealed class SliverGrainTests : IAsyncLifetime
         _node = _network.Services(0).GetRequiredService<LocalNodes>().Get("node-0");
         // The network starts with a quorum of attestations, which need not include every node.
         await NodeWatch.EventuallyAsync(
-            () => _network.Ledger.Read(static machine => machine.Nodes().All(node => node.LastSyncDone >= machine.Epoch)), "every member has attested");
+            () => _network.Ledger.Read(static machine => machine.Nodes().All(node => node.LastSyncDone >= machine.Epoch)),
+            "every member has attested");
         BlobId blob = (await _network.Client.StoreAsync(new byte[3000], epochs: 5, permanent: true)).BlobId;
         await NodeWatch.EventuallyHoldsAsync(_network, 0, blob);
         _sliver = new SliverKey(blob, NodeWatch.Member(_network, 0).Shards[0], Axis.Primary);

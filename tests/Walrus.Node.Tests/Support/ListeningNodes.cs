@@ -32,5 +32,6 @@ internal sealed class ListeningNodes : INodeTransport, IDisposable
 
     /// <summary>The socket that a web application listens on.</summary>
     public static Uri LoopbackAddressOf(IServiceProvider application) => new(application.GetRequiredService<IServer>().Features
-        .Get<IServerAddressesFeature>()!.Addresses.Single(static address => address.StartsWith("http://127.0.0.1:", StringComparison.Ordinal)));
+        .Get<IServerAddressesFeature>()!.Addresses.Single(
+            static address => address.StartsWith("http://127.0.0.1:", StringComparison.Ordinal)));
 }

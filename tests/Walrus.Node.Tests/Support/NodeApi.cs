@@ -20,7 +20,8 @@ internal sealed class NodeApi(HttpClient http) : IDisposable
 
     public static string Metadata(BlobId blob) => $"/v1/blobs/{blob}/metadata";
 
-    public Task<NodeAnswer> GetAsync(string path, CancellationToken? cancellation = null) => SendAsync(HttpMethod.Get, path, null, cancellation);
+    public Task<NodeAnswer> GetAsync(string path, CancellationToken? cancellation = null) =>
+        SendAsync(HttpMethod.Get, path, null, cancellation);
 
     public Task<NodeAnswer> PutAsync(string path, byte[] body, CancellationToken? cancellation = null) =>
         SendAsync(HttpMethod.Put, path, new ByteArrayContent(body), cancellation);
@@ -30,7 +31,8 @@ internal sealed class NodeApi(HttpClient http) : IDisposable
 
     /// <summary>Any request, with the headers that the test wants to see in it.</summary>
     public async Task<NodeAnswer> SendAsync(
-        HttpMethod method, string path, HttpContent? content = null, CancellationToken? cancellation = null, params (string Name, string Value)[] headers)
+        HttpMethod method, string path, HttpContent? content = null, CancellationToken? cancellation = null,
+        params (string Name, string Value)[] headers)
     {
         CancellationToken token = cancellation ?? TestContext.Current.CancellationToken;
         using HttpRequestMessage request = new(method, new Uri(path, UriKind.Relative)) { Content = content };
@@ -39,7 +41,8 @@ internal sealed class NodeApi(HttpClient http) : IDisposable
         using HttpResponseMessage response = await http.SendAsync(request, token);
         await Contract.RequireAsync(response);
         return new NodeAnswer(
-            (int)response.StatusCode, response.Content.Headers.ContentType, response.Headers.RetryAfter?.ToString(), await response.Content.ReadAsByteArrayAsync(token))
+            (int)response.StatusCode, response.Content.Headers.ContentType, response.Headers.RetryAfter?.ToString(),
+            await response.Content.ReadAsByteArrayAsync(token))
         {
             Length = response.Content.Headers.ContentLength,
             Headers = response.Headers.Concat(response.Content.Headers).ToDictionary(
@@ -84,7 +87,8 @@ internal sealed record NodeAnswer(int Code, MediaTypeHeaderValue? ContentType, s
     }
 
     /// <summary>Requires a refusal with exactly this envelope (HTTP API 2.1).</summary>
-    public void AssertRefused(int code, string status, string reason, string message, string metadata = "{}", string domain = "storage.walrus.space")
+    public void AssertRefused(
+        int code, string status, string reason, string message, string metadata = "{}", string domain = "storage.walrus.space")
     {
         Assert.Equal(
             $$$"""{"error":{"status":"{{{status}}}","code":{{{code}}},"message":"{{{message}}}","details":[{"@type":"ErrorInfo","reason":"{{{reason}}}","domain":"{{{domain}}}","metadata":{{{metadata}}}}]}}""",

@@ -87,7 +87,8 @@ public sealed class NodeFixture : IAsyncLifetime
         TransactionEffects effects = await Network.Holder.SubmitAsync(
             new ReserveSpace(size, 3),
             new RegisterBlob(
-                ObjectArgument.Created(0), blob.Id, blob.Metadata.Metadata.ComputeRoot(), (ulong)blob.Metadata.UnencodedLength, (byte)EncodingType.RS2, deletable));
+                ObjectArgument.Created(0), blob.Id, blob.Metadata.Metadata.ComputeRoot(),
+                (ulong)blob.Metadata.UnencodedLength, (byte)EncodingType.RS2, deletable));
         return effects.Created[^1];
     }
 
@@ -142,7 +143,8 @@ public sealed class NodeFixture : IAsyncLifetime
     private async Task LetDeniedBlobsEndAsync()
     {
         Epoch earliest = Network.Clock.Read().Epoch.Plus(2);
-        await Network.Nodes[0].SubmitAsync(new ProposeChange(Network.Nodes[0].Id, new GovernedChange.Activate(Feature.DeniedBlobsEnd), earliest));
+        await Network.Nodes[0].SubmitAsync(
+            new ProposeChange(Network.Nodes[0].Id, new GovernedChange.Activate(Feature.DeniedBlobsEnd), earliest));
         ObjectId proposal = Network.Ledger.Read(static machine => machine.Proposals().Single().Id);
         foreach (WalrusTestNode node in Network.Nodes)
             await node.SubmitAsync(new VoteOnChange(node.Id, proposal, Support: true));

@@ -24,7 +24,8 @@ internal sealed class ServedNode : IAsyncDisposable
     private readonly SocketTransport _transport;
 
     private ServedNode(
-        WebApplication application, SocketTransport transport, StorageNodeService service, LocalNode node, WatchedStore store, ConcurrentQueue<string> log)
+        WebApplication application, SocketTransport transport, StorageNodeService service,
+        LocalNode node, WatchedStore store, ConcurrentQueue<string> log)
     {
         (_application, _transport, Service, Local, Store, Log) = (application, transport, service, node, store, log);
         Address = ListeningNodes.LoopbackAddressOf(application.Services);
@@ -46,7 +47,8 @@ internal sealed class ServedNode : IAsyncDisposable
     public NodeApi Api { get; }
 
     public static async Task<ServedNode> StartAsync(
-        WalrusTestNode original, StorageNodeApiOptions? options = null, TimeProvider? time = null, PendingUploadOptions? pending = null, ReadPause? pause = null)
+        WalrusTestNode original, StorageNodeApiOptions? options = null, TimeProvider? time = null,
+        PendingUploadOptions? pending = null, ReadPause? pause = null)
     {
         IServiceProvider services = original.Services;
         LocalNode local = services.GetRequiredService<LocalNodes>().Get(original.Name);
@@ -94,7 +96,8 @@ internal sealed class ServedNode : IAsyncDisposable
 
         public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
             log.Enqueue($"{logLevel}: {formatter(state, exception)}");
 
         public void Dispose()

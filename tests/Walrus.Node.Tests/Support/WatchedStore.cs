@@ -55,17 +55,22 @@ internal sealed class WatchedStore(ISliverStore inner) : ISliverStore
 
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => inner.FlushAsync(cancellationToken);
 
-    public ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) => inner.DeleteBlobAsync(blob, cancellationToken);
+    public ValueTask<bool> DeleteBlobAsync(BlobId blob, CancellationToken cancellationToken = default) =>
+        inner.DeleteBlobAsync(blob, cancellationToken);
 
-    public ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) => inner.DeleteSliverAsync(key, cancellationToken);
+    public ValueTask<bool> DeleteSliverAsync(SliverKey key, CancellationToken cancellationToken = default) =>
+        inner.DeleteSliverAsync(key, cancellationToken);
 
-    public ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default) => inner.DeleteShardAsync(shard, cancellationToken);
+    public ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default) =>
+        inner.DeleteShardAsync(shard, cancellationToken);
 
-    public ValueTask SetEndAsync(BlobId blob, Epoch end, CancellationToken cancellationToken = default) => inner.SetEndAsync(blob, end, cancellationToken);
+    public ValueTask SetEndAsync(BlobId blob, Epoch end, CancellationToken cancellationToken = default) =>
+        inner.SetEndAsync(blob, end, cancellationToken);
 
     public Epoch? FindEnd(BlobId blob) => inner.FindEnd(blob);
 
-    public ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default) => inner.DeleteExpiredAsync(now, cancellationToken);
+    public ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default) =>
+        inner.DeleteExpiredAsync(now, cancellationToken);
 
     public ValueTask DropAllAsync(CancellationToken cancellationToken = default) => inner.DropAllAsync(cancellationToken);
 
@@ -73,7 +78,8 @@ internal sealed class WatchedStore(ISliverStore inner) : ISliverStore
 
     public IReadOnlyList<SliverKey> ListSlivers(BlobId blob) => inner.ListSlivers(blob);
 
-    public IReadOnlyList<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit) => inner.ListSlivers(shard, axis, after, limit);
+    public IReadOnlyList<SliverKey> ListSlivers(ShardIndex shard, Axis axis, BlobId? after, int limit) =>
+        inner.ListSlivers(shard, axis, after, limit);
 
     public int? FindSliverLength(SliverKey key) => inner.FindSliverLength(key);
 

@@ -45,15 +45,21 @@ public abstract class NetworkTest(NetworkFixture fixture) : IClassFixture<Networ
         return failure;
     }
 
-    protected static bool Asks(HttpRequestMessage request, string path) => request.RequestUri!.AbsolutePath.Contains(path, StringComparison.Ordinal);
+    protected static bool Asks(HttpRequestMessage request, string path) =>
+        request.RequestUri!.AbsolutePath.Contains(path, StringComparison.Ordinal);
 
     protected static HttpResponseMessage Answer(byte[] body) => new() { Content = new ByteArrayContent(body) };
 
-    protected WalrusClientOptions Options(bool verifies) => verifies ? Network.CreateVerifyingOptions() : new() { RetryDelay = TimeSpan.Zero };
+    protected WalrusClientOptions Options(bool verifies) =>
+        verifies ? Network.CreateVerifyingOptions() : new() { RetryDelay = TimeSpan.Zero };
 
     /// <summary>A client whose requests to the gateway pass through the test.</summary>
     protected WalrusClient Intercept(WalrusClientOptions options, Interceptor interceptor, WalrusNetwork? network = null) =>
-        new(new HttpClient(new Handler((network ?? Network).CreateGatewayHandler(), interceptor)) { BaseAddress = new Uri("http://gateway.test") }, options);
+        new(
+            new HttpClient(new Handler(
+                (network ?? Network).CreateGatewayHandler(), interceptor))
+            { BaseAddress = new Uri("http://gateway.test") },
+            options);
 
     /// <summary>The number of times that a blob was paid for.</summary>
     protected int Registrations(BlobId blob) => Network.Ledger.Read(machine => machine.FindBlob(blob)?.Objects.Count ?? 0);

@@ -25,7 +25,8 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
         WalrusBlob blob = await host.Services.GetRequiredService<WalrusClient>().StoreAsync(NewContent());
 
         await Network.AssertAvailableAsync(blob.BlobId);
-        await FailsAsync(WalrusError.DecryptionFailed, host.Services.GetRequiredKeyedService<WalrusClient>("archive").OpenReadAsync(blob.BlobId));
+        await FailsAsync(
+            WalrusError.DecryptionFailed, host.Services.GetRequiredKeyedService<WalrusClient>("archive").OpenReadAsync(blob.BlobId));
         HealthReport health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(("Walrus", HealthStatus.Healthy), (Assert.Single(health.Entries).Key, health.Status));
         host.Services.GetRequiredService<TracerProvider>();
@@ -79,7 +80,8 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
         Assert.True(IsResilient(handlers.CreateHandler("other")));
         Assert.False(IsResilient(handlers.CreateHandler(name)));
 
-        static bool IsResilient(HttpMessageHandler? handler) => handler is ResilienceHandler || (handler is DelegatingHandler outer && IsResilient(outer.InnerHandler));
+        static bool IsResilient(HttpMessageHandler? handler) =>
+            handler is ResilienceHandler || (handler is DelegatingHandler outer && IsResilient(outer.InnerHandler));
     }
 
     [Theory, InlineData("Encryption"), InlineData("Account"), InlineData("TrustedGenesis")]
@@ -98,6 +100,8 @@ public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixt
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["ConnectionStrings:storage"] = connection;
 
-        Assert.Contains("ConnectionStrings:storage", Assert.Throws<InvalidOperationException>(() => builder.AddWalrusClient("storage")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "ConnectionStrings:storage", Assert.Throws<InvalidOperationException>(() => builder.AddWalrusClient("storage")).Message,
+            StringComparison.Ordinal);
     }
 }

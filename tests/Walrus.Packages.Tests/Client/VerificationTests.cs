@@ -33,7 +33,8 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
     {
         byte[] bytes = NewBytes(), wrong = NewBytes();
         WalrusBlob blob = await Network.Walrus.StoreAsync(new MemoryStream(bytes));
-        using WalrusClient walrus = Intercept(Options(verifies), async (request, forward) => Asks(request, "/v1/blobs/") ? Answer(wrong) : await forward());
+        using WalrusClient walrus =
+            Intercept(Options(verifies), async (request, forward) => Asks(request, "/v1/blobs/") ? Answer(wrong) : await forward());
 
         Assert.Equal(verifies ? bytes : wrong, await ReadAllAsync(walrus.OpenReadAsync(blob.BlobId)));
     }
@@ -45,7 +46,8 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         JsonNode info = JsonNode.Parse(await Network.Gateway.GetStringAsync("/v1/ledger/info"))!;
         JsonNode members = info["committee"]!["members"]!;
         members[0]!["blsKey"] = (string)members[1]!["blsKey"]!;
-        using WalrusClient walrus = Intercept(Options(true), async (request, forward) => Asks(request, "/info") ? Answer(JsonSerializer.SerializeToUtf8Bytes(info)) : await forward());
+        using WalrusClient walrus = Intercept(Options(true), async (request, forward) =>
+            Asks(request, "/info") ? Answer(JsonSerializer.SerializeToUtf8Bytes(info)) : await forward());
 
         await FailsAsync(WalrusError.VerificationFailed, walrus.OpenReadAsync(blob.BlobId));
     }
@@ -56,9 +58,10 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         using WalrusAccount account = await Network.CreateAccountAsync();
         byte[] success = [];
         int honest = 3;
-        using WalrusClient walrus = Intercept(Options(true) with { Account = account }, async (request, forward) => !Asks(request, "/transactions")
-            ? await forward()
-            : Answer(honest-- > 0 ? success = await (await forward()).Content.ReadAsByteArrayAsync() : success));
+        using WalrusClient walrus = Intercept(
+            Options(true) with { Account = account }, async (request, forward) => !Asks(request, "/transactions")
+                ? await forward()
+                : Answer(honest-- > 0 ? success = await (await forward()).Content.ReadAsByteArrayAsync() : success));
         WalrusBlob blob = await walrus.StoreAsync(NewContent(), new() { Epochs = 2 });
 
         await FailsAsync(WalrusError.VerificationFailed, walrus.StoreAsync(NewContent()));
@@ -74,7 +77,9 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         {
             HttpResponseMessage answer = await forward();
             ErrorEnvelope denial = new(ErrorStatus.InvalidArgument, "EWrongNonce", ErrorDomains.Ledger, "sign again");
-            return Asks(request, "/transactions") ? new((HttpStatusCode)denial.HttpCode) { Content = new ByteArrayContent(denial.ToJsonUtf8()) } : answer;
+            return Asks(request, "/transactions")
+                ? new((HttpStatusCode)denial.HttpCode) { Content = new ByteArrayContent(denial.ToJsonUtf8()) }
+                : answer;
         });
 
         Assert.True((await FailsAsync(WalrusError.Refused, walrus.StoreAsync(NewContent()))).MayHavePaid);
@@ -135,7 +140,8 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         AvailabilityProof old = await ProofAsync(Network, blob.BlobId);
         await walrus.Account.DeleteAsync(blob);
         replayed = old;
-        using WalrusClient restarted = Replaying(Options(true) with { MinHeight = walrus.VerifiedHeight }, () => old), fresh = Replaying(Options(true), () => old);
+        using WalrusClient restarted = Replaying(Options(true) with { MinHeight = walrus.VerifiedHeight }, () => old),
+            fresh = Replaying(Options(true), () => old);
 
         await FailsAsync(WalrusError.StaleState, walrus.FindAsync(blob.BlobId));
         await FailsAsync(WalrusError.StaleState, restarted.OpenReadAsync(blob.BlobId));
@@ -147,8 +153,10 @@ public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixt
         Assert.NotEmpty(await ReadAllAsync(walrus.OpenReadAsync(kept.BlobId)));
     }
 
-    private static Task<AvailabilityProof> ProofAsync(WalrusNetwork network, BlobId blob) => new LedgerClient(network.Gateway).GetProofAsync(blob, new Epoch(1));
+    private static Task<AvailabilityProof> ProofAsync(WalrusNetwork network, BlobId blob) =>
+        new LedgerClient(network.Gateway).GetProofAsync(blob, new Epoch(1));
 
     private WalrusClient Replaying(WalrusClientOptions options, Func<AvailabilityProof?> proof) =>
-        Intercept(options, async (request, forward) => Asks(request, "/proofs/") && proof() is { } given ? Answer(BcsFormat.ToBytes(given)) : await forward());
+        Intercept(options, async (request, forward) =>
+            Asks(request, "/proofs/") && proof() is { } given ? Answer(BcsFormat.ToBytes(given)) : await forward());
 }

@@ -16,11 +16,13 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     [Theory, MemberData(nameof(Modes))]
     public async Task Blobs_and_files_of_quilts_read_back_from_any_position(bool verifies, bool encrypts)
     {
-        using WalrusClient walrus = Network.CreateClient(Options(verifies) with { Encryption = encrypts ? EncryptionKey.Generate() : null });
+        using WalrusClient walrus =
+            Network.CreateClient(Options(verifies) with { Encryption = encrypts ? EncryptionKey.Generate() : null });
         byte[] bytes = NewBytes(300_000);
         WalrusBlob blob = await walrus.StoreAsync(Unseekable(bytes));
         WalrusBlob empty = await walrus.StoreAsync(Unseekable([]));
-        WalrusQuilt quilt = await walrus.StoreQuiltAsync([new("ü/b", new MemoryStream([7, .. bytes]) { Position = 1 }), new("a", new MemoryStream())]);
+        WalrusQuilt quilt =
+            await walrus.StoreQuiltAsync([new("ü/b", new MemoryStream([7, .. bytes]) { Position = 1 }), new("a", new MemoryStream())]);
 
         Assert.Empty(await ReadAllAsync(walrus.OpenReadAsync(empty.BlobId)));
         Assert.Empty(await ReadAllAsync(walrus.OpenReadAsync(quilt.Files["a"])));
@@ -45,7 +47,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         using WalrusAccount account = await Network.CreateAccountAsync();
         using WalrusClient walrus = Network.CreateClient(Options(verifies) with { Account = account });
         ulong balance = await walrus.Account.GetBalanceAsync();
-        WalrusBlob[] blobs = await Task.WhenAll(walrus.StoreAsync(NewContent(), new() { Epochs = 2 }), walrus.StoreAsync(NewContent(), new() { Permanent = true }));
+        WalrusBlob[] blobs = await Task.WhenAll(
+            walrus.StoreAsync(NewContent(), new() { Epochs = 2 }), walrus.StoreAsync(NewContent(), new() { Permanent = true }));
         Assert.Equal(verifies, await walrus.Account.GetBalanceAsync() < balance);
         Assert.Equal(blobs.ToHashSet(), await walrus.Account.ListBlobsAsync().ToHashSetAsync());
 
@@ -59,7 +62,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         await walrus.Account.DeleteAsync(blob);
         Assert.Null(await walrus.FindAsync(blob.BlobId));
         await FailsAsync(WalrusError.NotFound, walrus.OpenReadAsync(blob.BlobId));
-        await walrus.WatchAsync().FirstAsync(item => item.Kind == "BlobDeleted" && item.Fields.GetProperty("blobId").GetString() == $"{blob.BlobId}");
+        await walrus.WatchAsync()
+            .FirstAsync(item => item.Kind == "BlobDeleted" && item.Fields.GetProperty("blobId").GetString() == $"{blob.BlobId}");
     }
 
     [Theory, MemberData(nameof(Modes))]
@@ -67,11 +71,12 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
         int losses = callerRepeats ? 4 : 3;
-        using WalrusClient walrus = Intercept(Options(verifies) with { Account = account, Encryption = EncryptionKey.Generate() }, async (request, forward) =>
-        {
-            HttpResponseMessage answer = await forward();
-            return request.Method != HttpMethod.Get && losses-- > 0 ? throw new HttpRequestException("lost") : answer;
-        });
+        using WalrusClient walrus = Intercept(
+            Options(verifies) with { Account = account, Encryption = EncryptionKey.Generate() }, async (request, forward) =>
+            {
+                HttpResponseMessage answer = await forward();
+                return request.Method != HttpMethod.Get && losses-- > 0 ? throw new HttpRequestException("lost") : answer;
+            });
         byte[] bytes = NewBytes();
         StoreOptions options = new();
         if (callerRepeats)
@@ -121,7 +126,9 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
 
             if (request.Method == HttpMethod.Get && Asks(request, "/v1/blobs/"))
                 reads.Add(request.Headers.Range?.Ranges.Single().From);
-            return reads.Count == 1 ? new() { Content = new ByteArrayContent(bytes, 0, Cut) { Headers = { ContentLength = bytes.Length } } } : await forward();
+            return reads.Count == 1
+                ? new() { Content = new ByteArrayContent(bytes, 0, Cut) { Headers = { ContentLength = bytes.Length } } }
+                : await forward();
         }, large);
 
         WalrusBlob blob = await walrus.StoreAsync(bytes, new() { Name = "film.mp4" });
@@ -141,7 +148,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         await priced.Nodes[0].VoteAsync(priced.Ledger.Read(machine => machine.Nodes().Single().Votes) with { ReadPrice = 1000 });
         await priced.Clock.AdvanceEpochsAsync(1);
         using WalrusAccount account = await priced.CreateAccountAsync();
-        using WalrusClient thrifty = priced.CreateClient(new() { Account = account, MaxReadCost = 999 }), payer = priced.CreateClient(new() { Account = account, MaxReadCost = 1000 });
+        using WalrusClient thrifty = priced.CreateClient(new() { Account = account, MaxReadCost = 999 }),
+            payer = priced.CreateClient(new() { Account = account, MaxReadCost = 1000 });
 
         await FailsAsync(WalrusError.PaymentRequired, priced.Walrus.OpenReadAsync(blob.BlobId));
         Assert.False((await FailsAsync(WalrusError.PaymentRequired, thrifty.OpenReadAsync(blob.BlobId))).MayHavePaid);
@@ -151,7 +159,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     [Fact]
     public async Task A_silent_gateway_times_out_and_cancellation_is_not_an_error_of_the_network()
     {
-        using WalrusClient walrus = Intercept(Options(false) with { Timeout = TimeSpan.FromMilliseconds(10) }, (_, _) => new TaskCompletionSource<HttpResponseMessage>().Task);
+        using WalrusClient walrus = Intercept(Options(false) with { Timeout = TimeSpan.FromMilliseconds(10) }, (_, _) =>
+            new TaskCompletionSource<HttpResponseMessage>().Task);
 
         Assert.False((await FailsAsync(WalrusError.Unavailable, walrus.StoreAsync(NewContent()))).MayHavePaid);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => walrus.FindAsync(default, new CancellationToken(canceled: true)));
@@ -206,7 +215,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
                 "set Shards = 301 "),
             (walrus.StoreAsync(Unseekable(new byte[2_000_000])), "too large"),
             (walrus.StoreQuiltAsync([new("twin", NewContent()), new("twin", NewContent())]), "twin"),
-            (walrus.StoreQuiltAsync(Enumerable.Range(0, int.MaxValue).Select(name => new QuiltFile($"{name}", NewContent()))), "at most 6 files"),
+            (walrus.StoreQuiltAsync(Enumerable.Range(0, int.MaxValue).Select(name => new QuiltFile($"{name}", NewContent()))),
+                "at most 6 files"),
             (unfunded.StoreAsync(NewContent()), "has no WAL"),
         ];
 
@@ -228,7 +238,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         foreach (JsonNode? vector in vectors["cases"]!.AsArray())
         {
             byte[] plain = [.. Enumerable.Range(0, (int)vector!["length"]!).Select(index => (byte)(index % 251))];
-            WalrusBlob blob = await walrus.StoreAsync(new MemoryStream(plain), new() { IdempotencyKey = (string)vectors["idempotencyKey"]! });
+            WalrusBlob blob =
+                await walrus.StoreAsync(new MemoryStream(plain), new() { IdempotencyKey = (string)vectors["idempotencyKey"]! });
 
             Assert.Equal((string)vector["sha256"]!, Convert.ToHexStringLower(SHA256.HashData(await Network.Client.ReadAsync(blob.BlobId))));
             Assert.Equal(plain, await ReadAllAsync(walrus.OpenReadAsync(blob.BlobId)));
@@ -239,7 +250,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
     public async Task Ciphertext_that_is_changed_cut_reordered_or_of_another_key_does_not_decrypt()
     {
         const int First = 36, Second = First + 65_552, Third = Second + 65_552;
-        using WalrusClient walrus = Network.CreateClient(new() { Encryption = EncryptionKey.Generate() }), other = Network.CreateClient(new() { Encryption = EncryptionKey.Generate() });
+        using WalrusClient walrus = Network.CreateClient(new() { Encryption = EncryptionKey.Generate() }),
+            other = Network.CreateClient(new() { Encryption = EncryptionKey.Generate() });
         BlobId id = (await walrus.StoreAsync(new MemoryStream(new byte[140_000]))).BlobId;
         byte[] good = await Network.Client.ReadAsync(id);
         byte[][] damaged =
@@ -251,7 +263,8 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
         Assert.NotEqual(id, (await walrus.StoreAsync(new MemoryStream(new byte[140_000]))).BlobId);
         await FailsAsync(WalrusError.DecryptionFailed, other.OpenReadAsync(id));
         foreach (byte[] bytes in damaged)
-            await FailsAsync(WalrusError.DecryptionFailed, ReadAllAsync(walrus.OpenReadAsync((await Network.Client.StoreAsync(bytes)).BlobId)));
+            await FailsAsync(
+                WalrusError.DecryptionFailed, ReadAllAsync(walrus.OpenReadAsync((await Network.Client.StoreAsync(bytes)).BlobId)));
     }
 
     private static Stream Unseekable(byte[] bytes) => PipeReader.Create(new MemoryStream(bytes)).AsStream();

@@ -73,15 +73,19 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         Assert.All(Directory.GetFiles(_user["feed"], "*.nupkg"), AssertComplete);
         await Task.WhenAll(BuildProjectsAsync(), UseToolAsync());
         Assert.DoesNotContain("Walrus.Client", File.ReadLines(_user["Hello/inputs.txt"]));
-        Assert.DoesNotContain(File.ReadLines(_user["sample/Gallery.Tests/inputs.txt"]), input => input is "Orleans.Analyzers" or "Orleans.CodeGenerator");
+        Assert.DoesNotContain(
+            File.ReadLines(_user["sample/Gallery.Tests/inputs.txt"]), input => input is "Orleans.Analyzers" or "Orleans.CodeGenerator");
 
-        string[] printed = await Task.WhenAll(_user.RunProjectAsync("Hello"), _user.RunProjectAsync("sample/Gallery.Tests"), _user.RunProjectAsync("Host"));
+        string[] printed = await Task.WhenAll(
+            _user.RunProjectAsync("Hello"), _user.RunProjectAsync("sample/Gallery.Tests"), _user.RunProjectAsync("Host"));
 
         Assert.EndsWith(": hello, walrus", printed[0], StringComparison.Ordinal);
         Assert.Contains("Total: 5, Errors: 0, Failed: 0, Skipped: 0", printed[1], StringComparison.Ordinal);
         string[] answers = await File.ReadAllLinesAsync(_user["answers.txt"]);
         Assert.Equal("a file of the service", answers[0]);
-        Assert.Equal(1, (int)Assert.Single(JsonNode.Parse(answers[1])!["nodes"]!.AsArray(), node => (string?)node!["state"] == "stopped")!["index"]!);
+        Assert.Equal(
+            1,
+            (int)Assert.Single(JsonNode.Parse(answers[1])!["nodes"]!.AsArray(), node => (string?)node!["state"] == "stopped")!["index"]!);
         Assert.Equal(2, (int)JsonNode.Parse(answers[2])!["epoch"]!);
         // The gallery can list its bucket only if the AppHost has created it.
         Assert.Empty(JsonNode.Parse(answers[3])!["cards"]!.AsArray());
@@ -108,7 +112,9 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         output.WriteLine($"The installed tool takes {installed / 1e6:F0} MB.");
         Assert.InRange(installed, 0, 150_000_000);
         string walrus = _user["tools/walrus"];
-        Process up = _user.Start(walrus, ["up", "--json", "--", .. ServerProcessHandle.Arguments(_ports, "data", "--dashboard-port", $"{ServerPorts.FindRow(1)}")]);
+        Process up = _user.Start(
+            walrus,
+            ["up", "--json", "--", .. ServerProcessHandle.Arguments(_ports, "data", "--dashboard-port", $"{ServerPorts.FindRow(1)}")]);
         Task<string> errors = up.StandardError.ReadToEndAsync();
         if (await up.StandardOutput.ReadLineAsync() is null)
             Assert.Fail(await errors);

@@ -18,7 +18,8 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
 
     private readonly DataFolder _folder = new();
     private readonly List<Process> _processes = [];
-    private readonly Dictionary<string, string> _environment = new() { ["MSBUILDDISABLENODEREUSE"] = "1", ["DOTNET_NOLOGO"] = "1", ["NuGetAudit"] = "false" };
+    private readonly Dictionary<string, string> _environment =
+        new() { ["MSBUILDDISABLENODEREUSE"] = "1", ["DOTNET_NOLOGO"] = "1", ["NuGetAudit"] = "false" };
     private string _version = "";
 
     public string this[string name] => Path.Combine(_folder.Path, name);
@@ -35,7 +36,8 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
     public static string VersionOf(string package)
     {
         XElement versions = XElement.Parse(Repository.Read("Directory.Packages.props"));
-        string version = (string)versions.Descendants("PackageVersion").Single(item => (string?)item.Attribute("Include") == package).Attribute("Version")!;
+        string version = (string)versions.Descendants("PackageVersion")
+            .Single(item => (string?)item.Attribute("Include") == package).Attribute("Version")!;
         return version.StartsWith('$') ? versions.Descendants(version[2..^1]).Single().Value : version;
     }
 
@@ -46,9 +48,11 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
     public async Task PackAsync(string checkout, params string[] options)
     {
         _version = (await RunAsync(Path.Combine(checkout, "pack"), [.. options, "--output", "feed"])).Split('\n')[^1];
-        _environment["NUGET_FALLBACK_PACKAGES"] = (await RunAsync("dotnet", "nuget", "locals", "global-packages", "--list")).Split(": ", 2)[1];
+        _environment["NUGET_FALLBACK_PACKAGES"] =
+            (await RunAsync("dotnet", "nuget", "locals", "global-packages", "--list")).Split(": ", 2)[1];
         _environment["NUGET_PACKAGES"] = this["cache"];
-        await File.WriteAllTextAsync(this["nuget.config"], """<configuration><packageSources><add key="walrus" value="feed" /></packageSources></configuration>""");
+        await File.WriteAllTextAsync(
+            this["nuget.config"], """<configuration><packageSources><add key="walrus" value="feed" /></packageSources></configuration>""");
     }
 
     public void WriteProject(string name, string sdk, string package, string code, string items = "")
@@ -68,8 +72,10 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
     public void CopySample(params string[] examples)
     {
         string source = Path.Combine(Repository.Root, "samples", "Gallery");
-        IEnumerable<string> files = Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(source, file));
-        foreach (string file in files.Where(file => !file.Split(Path.DirectorySeparatorChar).Any(folder => folder is "bin" or "obj" or "data")))
+        IEnumerable<string> files =
+            Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(source, file));
+        foreach (string file in files.Where(
+            file => !file.Split(Path.DirectorySeparatorChar).Any(folder => folder is "bin" or "obj" or "data")))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(this[$"sample/{file}"])!);
             File.Copy(Path.Combine(source, file), this[$"sample/{file}"]);
@@ -84,7 +90,8 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
 
     public Process Start(string program, params string[] arguments)
     {
-        ProcessStartInfo start = new(program, arguments) { WorkingDirectory = _folder.Path, RedirectStandardOutput = true, RedirectStandardError = true };
+        ProcessStartInfo start =
+            new(program, arguments) { WorkingDirectory = _folder.Path, RedirectStandardOutput = true, RedirectStandardError = true };
         foreach ((string name, string value) in _environment)
             start.Environment[name] = value;
         Process process = Process.Start(start)!;
@@ -106,7 +113,8 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
         return text[0].Trim();
     }
 
-    public Task<string> RunProjectAsync(string name, params string[] arguments) => RunAsync("dotnet", [$"{name}/bin/Debug/net10.0/{Path.GetFileName(name)}.dll", .. arguments]);
+    public Task<string> RunProjectAsync(string name, params string[] arguments) =>
+        RunAsync("dotnet", [$"{name}/bin/Debug/net10.0/{Path.GetFileName(name)}.dll", .. arguments]);
 
     public void Dispose()
     {

@@ -115,7 +115,8 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
             await SwitchNodesAsync("start");
         }
 
-        Task SwitchNodesAsync(string verb) => Task.WhenAll(Enumerable.Range(0, stoppedNodes).Select(node => place.ControlAsync($"nodes/{3 * node}/{verb}")));
+        Task SwitchNodesAsync(string verb) =>
+            Task.WhenAll(Enumerable.Range(0, stoppedNodes).Select(node => place.ControlAsync($"nodes/{3 * node}/{verb}")));
     }
 
     [Theory]
@@ -125,14 +126,16 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
     {
         Shell.WriteFile("big", isCampaign ? 100_000_000 : BigBytes);
         using AmazonS3Client sdk = place.CreateSdk();
-        using TransferUtility transfer = new(sdk, new TransferUtilityConfig { MinSizeBeforePartUpload = inParts ? 5 << 20 : long.MaxValue });
+        using TransferUtility transfer =
+            new(sdk, new TransferUtilityConfig { MinSizeBeforePartUpload = inParts ? 5 << 20 : long.MaxValue });
         await sdk.PutBucketAsync(Shell.Bucket);
 
         await transfer.UploadAsync(Shell.PathOf("big"), Shell.Bucket, "a//b c+d%é");
         await transfer.DownloadAsync(Shell.PathOf("back"), Shell.Bucket, "a//b c+d%é").WaitAsync(TimeSpan.FromMinutes(2));
 
         await Shell.RunAsync("cmp big back");
-        Assert.Equal(inParts, Assert.Single((await sdk.ListObjectsAsync(Shell.Bucket)).S3Objects).ETag.Contains('-', StringComparison.Ordinal));
+        Assert.Equal(
+            inParts, Assert.Single((await sdk.ListObjectsAsync(Shell.Bucket)).S3Objects).ETag.Contains('-', StringComparison.Ordinal));
     }
 
     public void Dispose()

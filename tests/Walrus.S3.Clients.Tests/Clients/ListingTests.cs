@@ -23,14 +23,16 @@ public abstract class ListingTests(Place place)
         // nginx refuses a path that climbs above its root, which a key such as "../.." does.
         ListingModel model = new(500 * Terminal.CampaignFiles, static key => key.Split('/').Count(static segment => segment == "..") < 2);
         await SendAsync(HttpMethod.Put, key: "");
-        await Parallel.ForEachAsync(model.Keys, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (key, _) => await SendAsync(HttpMethod.Put, key));
+        await Parallel.ForEachAsync(
+            model.Keys, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (key, _) => await SendAsync(HttpMethod.Put, key));
 
         await model.CompareAsync(query => SendAsync(HttpMethod.Get, key: "", query), maxPage: 1100);
 
         async Task<string> SendAsync(HttpMethod method, string key, string query = "")
         {
             NameValueCollection parameters = HttpUtility.ParseQueryString(query);
-            using HttpRequestMessage request = signer.CreateRequest(method, $"/bucket/{key}", parameters.AllKeys.ToDictionary(name => name!, name => parameters[name]!));
+            using HttpRequestMessage request =
+                signer.CreateRequest(method, $"/bucket/{key}", parameters.AllKeys.ToDictionary(name => name!, name => parameters[name]!));
             using HttpResponseMessage response = await http.SendAsync(request);
             string text = await response.Content.ReadAsStringAsync();
             if (!response.IsSuccessStatusCode)

@@ -68,7 +68,9 @@ public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
 
     private ProcessStartInfo Describe(string script)
     {
-        ProcessStartInfo start = new("bash", ["--norc", "-c", $"exec 2>&1; source \"$0\"\n{script}", Path.Combine(AppContext.BaseDirectory, "Clients", "profile.sh")])
+        ProcessStartInfo start = new(
+            "bash",
+            ["--norc", "-c", $"exec 2>&1; source \"$0\"\n{script}", Path.Combine(AppContext.BaseDirectory, "Clients", "profile.sh")])
         {
             WorkingDirectory = _home.Path,
             RedirectStandardInput = true,

@@ -40,8 +40,9 @@ internal static class BlobCensus
         if (index.Length == quilt.Count())
             return 1;
 
-        (bool IsNamed, int Length)[] files = await Task.WhenAll(index.Select(static file => file.GetProperty("patch_id").GetString()).Select(
-            async patch => (quilt.Contains(patch), (await gateway.GetByteArrayAsync($"/v1/blobs/by-quilt-patch-id/{patch}")).Length)));
+        (bool IsNamed, int Length)[] files = await Task.WhenAll(
+            index.Select(static file => file.GetProperty("patch_id").GetString()).Select(
+                async patch => (quilt.Contains(patch), (await gateway.GetByteArrayAsync($"/v1/blobs/by-quilt-patch-id/{patch}")).Length)));
         return files.Where(static file => file.IsNamed).Sum(static file => (double)file.Length) / files.Sum(static file => file.Length);
     }
 }

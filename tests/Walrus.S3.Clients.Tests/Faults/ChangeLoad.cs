@@ -131,7 +131,8 @@ internal sealed class ChangeLoad : IDisposable
         });
         Assert.Equal(
             _possible.Where(static key => key.Value is [not null]).Select(static key => key.Key).Order(StringComparer.Ordinal),
-            await _sdk.Paginators.ListObjectsV2(new ListObjectsV2Request { BucketName = Bucket }).S3Objects.Select(static entry => entry.Key).ToListAsync());
+            await _sdk.Paginators.ListObjectsV2(new ListObjectsV2Request { BucketName = Bucket }).S3Objects
+                .Select(static entry => entry.Key).ToListAsync());
         return pieces;
     }
 
@@ -174,7 +175,8 @@ internal sealed class ChangeLoad : IDisposable
 
     private async Task StoreAsync(string key, Value value)
     {
-        using TransferUtility transfer = new(_sdk, new TransferUtilityConfig { MinSizeBeforePartUpload = value.Size == TwoParts ? 1 : long.MaxValue });
+        using TransferUtility transfer =
+            new(_sdk, new TransferUtilityConfig { MinSizeBeforePartUpload = value.Size == TwoParts ? 1 : long.MaxValue });
         await transfer.UploadAsync(new TransferUtilityUploadRequest
         {
             BucketName = Bucket,
@@ -217,11 +219,16 @@ internal sealed class ChangeLoad : IDisposable
     private async Task<Value?> CheckAsync(string key, HttpVerb verb)
     {
         using HttpResponseMessage answer = await SendAsync(key, verb, range: null);
-        string? found = answer.StatusCode == HttpStatusCode.NotFound ? null : answer.EnsureSuccessStatusCode().Headers.GetValues(ValueHeader).Single();
+        string? found = answer.StatusCode == HttpStatusCode.NotFound
+            ? null
+            : answer.EnsureSuccessStatusCode().Headers.GetValues(ValueHeader).Single();
         Value?[] matches = [.. _possible[key].Where(value => value?.ToString() == found)];
-        Assert.True(matches.Length > 0, $"{key} holds '{found}', but may only hold '{string.Join("' or '", _possible[key].AsEnumerable())}'.");
+        Assert.True(
+            matches.Length > 0, $"{key} holds '{found}', but may only hold '{string.Join("' or '", _possible[key].AsEnumerable())}'.");
         if (verb == HttpVerb.GET && matches[0] is { } expected)
-            Assert.True((await answer.Content.ReadAsByteArrayAsync()).SequenceEqual(expected.CreateBytes()), $"The bytes of {key} are not those of {expected}.");
+            Assert.True(
+                (await answer.Content.ReadAsByteArrayAsync()).SequenceEqual(expected.CreateBytes()),
+                $"The bytes of {key} are not those of {expected}.");
         _possible[key] = matches;
         return matches[0];
     }
@@ -229,8 +236,11 @@ internal sealed class ChangeLoad : IDisposable
     private async Task<Piece> LocateAsync(string key, int offset)
     {
         using HttpResponseMessage answer = await SendAsync(key, HttpVerb.HEAD, new RangeHeaderValue(offset, offset));
-        Assert.True(answer.EnsureSuccessStatusCode().Headers.TryGetValues("x-walrus-blob-id", out IEnumerable<string>? blob), $"{key} is still in the database.");
-        return new Piece(blob.Single(), answer.Headers.TryGetValues("x-walrus-quilt-patch-id", out IEnumerable<string>? patch) ? patch.Single() : null);
+        Assert.True(
+            answer.EnsureSuccessStatusCode().Headers.TryGetValues("x-walrus-blob-id", out IEnumerable<string>? blob),
+            $"{key} is still in the database.");
+        return new Piece(
+            blob.Single(), answer.Headers.TryGetValues("x-walrus-quilt-patch-id", out IEnumerable<string>? patch) ? patch.Single() : null);
     }
 
     // The SDK drops the headers that it does not know.

@@ -16,7 +16,10 @@ public sealed class TwoGatewaysFaultTests() : FaultTests(new TwoGateways { Nodes
 {
     // Without two of four nodes there is no quorum.
     protected override string[][] Victims =>
-        [[TwoGateways.Database], ["node-0", "node-1"], ["gateway-0"], ["gateway-1", "node-2"], [TwoGateways.Database, "gateway-0", "node-3"]];
+        [
+            [TwoGateways.Database], ["node-0", "node-1"], ["gateway-0"], ["gateway-1", "node-2"],
+            [TwoGateways.Database, "gateway-0", "node-3"],
+        ];
 
     protected override string[] GatewayDatabaseAndNodes => [TwoGateways.Database, "node-0", "node-1", "gateway-1"];
 }
@@ -34,7 +37,9 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
     [Fact]
     public async Task Ten_thousand_changes_under_random_kills_lose_no_object_and_leave_no_blob_behind()
     {
-        int seed = int.TryParse(Environment.GetEnvironmentVariable("WALRUS_TEST_SEED"), out int given) ? given : Random.Shared.Next(1_000_000);
+        int seed = int.TryParse(Environment.GetEnvironmentVariable("WALRUS_TEST_SEED"), out int given)
+            ? given
+            : Random.Shared.Next(1_000_000);
         Report($"WALRUS_TEST_SEED={seed}");
         Random dice = new(seed);
         string[][] rounds = [.. Enumerable.Range(0, 8).Select(round => Victims[round % Victims.Length])];
@@ -73,7 +78,8 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
 
         // The larger files need the nodes. One transfer starts with them, the others with the smallest.
         using CancellationTokenSource stop = new();
-        Task copying = _shell.RunAsync("rclone copy -v --check-first --order-by size,mixed,75 --retries 10 --low-level-retries 20 tree s3:$BUCKET", stop.Token);
+        Task copying = _shell.RunAsync(
+            "rclone copy -v --check-first --order-by size,mixed,75 --retries 10 --low-level-retries 20 tree s3:$BUCKET", stop.Token);
         try
         {
             await WaitAsync(copying, () => _shell.Lines.Count(IsCopied) >= files / 5);

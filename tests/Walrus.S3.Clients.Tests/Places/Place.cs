@@ -54,7 +54,8 @@ public abstract class Place : IAsyncLifetime
 
     /// <summary>The last lines that each process has logged since it was ready.</summary>
     public string Log => string.Join('\n', _launched.SelectMany(static launch =>
-        launch.Process.Output.SkipWhile(static line => line != "ready").Skip(1).Distinct().TakeLast(200).Select(line => $"{launch.Name}: {line}")));
+        launch.Process.Output.SkipWhile(static line => line != "ready").Skip(1).Distinct()
+            .TakeLast(200).Select(line => $"{launch.Name}: {line}")));
 
     protected string Folder => _folder.Path;
 

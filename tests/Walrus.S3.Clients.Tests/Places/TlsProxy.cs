@@ -53,7 +53,10 @@ internal sealed class TlsProxy(string folder) : IAsyncDisposable
     {
         X509ChainPolicy policy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         policy.CustomTrustStore.ImportFromPemFile(CertificateFile);
-        return new HttpClient(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = policy } }) { Timeout = TimeSpan.FromMinutes(5) };
+        return new HttpClient(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = policy } })
+        {
+            Timeout = TimeSpan.FromMinutes(5),
+        };
     }
 
     public async ValueTask DisposeAsync() => await RunAsync("-s", "stop");

@@ -22,7 +22,8 @@ public sealed class TwoGateways : Place
 
     public override async ValueTask InitializeAsync()
     {
-        (int nodePort, int gatewayPort, int s3Port, int proxyPort) = (ServerPorts.FindRow(Nodes), ServerPorts.FindRow(2), ServerPorts.FindRow(2), ServerPorts.FindRow(1));
+        (int nodePort, int gatewayPort, int s3Port, int proxyPort) =
+            (ServerPorts.FindRow(Nodes), ServerPorts.FindRow(2), ServerPorts.FindRow(2), ServerPorts.FindRow(1));
         (Gateway.BaseAddress, Endpoint) = (new Uri($"http://127.0.0.1:{gatewayPort}"), $"https://127.0.0.1:{proxyPort}");
         NetworkPlan plan = new()
         {
@@ -43,7 +44,10 @@ public sealed class TwoGateways : Place
         {
             await JoinAsync(
                 $"gateway-{index}",
-                ["--roles", "gateway,s3", "--account", NetworkFounder.GatewayName(index), "--gateway-port", $"{gatewayPort + index}", "--s3-port", $"{s3Port + index}"]);
+                [
+                    "--roles", "gateway,s3", "--account", NetworkFounder.GatewayName(index), "--gateway-port",
+                    $"{gatewayPort + index}", "--s3-port", $"{s3Port + index}",
+                ]);
         }
 
         _proxy = await TlsProxy.StartAsync(Path.Combine(Folder, "nginx"), proxyPort, [s3Port, s3Port + 1]);

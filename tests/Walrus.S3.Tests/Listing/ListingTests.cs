@@ -33,6 +33,9 @@ public sealed class ListingTests(Networks networks)
         string quote = bucket.Service<ISqlEngine>() is SqliteEngine ? "x'" : @"'\x";
         await names.WriteAsync(db => db.RunScriptAsync(
             $"INSERT INTO object (id, bucket, key, modified, size, etag, algorithm, checksum, headers, parts) VALUES " + string.Join(
-            ',', keys.Select((key, index) => $"({1_000_000 + index}, {id}, {quote}{Convert.ToHexString(key.ToUtf8())}', 0, 0, '', 'MD5', '', '', {quote}')"))), CancellationToken.None);
+            ',',
+            keys.Select((key, index) =>
+                $"({1_000_000 + index}, {id}, {quote}{Convert.ToHexString(key.ToUtf8())}', 0, 0, '', 'MD5', '', '', {quote}')"))),
+            CancellationToken.None);
     }
 }

@@ -158,7 +158,8 @@ public sealed class SignatureTests(Networks networks)
             .CreateRequest(HttpMethod.Put, $"/{bucket.Name}/a+b/../c", new() { ["x-id"] = "PutObject" }, headers, "123456789".ToUtf8());
         string lines = string.Concat(request.Headers.NonValidated.Concat(request.Content!.Headers.NonValidated).Select(
             static header => $"{header.Key}: {header.Value}\r\n"));
-        return $"PUT {request.RequestUri!.PathAndQuery} HTTP/1.1\r\n{lines}\r\n{WriteBody(request.Headers.NonValidated["Authorization"].ToString()[^64..])}";
+        return $"PUT {request.RequestUri!.PathAndQuery} HTTP/1.1\r\n{lines}\r\n"
+            + $"{WriteBody(request.Headers.NonValidated["Authorization"].ToString()[^64..])}";
 
         string WriteBody(string signature)
         {

@@ -58,18 +58,20 @@ public sealed class CrashTests
     private static async Task UploadAsync(ServerProcessHandle server, byte[][] contents, ConcurrentDictionary<int, BlobId> acknowledged)
     {
         WalrusTestClient client = new(server.Gateway);
-        await Parallel.ForEachAsync(Enumerable.Range(0, contents.Length), new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (i, _) =>
-        {
-            try
+        await Parallel.ForEachAsync(
+            Enumerable.Range(0, contents.Length), new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (i, _) =>
             {
-                acknowledged[i] = (await client.StoreAsync(contents[i], epochs: 5)).BlobId;
-            }
-            catch (Exception broken) when (ConnectionFailure.IsBroken(broken) || broken is WalrusRequestException or TaskCanceledException)
-            {
-                // The server was killed under this upload: it is not acknowledged.
-                Assert.False(acknowledged.ContainsKey(i));
-            }
-        });
+                try
+                {
+                    acknowledged[i] = (await client.StoreAsync(contents[i], epochs: 5)).BlobId;
+                }
+                catch (Exception broken)
+                    when (ConnectionFailure.IsBroken(broken) || broken is WalrusRequestException or TaskCanceledException)
+                {
+                    // The server was killed under this upload: it is not acknowledged.
+                    Assert.False(acknowledged.ContainsKey(i));
+                }
+            });
     }
 
     private static byte[] Bytes(int seed)

@@ -27,7 +27,8 @@ public sealed class KillPointTests
         ServerPorts ports = ServerPorts.Find();
         int acknowledged = 0;
         await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(
-            ServerProcessHandle.Arguments(ports, data.Path, "--nodes", "4", "--shards", "10"), new ServerKillPoint(place, count).ToEnvironment(), ports.Gateway, ThisProgram))
+            ServerProcessHandle.Arguments(ports, data.Path, "--nodes", "4", "--shards", "10"),
+            new ServerKillPoint(place, count).ToEnvironment(), ports.Gateway, ThisProgram))
         {
             while (acknowledged < BlobsAtMost && await StoresAsync(server.Gateway, acknowledged))
                 acknowledged++;

@@ -16,7 +16,8 @@ internal static class KillingServer
     public static void Arm(IHostApplicationBuilder builder, ServerKillPoint point)
     {
         IServiceCollection services = builder.Services;
-        ILedgerJournal journal = (ILedgerJournal)services.Single(static service => service.ServiceType == typeof(ILedgerJournal)).ImplementationInstance!;
+        ILedgerJournal journal =
+            (ILedgerJournal)services.Single(static service => service.ServiceType == typeof(ILedgerJournal)).ImplementationInstance!;
         KillingJournal killing = new(journal, point);
         services.Replace(ServiceDescriptor.Singleton<ILedgerJournal>(killing));
         services.Replace(ServiceDescriptor.Singleton<ILedgerOrderer>(provider =>
@@ -44,7 +45,8 @@ internal static class KillingServer
         public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
         {
             IReadOnlyList<Command> commands = SignedTransaction.FromBytes(submission.SignedTransaction).Transaction.Commands;
-            bool registers = commands.Any(static command => command is RegisterBlob), certifies = commands.Any(static command => command is CertifyBlob);
+            bool registers = commands.Any(static command => command is RegisterBlob),
+                certifies = commands.Any(static command => command is CertifyBlob);
             journal.Armed |= registers;
             if (registers)
                 point.Pass(ServerKillPoint.Received);
@@ -66,7 +68,8 @@ internal static class KillingServer
         /// <summary>Set from the first blob on: what founds the network is none of the points.</summary>
         public volatile bool Armed;
 
-        public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) => inner.AcquireWriterAsync(cancellationToken);
+        public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default) =>
+            inner.AcquireWriterAsync(cancellationToken);
 
         public ValueTask ReleaseWriterAsync() => inner.ReleaseWriterAsync();
 
@@ -81,11 +84,13 @@ internal static class KillingServer
             return head;
         }
 
-        public IAsyncEnumerable<JournalRecord> ReadAsync(long from, CancellationToken cancellationToken = default) => inner.ReadAsync(from, cancellationToken);
+        public IAsyncEnumerable<JournalRecord> ReadAsync(long from, CancellationToken cancellationToken = default) =>
+            inner.ReadAsync(from, cancellationToken);
 
         public ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default) => inner.GetHeadAsync(cancellationToken);
 
-        public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) => inner.WaitForAppendAsync(position, cancellationToken);
+        public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) =>
+            inner.WaitForAppendAsync(position, cancellationToken);
 
         // Whoever opened it closes it.
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

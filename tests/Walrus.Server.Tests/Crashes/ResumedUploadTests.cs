@@ -20,9 +20,11 @@ public sealed class ResumedUploadTests
         byte[] bytes = new byte[2 * Part];
         new Random(8).NextBytes(bytes);
         Uri upload;
-        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "10", "--shards", "100"))
+        await using (ServerProcessHandle server =
+            await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "10", "--shards", "100"))
         {
-            using HttpRequestMessage begin = new(HttpMethod.Put, "/v1/blobs?epochs=5") { Content = new ByteArrayContent([]), Headers = { { "Upload-Complete", "?0" } } };
+            using HttpRequestMessage begin =
+                new(HttpMethod.Put, "/v1/blobs?epochs=5") { Content = new ByteArrayContent([]), Headers = { { "Upload-Complete", "?0" } } };
             using HttpResponseMessage begun = await server.Gateway.SendAsync(begin);
             upload = begun.Headers.Location!;
             using HttpResponseMessage first = await server.Gateway.SendAsync(PartOf(upload, bytes[..Part], 0, isLast: false));

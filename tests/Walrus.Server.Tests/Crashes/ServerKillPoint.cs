@@ -30,7 +30,8 @@ internal sealed class ServerKillPoint(string place, int count)
     }
 
     /// <summary>Tells a process to die there.</summary>
-    public Dictionary<string, string> ToEnvironment() => new() { [Variable] = string.Create(CultureInfo.InvariantCulture, $"{place}/{count}") };
+    public Dictionary<string, string> ToEnvironment() =>
+        new() { [Variable] = string.Create(CultureInfo.InvariantCulture, $"{place}/{count}") };
 
     /// <summary>The process is at this place; it may be its last.</summary>
     public void Pass(string at)

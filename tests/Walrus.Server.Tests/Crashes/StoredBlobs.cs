@@ -17,7 +17,8 @@ internal static class StoredBlobs
     public static async Task AssertWholeOrAbsentAsync(HostedServer server, byte[] content, bool mustBeThere)
     {
         BlobId id = new BlobEncoder(new RedStuffParameters(10)).ComputeMetadata(new MemoryBlobSource(content)).BlobId;
-        using HttpResponseMessage answer = await server.Gateway.GetAsync(new Uri($"/v1/blobs/{id}", UriKind.Relative), TestContext.Current.CancellationToken);
+        using HttpResponseMessage answer =
+            await server.Gateway.GetAsync(new Uri($"/v1/blobs/{id}", UriKind.Relative), TestContext.Current.CancellationToken);
         if (!mustBeThere && answer.StatusCode == HttpStatusCode.NotFound)
             return;
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);

@@ -12,7 +12,10 @@ internal sealed class AzureLedgerPlace(string connection) : LedgerPlace
 
     public override string[] Options => ["--journal", "azure"];
 
-    public override IReadOnlyDictionary<string, string> Environment { get; } = new Dictionary<string, string> { ["ConnectionStrings__blobs"] = connection };
+    public override IReadOnlyDictionary<string, string> Environment
+    {
+        get;
+    } = new Dictionary<string, string> { ["ConnectionStrings__blobs"] = connection };
 
     public override async Task SaveAsync(string name)
     {

@@ -10,7 +10,10 @@ internal sealed class PostgresLedgerPlace(PostgresServer server, string connecti
 
     public override string[] Options => ["--journal", "postgres"];
 
-    public override IReadOnlyDictionary<string, string> Environment { get; } = new Dictionary<string, string> { ["ConnectionStrings__walrusdb"] = connection };
+    public override IReadOnlyDictionary<string, string> Environment
+    {
+        get;
+    } = new Dictionary<string, string> { ["ConnectionStrings__walrusdb"] = connection };
 
     public static async Task<PostgresLedgerPlace> CreateAsync(PostgresServer server) =>
         new(server, await server.CreateDatabaseAsync($"ledger{Guid.NewGuid():N}"));

@@ -81,12 +81,17 @@ internal sealed class DataRecorder(string server, string output)
     {
         using OldNetwork network = OldNetwork.Create(OldNetwork.Postgres);
         await using PostgresServer postgres = new();
-        string[] urls = [.. Enumerable.Range(network.NodePort, 4).SelectMany(static port => new[] { "--node-url", $"http://127.0.0.1:{port}" })];
+        string[] urls =
+            [.. Enumerable.Range(network.NodePort, 4).SelectMany(static port => new[] { "--node-url", $"http://127.0.0.1:{port}" })];
         CommandRun founded = await CommandRun.OfAsync(
-            ["genesis", "--out", network.GenesisFile, "--keys", network.Keys, "--n-shards", "10", "--epoch", Epoch, "--capacity", "1GB", "--development", .. urls]);
+            [
+                "genesis", "--out", network.GenesisFile, "--keys", network.Keys, "--n-shards", "10",
+                "--epoch", Epoch, "--capacity", "1GB", "--development", .. urls,
+            ]);
         Assert.True(founded.ExitCode == 0, founded.Error);
         Dictionary<string, string> environment = new() { ["ConnectionStrings__walrusdb"] = await postgres.GetConnectionStringAsync() };
-        await using (ServerProcessHandle process = await StartAsync(network, ["--genesis", network.GenesisFile, "--journal", "postgres"], environment))
+        await using (ServerProcessHandle process =
+            await StartAsync(network, ["--genesis", network.GenesisFile, "--journal", "postgres"], environment))
         {
             await StoreAsync(network, process);
             Assert.Equal(0, await process.TerminateAsync());
@@ -102,7 +107,8 @@ internal sealed class DataRecorder(string server, string output)
         await using AzuriteServer azure = new();
         string connection = await azure.GetConnectionStringAsync();
         Dictionary<string, string> environment = new() { ["ConnectionStrings__blobs"] = connection };
-        await using (ServerProcessHandle process = await StartAsync(network, [.. SmallNetwork, "--journal", "azure", "--slivers", "azure"], environment))
+        await using (ServerProcessHandle process =
+            await StartAsync(network, [.. SmallNetwork, "--journal", "azure", "--slivers", "azure"], environment))
         {
             await StoreAsync(network, process);
             Assert.Equal(0, await process.TerminateAsync());
@@ -154,7 +160,8 @@ internal sealed class DataRecorder(string server, string output)
         await File.WriteAllBytesAsync(Path.Combine(network.Ended, short1.BlobId.ToString()), ended);
         StoredBlob owned = await client.StoreAsync(deleted, Long, owner: owner.Address);
         await File.WriteAllBytesAsync(Path.Combine(network.Ended, owned.BlobId.ToString()), deleted);
-        await new AccountClient(new LedgerClient(process.Gateway), owner).SubmitAsync(new TransactionBuilder().Add(new DeleteBlob(owned.Object!.Value)));
+        await new AccountClient(new LedgerClient(process.Gateway), owner)
+            .SubmitAsync(new TransactionBuilder().Add(new DeleteBlob(owned.Object!.Value)));
         await DevelopmentControls.AdvanceAsync(process.Gateway, epochs: 2);
         await KeepAsync(Bytes(6, 1_200), permanent: false);
 
@@ -195,7 +202,8 @@ internal sealed class DataRecorder(string server, string output)
     {
         using OldNetwork files = OldNetwork.Create(OldNetwork.Files);
         await using (LocalLedgerJournal from = new(Path.Combine(source.Data, "ledger")))
-        await using (LocalLedgerJournal to = new(Path.Combine(files.Data, "ledger"), new LocalJournalOptions { SegmentBytes = SmallSegment }))
+        await using (LocalLedgerJournal to =
+            new(Path.Combine(files.Data, "ledger"), new LocalJournalOptions { SegmentBytes = SmallSegment }))
         {
             long head = await to.AcquireWriterAsync();
             await foreach (JournalRecord record in from.ReadAsync(0))
@@ -208,7 +216,8 @@ internal sealed class DataRecorder(string server, string output)
         await KeepAsync("/v1/ledger/genesis", "genesis.json");
         await KeepAsync(ChallengePath, "challenge.json");
         File.Copy(Path.Combine(source.Stored, blob), Path.Combine(files.Stored, blob));
-        CommandRun encoded = await CommandRun.OfAsync("encode", Path.Combine(files.Stored, blob), "--n-shards", "10", "--out", Path.Combine(files.Root, "encoded"));
+        CommandRun encoded = await CommandRun.OfAsync(
+            "encode", Path.Combine(files.Stored, blob), "--n-shards", "10", "--out", Path.Combine(files.Root, "encoded"));
         Assert.True(encoded.ExitCode == 0, encoded.Error);
         await files.PackAsync(output);
 
@@ -231,7 +240,8 @@ internal sealed class DataRecorder(string server, string output)
     private Task<ServerProcessHandle> StartAsync(OldNetwork network, string[] options, Dictionary<string, string>? environment = null)
     {
         ServerPorts ports = ServerPorts.Find() with { NodeBase = network.NodePort };
-        return ServerProcessHandle.StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), environment, ports.Gateway, server);
+        return ServerProcessHandle.StartAsync(
+            ServerProcessHandle.Arguments(ports, network.Data, options), environment, ports.Gateway, server);
     }
 
     private static byte[] Bytes(int seed, int length)

@@ -71,7 +71,9 @@ public sealed class OldBucketTests(PostgresServer postgres)
         await s3.SendAsync(HttpMethod.Put, Copy, headers: new() { ["x-amz-copy-source"] = Uri.EscapeDataString(Copied[1..]) });
         string upload = Find("UploadId", await s3.SendAsync(HttpMethod.Post, Upload, query: new() { ["uploads"] = "" }));
         await s3.SendAsync(HttpMethod.Put, Upload, ContentOf(Upload), query: new() { ["uploadId"] = upload, ["partNumber"] = "1" });
-        await File.WriteAllTextAsync(Path.Combine(network.Root, KeyFile), await s3.SendAsync(HttpMethod.Post, "/_walrus/keys", query: new() { ["read-only"] = "true" }));
+        await File.WriteAllTextAsync(
+            Path.Combine(network.Root, KeyFile),
+            await s3.SendAsync(HttpMethod.Post, "/_walrus/keys", query: new() { ["read-only"] = "true" }));
 
         // The keeper packs the small files and saves all names. The second snapshot has only the later changes.
         (await server.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 1000 })).EnsureSuccessStatusCode().Dispose();
@@ -136,5 +138,6 @@ public sealed class OldBucketTests(PostgresServer postgres)
         return [.. Enumerable.Range(0, Lengths.GetValueOrDefault(path, 500)).Select(index => (byte)pattern[index % pattern.Length])];
     }
 
-    private static string Find(string element, string xml) => XElement.Parse(xml).Descendants().Single(found => found.Name.LocalName == element).Value;
+    private static string Find(string element, string xml) =>
+        XElement.Parse(xml).Descendants().Single(found => found.Name.LocalName == element).Value;
 }

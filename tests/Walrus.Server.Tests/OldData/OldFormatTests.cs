@@ -69,7 +69,8 @@ public sealed class OldFormatTests
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
         using Ed25519Account reader = network.OpenKeys().Account(NetworkFounder.DevelopmentAccount);
-        StoredVoucher voucher = Assert.Single(await new LocalVoucherStore(Path.Combine(network.Data, "vouchers")).LoadAsync(CancellationToken.None));
+        StoredVoucher voucher =
+            Assert.Single(await new LocalVoucherStore(Path.Combine(network.Data, "vouchers")).LoadAsync(CancellationToken.None));
         Assert.Equal(reader.Address, voucher.Latest.Reader);
         Assert.True(voucher.DeliveredBytes > 0);
     }
@@ -115,7 +116,8 @@ public sealed class OldFormatTests
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
         string blob = Assert.Single(Directory.GetFiles(files.Stored)), decoded = Path.Combine(files.Root, "decoded");
         CommandRun proof = await CommandRun.OfAsync(
-            "verify", "proof", Path.Combine(files.Root, "proof.json"), "--genesis", Path.Combine(files.Root, "genesis.json"), "--blob-id", Path.GetFileName(blob));
+            "verify", "proof", Path.Combine(files.Root, "proof.json"), "--genesis",
+            Path.Combine(files.Root, "genesis.json"), "--blob-id", Path.GetFileName(blob));
         Assert.True(proof.ExitCode == 0, proof.Error);
         CommandRun decode = await CommandRun.OfAsync("decode", Path.Combine(files.Root, "encoded"), "--n-shards", "10", "--out", decoded);
         Assert.True(decode.ExitCode == 0, decode.Error);

@@ -27,7 +27,8 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v3")]
     public async Task A_journal_of_several_segments_is_read_as_the_one_it_was_copied_from(string version)
     {
-        using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files), network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
+        using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files),
+            network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
         Assert.True(Directory.GetFiles(LedgerOf(files), "*.journal").Length > 2);
         await using LocalLedgerJournal segmented = new(LedgerOf(files)), whole = new(LedgerOf(network));
         List<JournalEntry> entries = await EntriesAsync(segmented);

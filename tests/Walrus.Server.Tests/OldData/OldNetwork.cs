@@ -82,12 +82,14 @@ internal sealed class OldNetwork : IDisposable
     {
         OldNetwork network = new(name);
         // The program keeps modes and holes, which the classes of .NET do not.
-        await TarAsync("-xzpf", Path.Combine(AppContext.BaseDirectory, "data", version, name + ".tar.gz"), "-C", network.Root, "--no-same-owner");
+        await TarAsync(
+            "-xzpf", Path.Combine(AppContext.BaseDirectory, "data", version, name + ".tar.gz"), "-C", network.Root, "--no-same-owner");
         return network;
     }
 
     public Task PackAsync(string folder) =>
-        TarAsync("-czSf", Path.Combine(folder, Name + ".tar.gz"), "-C", Root, "--sort=name", "--owner=0", "--group=0", "--numeric-owner", ".");
+        TarAsync(
+            "-czSf", Path.Combine(folder, Name + ".tar.gz"), "-C", Root, "--sort=name", "--owner=0", "--group=0", "--numeric-owner", ".");
 
     public void Dispose() => _folder.Dispose();
 

@@ -53,7 +53,8 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
         Assert.True(verified.ExitCode == 0, verified.Error);
         await again.StopAsync();
 
-        Task<HostedServer> StartAsync() => HostedServer.StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), environment);
+        Task<HostedServer> StartAsync() =>
+            HostedServer.StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), environment);
     }
 
     [Theory]
@@ -111,7 +112,8 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
 
         foreach (string file in Directory.GetFiles(network.Ended))
         {
-            using HttpResponseMessage gone = await server.Gateway.GetAsync(new Uri($"/v1/blobs/{Path.GetFileName(file)}", UriKind.Relative));
+            using HttpResponseMessage gone =
+                await server.Gateway.GetAsync(new Uri($"/v1/blobs/{Path.GetFileName(file)}", UriKind.Relative));
             Assert.Equal(HttpStatusCode.NotFound, gone.StatusCode);
         }
     }

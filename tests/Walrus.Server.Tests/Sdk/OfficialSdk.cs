@@ -29,7 +29,9 @@ internal static class OfficialSdk
         string folder = Path.Combine(RepositoryFolder(), "artifacts", "sdk");
         string modules = Path.Combine(folder, "node_modules");
         if (!File.Exists(Path.Combine(modules, "@mysten", "walrus-wasm", "package.json")))
-            await RunAsync(new ProcessStartInfo("npm", ["install", "--prefix", folder, "--no-save", "--no-package-lock", "--no-audit", "--no-fund", "--silent", .. Packages]));
+            await RunAsync(new ProcessStartInfo(
+                "npm",
+                ["install", "--prefix", folder, "--no-save", "--no-package-lock", "--no-audit", "--no-fund", "--silent", .. Packages]));
         return modules;
     }
 
@@ -50,6 +52,8 @@ internal static class OfficialSdk
         Task<string> output = process.StandardOutput.ReadToEndAsync(limit.Token);
         Task<string> error = process.StandardError.ReadToEndAsync(limit.Token);
         await process.WaitForExitAsync(limit.Token);
-        return process.ExitCode == 0 ? await output : throw new InvalidOperationException($"{start.FileName} ended with {process.ExitCode}: {await error}");
+        return process.ExitCode == 0
+            ? await output
+            : throw new InvalidOperationException($"{start.FileName} ended with {process.ExitCode}: {await error}");
     }
 }

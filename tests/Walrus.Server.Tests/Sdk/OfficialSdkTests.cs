@@ -33,9 +33,13 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
         string file = await gateway.WriteAsync("quilt", []);
         await gateway.RunAsync("pack", file, "a/ä.txt=first", "b=second");
         BlobId quilt = await gateway.StoreAsync(file, new FileInfo(file).Length, "relay");
-        Assert.Equal("first", await gateway.Http.GetStringAsync(new Uri($"/v1/blobs/by-quilt-id/{quilt}/a%2F%C3%A4.txt", UriKind.Relative)));
-        using JsonDocument patches = JsonDocument.Parse(await gateway.Http.GetStringAsync(new Uri($"/v1/quilts/{quilt}/patches", UriKind.Relative)));
-        Assert.Equal(["a/ä.txt", "b"], patches.RootElement.EnumerateArray().Select(static patch => patch.GetProperty("tags").GetProperty("from").GetString()));
+        Assert.Equal(
+            "first", await gateway.Http.GetStringAsync(new Uri($"/v1/blobs/by-quilt-id/{quilt}/a%2F%C3%A4.txt", UriKind.Relative)));
+        using JsonDocument patches =
+            JsonDocument.Parse(await gateway.Http.GetStringAsync(new Uri($"/v1/quilts/{quilt}/patches", UriKind.Relative)));
+        Assert.Equal(
+            ["a/ä.txt", "b"],
+            patches.RootElement.EnumerateArray().Select(static patch => patch.GetProperty("tags").GetProperty("from").GetString()));
     }
 
     [Fact]
@@ -49,9 +53,12 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
         form.Add(new StringContent("""[{"identifier":"b","tags":{"k":"v"}}]"""), "_metadata");
         using HttpResponseMessage answer = await gateway.Http.PutAsync(new Uri("/v1/quilts?epochs=5", UriKind.Relative), form);
         using JsonDocument stored = JsonDocument.Parse(await answer.Content.ReadAsStringAsync());
-        string[] ids = [.. stored.RootElement.GetProperty("storedQuiltBlobs").EnumerateArray().Select(static file => file.GetProperty("quiltPatchId").GetString()!)];
+        string[] ids = [.. stored.RootElement.GetProperty("storedQuiltBlobs").EnumerateArray()
+            .Select(static file => file.GetProperty("quiltPatchId").GetString()!)];
         JsonElement files = await gateway.RunAsync("files", ids);
-        Assert.Equal("abcdef".Select(static name => new string(name, 500)), files.EnumerateArray().Select(static file => file.GetProperty("text").GetString()));
+        Assert.Equal(
+            "abcdef".Select(static name => new string(name, 500)),
+            files.EnumerateArray().Select(static file => file.GetProperty("text").GetString()));
         Assert.Equal("""{"name":"b","tags":{"k":"v"}""", files[1].GetRawText()[..28]);
     }
 
@@ -72,7 +79,8 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
             _account = new KeyRing(Path.Combine(_data.Path, "keys"), seed: null).Account(NetworkFounder.DevelopmentAccount);
         }
 
-        internal Task<JsonElement> RunAsync(string step, params string[] arguments) => OfficialSdk.RunAsync(step, Http.BaseAddress!, arguments);
+        internal Task<JsonElement> RunAsync(string step, params string[] arguments) =>
+            OfficialSdk.RunAsync(step, Http.BaseAddress!, arguments);
 
         /// <summary>Makes a file for the SDK to read.</summary>
         internal async Task<string> WriteAsync(string name, byte[] bytes)
@@ -90,10 +98,12 @@ public sealed class OfficialSdkTests(OfficialSdkTests.Gateway gateway) : IClassF
             TransactionBuilder commands = new();
             commands.Add(new ReserveSpace((ulong)new RedStuffParameters(Shards).EncodedLength(length), 5), out ObjectArgument space);
             commands.Add(new RegisterBlob(
-                space, blob, new Bytes32(Convert.FromHexString(described.GetProperty("rootHash").GetString()!)), (ulong)length, (byte)EncodingType.RS2, Deletable: true));
+                space, blob, new Bytes32(Convert.FromHexString(described.GetProperty("rootHash").GetString()!)),
+                (ulong)length, (byte)EncodingType.RS2, Deletable: true));
             AccountClient account = new(new LedgerClient(Http), _account);
             ObjectId registered = (await account.SubmitAsync(commands)).Created[^1];
-            ConfirmationCertificate certificate = (await RunAsync(way, file, registered.ToString())).Deserialize<ConfirmationCertificate>()!;
+            ConfirmationCertificate certificate =
+                (await RunAsync(way, file, registered.ToString())).Deserialize<ConfirmationCertificate>()!;
             await account.SubmitAsync(new TransactionBuilder().Add(new CertifyBlob(registered, certificate.ForLedger(Shards))));
             return blob;
         }

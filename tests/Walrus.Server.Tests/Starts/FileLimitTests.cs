@@ -14,7 +14,8 @@ public sealed class FileLimitTests
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
-            ServerProcessHandle.Arguments(ports, data.Path, "--nodes", "4", "--shards", "10"), environment: null, ports.Gateway, maxFiles: MaxFiles);
+            ServerProcessHandle.Arguments(ports, data.Path, "--nodes", "4", "--shards", "10"),
+            environment: null, ports.Gateway, maxFiles: MaxFiles);
         List<Socket> idle = [.. Enumerable.Range(0, MaxFiles + 100).Select(static _ => new Socket(SocketType.Stream, ProtocolType.Tcp))];
         try
         {

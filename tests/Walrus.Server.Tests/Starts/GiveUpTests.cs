@@ -55,7 +55,8 @@ public sealed class GiveUpTests(PostgresServer postgres)
     private static async Task AppendDamagedRecordAsync(string database)
     {
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(database);
-        await using NpgsqlCommand find = source.CreateCommand("SELECT format('%I.record', schemaname) FROM pg_tables WHERE tablename = 'record'");
+        await using NpgsqlCommand find =
+            source.CreateCommand("SELECT format('%I.record', schemaname) FROM pg_tables WHERE tablename = 'record'");
         string table = (string)(await find.ExecuteScalarAsync())!;
 #pragma warning disable CA2100 // The database names its own table.
         // The server appends too. The lock keeps it from taking the same position.

@@ -53,7 +53,8 @@ public sealed class StartRefusalTests : IDisposable
     public async Task A_provider_that_does_not_exist()
     {
         (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(
-            [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size)], new Dictionary<string, string> { ["Orleans__GrainStorage__Default__ProviderType"] = "Tape" });
+            [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size)],
+            new Dictionary<string, string> { ["Orleans__GrainStorage__Default__ProviderType"] = "Tape" });
         Assert.Equal(2, exitCode);
         Assert.Contains("'Tape'", output, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', output);
@@ -65,7 +66,10 @@ public sealed class StartRefusalTests : IDisposable
     {
         (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(
             [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size), "--journal", "postgres"],
-            new Dictionary<string, string> { ["ConnectionStrings__walrusdb"] = $"Host=127.0.0.1;Port={_ports.NodeBase};Username=u;Database=d" });
+            new Dictionary<string, string>
+            {
+                ["ConnectionStrings__walrusdb"] = $"Host=127.0.0.1;Port={_ports.NodeBase};Username=u;Database=d",
+            });
         Assert.Equal(1, exitCode);
         Assert.StartsWith($"The ledger journal in 127.0.0.1:{_ports.NodeBase}/d", output, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', output);
@@ -94,8 +98,10 @@ public sealed class StartRefusalTests : IDisposable
     public async Task A_second_server_on_the_folder_where_files_have_no_locks()
     {
         Dictionary<string, string> unlocked = new() { ["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1" };
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ServerProcessHandle.Arguments(_ports, _data.Path, Size), unlocked);
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ServerPorts.Find(), _data.Path)], unlocked);
+        await using ServerProcessHandle server =
+            await ServerProcessHandle.StartAsync(ServerProcessHandle.Arguments(_ports, _data.Path, Size), unlocked);
+        (int exitCode, string output) =
+            await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ServerPorts.Find(), _data.Path)], unlocked);
         Assert.Equal(2, exitCode);
         Assert.Contains(_data.Path, output, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', output);

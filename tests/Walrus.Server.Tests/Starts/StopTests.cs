@@ -14,7 +14,8 @@ public sealed class StopTests
         TaskCompletionSource seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
         watcher.Created += (_, entry) => _ = entry.Name == reached && seen.TrySetResult();
         watcher.EnableRaisingEvents = true;
-        await using ServerProcessHandle server = ServerProcessHandle.Begin(ServerProcessHandle.Arguments(ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}"));
+        await using ServerProcessHandle server = ServerProcessHandle.Begin(ServerProcessHandle.Arguments(
+            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}"));
         await seen.Task.WaitAsync(TimeSpan.FromMinutes(1));
         await AssertStopsAsync(server);
         Assert.DoesNotContain("ready", server.Output);
@@ -24,7 +25,8 @@ public sealed class StopTests
     public async Task While_a_blob_arrives()
     {
         using DataFolder data = new();
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}");
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
+            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}");
         int said = server.Output.Count;
         using HalfContent half = new();
         Task<HttpResponseMessage> upload = server.Gateway.PutAsync("/v1/blobs", half);

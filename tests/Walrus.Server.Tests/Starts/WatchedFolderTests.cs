@@ -6,7 +6,8 @@ public sealed class WatchedFolderTests
     public async Task A_server_watches_no_folder_of_the_place_where_it_is_started()
     {
         using DataFolder data = new();
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}");
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
+            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}");
         Assert.Equal(0, CountWatches(server.Id));
         Assert.Equal(0, await server.TerminateAsync());
     }

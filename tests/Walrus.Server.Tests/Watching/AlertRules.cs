@@ -34,7 +34,8 @@ internal static class AlertRules
         try
         {
             await File.WriteAllTextAsync(path, test);
-            using Process promtool = Process.Start(new ProcessStartInfo("promtool", ["test", "rules", path]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+            using Process promtool = Process.Start(
+                new ProcessStartInfo("promtool", ["test", "rules", path]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
             Task<string> errors = promtool.StandardError.ReadToEndAsync();
             string output = await promtool.StandardOutput.ReadToEndAsync() + await errors;
             await promtool.WaitForExitAsync();

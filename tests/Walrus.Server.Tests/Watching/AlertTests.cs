@@ -40,7 +40,8 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
         string page = await File.ReadAllTextAsync(FileOf("docs/metrics.md"));
         IEnumerable<string> exported = (await Scrape.TakeAsync(network.Gateway)).Names
             .Where(static name => name.StartsWith("walrus_", StringComparison.Ordinal))
-            .Select(static name => Kinds.FirstOrDefault(kind => name.EndsWith(kind, StringComparison.Ordinal)) is { } kind ? name[..^kind.Length] : name);
+            .Select(static name =>
+                Kinds.FirstOrDefault(kind => name.EndsWith(kind, StringComparison.Ordinal)) is { } kind ? name[..^kind.Length] : name);
         Assert.All(exported.Distinct(), name => Assert.Contains($"| `{name}` |", page, StringComparison.Ordinal));
     }
 
@@ -64,7 +65,8 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     public async Task Every_alert_has_its_line_on_the_page()
     {
         string page = await File.ReadAllTextAsync(FileOf("docs/metrics.md"));
-        Assert.All(Alerts().Matches(await File.ReadAllTextAsync(Rules)), rule => Assert.Contains($"| `{rule.Groups["name"].Value}` |", page, StringComparison.Ordinal));
+        Assert.All(Alerts().Matches(await File.ReadAllTextAsync(Rules)), rule =>
+            Assert.Contains($"| `{rule.Groups["name"].Value}` |", page, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -99,7 +101,8 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     {
         string difference = "";
         await WatchedNetwork.EventuallyAsync(
-            async () => (difference = await AlertRules.CompareAsync(Rules, before, await Scrape.TakeAsync(network.Gateway), expected)).Length == 0,
+            async () =>
+                (difference = await AlertRules.CompareAsync(Rules, before, await Scrape.TakeAsync(network.Gateway), expected)).Length == 0,
             () => difference);
     }
 

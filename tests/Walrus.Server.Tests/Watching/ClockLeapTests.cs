@@ -42,10 +42,12 @@ public sealed class ClockLeapTests
 
     private static async Task UntilHealthAsync(ServerProcessHandle server, string start)
     {
-        while (!(await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel)).StartsWith(start, StringComparison.Ordinal))
+        while (!(await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel))
+            .StartsWith(start, StringComparison.Ordinal))
             Cancel.ThrowIfCancellationRequested();
     }
 
     private static string FindFakeTime() =>
-        Directory.EnumerateDirectories("/usr/lib", "*-linux-gnu").Select(static folder => Path.Combine(folder, "faketime", "libfaketimeMT.so.1")).Single(File.Exists);
+        Directory.EnumerateDirectories("/usr/lib", "*-linux-gnu")
+            .Select(static folder => Path.Combine(folder, "faketime", "libfaketimeMT.so.1")).Single(File.Exists);
 }

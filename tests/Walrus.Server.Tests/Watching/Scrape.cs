@@ -14,7 +14,8 @@ internal sealed partial class Scrape
     /// <summary>Names of the metrics, with the endings of histograms.</summary>
     public IEnumerable<string> Names => Values.Keys.Select(static series => series.Split('{')[0]).Distinct();
 
-    public static async Task<Scrape> TakeAsync(HttpClient server) => new(await server.GetStringAsync(new Uri("/metrics", UriKind.Relative)));
+    public static async Task<Scrape> TakeAsync(HttpClient server) =>
+        new(await server.GetStringAsync(new Uri("/metrics", UriKind.Relative)));
 
     [GeneratedRegex(@"^(?<series>[a-z0-9_]+(\{[^}]*\})?) (?<value>\S+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex Lines();

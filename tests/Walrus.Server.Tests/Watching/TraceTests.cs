@@ -14,7 +14,8 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
         string[] lacking = [];
         await WatchedNetwork.EventuallyAsync(
             () => Task.FromResult((lacking = Lacking()).Length == 0),
-            () => $"The trace lacks {string.Join(", ", lacking)}. It has:\n{string.Join('\n', Store().Select(static span => $"{span.Source}: {span.Name}").Distinct())}");
+            () => $"The trace lacks {string.Join(", ", lacking)}. It has:\n"
+                + $"{string.Join('\n', Store().Select(static span => $"{span.Source}: {span.Name}").Distinct())}");
     }
 
     [Fact]
@@ -24,7 +25,9 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
         await WatchedNetwork.EventuallyAsync(() => Task.FromResult(Lacking().Length == 0), () => "No store was traced.");
         TracedSpan[] store = Store();
         Dictionary<ByteString, TracedSpan> known = store.ToDictionary(static span => span.Id);
-        Assert.DoesNotContain(store, span => known.TryGetValue(span.Parent, out TracedSpan? parent) && (parent.Name, parent.Span.Kind) == (span.Name, span.Span.Kind) && span.Source.StartsWith("Microsoft.Orleans", StringComparison.Ordinal));
+        Assert.DoesNotContain(store, span =>
+            known.TryGetValue(span.Parent, out TracedSpan? parent) && (parent.Name, parent.Span.Kind) == (span.Name, span.Span.Kind)
+            && span.Source.StartsWith("Microsoft.Orleans", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -41,7 +44,8 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     {
         await network.StoreAndReadAsync(seed: 7);
         await WatchedNetwork.EventuallyAsync(() => Task.FromResult(Lacking().Length == 0), () => "No store was traced.");
-        Assert.Empty(network.Collector.Spans.Where(static span => span.Parent.IsEmpty && span.Text("url.path") is null).Select(static span => $"{span.Source}: {span.Name}").Distinct());
+        Assert.Empty(network.Collector.Spans.Where(static span => span.Parent.IsEmpty && span.Text("url.path") is null)
+            .Select(static span => $"{span.Source}: {span.Name}").Distinct());
     }
 
     /// <summary>Steps that have to be in the trace, and are not there yet.</summary>
@@ -49,8 +53,10 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     {
         TracedSpan[] store = Store();
         HashSet<ByteString> known = [.. store.Select(static span => span.Id)];
-        bool Has(string source, string name) => store.Any(span => span.Source == source && span.Name.Contains(name, StringComparison.Ordinal) && known.Contains(span.Parent));
-        string?[] sent = [.. store.Where(static span => span is { Source: "Walrus", Name: "upload to node" }).Select(static span => span.Text("walrus.node")).Distinct()];
+        bool Has(string source, string name) =>
+            store.Any(span => span.Source == source && span.Name.Contains(name, StringComparison.Ordinal) && known.Contains(span.Parent));
+        string?[] sent = [.. store.Where(static span => span is { Source: "Walrus", Name: "upload to node" })
+            .Select(static span => span.Text("walrus.node")).Distinct()];
         int served = store.Count(span => span is { Source: "Walrus", Name: "store at node" } && known.Contains(span.Parent));
         (string Step, bool IsThere)[] steps =
         [
@@ -66,7 +72,8 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     /// <summary>The trace that begins with the request to store.</summary>
     private TracedSpan[] Store()
     {
-        TracedSpan? request = network.Collector.Spans.FirstOrDefault(static span => span.Parent.IsEmpty && span.Text("url.path") == "/v1/blobs");
+        TracedSpan? request =
+            network.Collector.Spans.FirstOrDefault(static span => span.Parent.IsEmpty && span.Text("url.path") == "/v1/blobs");
         return request is null ? [] : [.. network.Collector.Spans.Where(span => span.Trace == request.Trace)];
     }
 }

@@ -25,7 +25,9 @@ public sealed class WatchedNetwork : IAsyncLifetime
             ["Orleans__EnableDistributedTracing"] = "true",
         };
         _server = await ServerProcessHandle.StartAsync(
-            ServerProcessHandle.Arguments(ports, _data.Path, "--shards", "10", "--roles", "node,gateway,s3", "--s3-port", $"{ServerPorts.FindRow(1)}"), environment, ports.Gateway);
+            ServerProcessHandle.Arguments(
+                ports, _data.Path, "--shards", "10", "--roles", "node,gateway,s3", "--s3-port", $"{ServerPorts.FindRow(1)}"),
+            environment, ports.Gateway);
     }
 
     public async ValueTask DisposeAsync()

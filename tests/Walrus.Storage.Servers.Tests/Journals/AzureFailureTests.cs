@@ -26,8 +26,10 @@ public sealed class AzureFailureTests(AzuriteServer server)
         int port = new BlobServiceClient(direct).Uri.Port;
         await using TestLink link = new(port);
         string connection = direct.Replace($":{port}/", $":{link.Port}/", StringComparison.Ordinal);
-        BlobClientOptions options = new() { Retry = { MaxRetries = retries, Delay = TimeSpan.FromMilliseconds(1), NetworkTimeout = TimeSpan.FromSeconds(1) } };
-        await using AzureLedgerJournal journal = new(new BlobContainerClient(connection, $"away-{state}-{retries}".ToLowerInvariant(), options));
+        BlobClientOptions options =
+            new() { Retry = { MaxRetries = retries, Delay = TimeSpan.FromMilliseconds(1), NetworkTimeout = TimeSpan.FromSeconds(1) } };
+        await using AzureLedgerJournal journal =
+            new(new BlobContainerClient(connection, $"away-{state}-{retries}".ToLowerInvariant(), options));
         await journal.AcquireWriterAsync(Cancel);
         await journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
         link.State = state;
@@ -53,10 +55,13 @@ public sealed class AzureFailureTests(AzuriteServer server)
     [InlineData(false)]
     public async Task So_is_one_for_which_there_is_no_token(bool isUnavailable)
     {
-        NoToken credential = new(isUnavailable ? new CredentialUnavailableException("no identity") : new AuthenticationFailedException("refused"));
+        NoToken credential =
+            new(isUnavailable ? new CredentialUnavailableException("no identity") : new AuthenticationFailedException("refused"));
         await using AzureLedgerJournal journal = new(new BlobContainerClient(new Uri("https://127.0.0.1:1/a/c"), credential));
         await RequireAwayAsync(journal);
-        Assert.Contains("token", (await Assert.ThrowsAsync<IOException>(async () => await journal.GetHeadAsync(Cancel))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "token", (await Assert.ThrowsAsync<IOException>(async () => await journal.GetHeadAsync(Cancel))).Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -64,8 +69,17 @@ public sealed class AzureFailureTests(AzuriteServer server)
     [InlineData(20)]
     public async Task A_caller_who_gives_up_is_told_that_and_nothing_else(int retries)
     {
-        await using TestLink silent = new(new BlobServiceClient(await server.GetConnectionStringAsync()).Uri.Port) { State = LinkState.Silent };
-        BlobClientOptions options = new() { Retry = { MaxRetries = retries, Delay = TimeSpan.FromMilliseconds(1), NetworkTimeout = TimeSpan.FromMilliseconds(retries > 0 ? 50 : 60_000) } };
+        await using TestLink silent =
+            new(new BlobServiceClient(await server.GetConnectionStringAsync()).Uri.Port) { State = LinkState.Silent };
+        BlobClientOptions options = new()
+        {
+            Retry =
+            {
+                MaxRetries = retries,
+                Delay = TimeSpan.FromMilliseconds(1),
+                NetworkTimeout = TimeSpan.FromMilliseconds(retries > 0 ? 50 : 60_000),
+            },
+        };
         await using AzureLedgerJournal journal = new(new BlobContainerClient(
             $"DefaultEndpointsProtocol=http;AccountName=a;AccountKey=a2V5;BlobEndpoint=http://127.0.0.1:{silent.Port}/a;", "c", options));
         using CancellationTokenSource patience = new(TimeSpan.FromMilliseconds(200));
@@ -84,6 +98,7 @@ public sealed class AzureFailureTests(AzuriteServer server)
     {
         public override AccessToken GetToken(TokenRequestContext requestContext, CancellationToken cancellationToken) => throw reason;
 
-        public override ValueTask<AccessToken> GetTokenAsync(TokenRequestContext requestContext, CancellationToken cancellationToken) => throw reason;
+        public override ValueTask<AccessToken> GetTokenAsync(TokenRequestContext requestContext, CancellationToken cancellationToken) =>
+            throw reason;
     }
 }

@@ -58,7 +58,8 @@ public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
     public async Task Who_hears_of_more_looks_at_once()
     {
         TimeSpan never = TimeSpan.FromHours(1);
-        await using AzureLedgerJournal follower = new(_container, new AzureJournalOptions { PollInterval = never, MaxPollInterval = never });
+        await using AzureLedgerJournal follower =
+            new(_container, new AzureJournalOptions { PollInterval = never, MaxPollInterval = never });
         Task waiting = follower.WaitForAppendAsync(1, Cancel).AsTask();
         await _writer.AppendAsync(1, [Bytes.Of("b")], Cancel);
         while (!waiting.IsCompleted)

@@ -55,7 +55,8 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
         Assert.Equal(Enumerable.Range(0, 3 * each).Select(position => (long)position), records.Select(record => record.Position));
         for (int writer = 0; writer < 3; writer++)
         {
-            IEnumerable<string> mine = records.Select(record => record.Text).Where(text => text.StartsWith($"{writer}:", StringComparison.Ordinal));
+            IEnumerable<string> mine =
+                records.Select(record => record.Text).Where(text => text.StartsWith($"{writer}:", StringComparison.Ordinal));
             Assert.Equal(Enumerable.Range(0, each).Select(round => $"{writer}:{round}"), mine);
         }
     }
@@ -86,7 +87,8 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
         int segments = (await NamesAsync()).Count;
-        await _container.GetAppendBlobClient(AzureSegmentHead.BlobName(_options.Prefix, segments + 1)).CreateAsync(cancellationToken: Cancel);
+        await _container.GetAppendBlobClient(AzureSegmentHead.BlobName(_options.Prefix, segments + 1))
+            .CreateAsync(cancellationToken: Cancel);
         await using ILedgerJournal second = Create();
         Assert.Equal([(0, "a")], await ReadAsync(second, 0));
         Assert.Equal(1, await second.AcquireWriterAsync(Cancel));

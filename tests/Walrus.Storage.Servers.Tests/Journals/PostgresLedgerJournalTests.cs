@@ -32,7 +32,8 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
         await using ILedgerJournal second = Create();
-        JournalLockedException error = await Assert.ThrowsAsync<JournalLockedException>(async () => await second.AcquireWriterAsync(Cancel));
+        JournalLockedException error =
+            await Assert.ThrowsAsync<JournalLockedException>(async () => await second.AcquireWriterAsync(Cancel));
         Assert.Contains(_options.Schema, error.Location, StringComparison.Ordinal);
         Assert.Equal([(0, "a")], await ReadAsync(second, 0));
         await Journal.DisposeAsync();
@@ -116,7 +117,8 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     public async Task A_writer_that_somebody_went_past_is_told_so_and_writes_nothing()
     {
         await Journal.AcquireWriterAsync(Cancel);
-        await ExecuteAsync($"INSERT INTO \"{_options.Schema}\".record VALUES (0, {unchecked((int)PostgresChain.Continue(0, 0, "x"u8))}, 'x')");
+        await ExecuteAsync(
+            $"INSERT INTO \"{_options.Schema}\".record VALUES (0, {unchecked((int)PostgresChain.Continue(0, 0, "x"u8))}, 'x')");
         JournalConflictException conflict = await Assert.ThrowsAsync<JournalConflictException>(
             async () => await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel));
         Assert.Equal((0, 1), (conflict.Expected, conflict.Head));
@@ -144,8 +146,10 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
     {
         await using ILedgerJournal damaged = await DamageAsync(damage);
         JournalCorruptedException read = await Assert.ThrowsAsync<JournalCorruptedException>(() => ReadAsync(damaged, 0));
-        JournalCorruptedException found = await Assert.ThrowsAsync<JournalCorruptedException>(async () => await damaged.FindAsync(position, Cancel));
-        JournalCorruptedException scrubbed = await Assert.ThrowsAsync<JournalCorruptedException>(() => new JournalScrub(damaged).RunAsync(Cancel));
+        JournalCorruptedException found =
+            await Assert.ThrowsAsync<JournalCorruptedException>(async () => await damaged.FindAsync(position, Cancel));
+        JournalCorruptedException scrubbed =
+            await Assert.ThrowsAsync<JournalCorruptedException>(() => new JournalScrub(damaged).RunAsync(Cancel));
         Assert.Equal((position, position, position), (read.Offset, found.Offset, scrubbed.Offset));
     }
 
@@ -170,7 +174,9 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
         await begin.ExecuteNonQueryAsync(Cancel);
         // As the server's socket has it, not as it was asked for.
         await using NpgsqlCommand ask = PostgresSchema.Command(
-            session, "SELECT current_setting(name)::int FROM unnest(ARRAY['tcp_keepalives_idle', 'tcp_keepalives_interval', 'tcp_keepalives_count', 'tcp_user_timeout']) name");
+            session,
+            "SELECT current_setting(name)::int FROM unnest(ARRAY['tcp_keepalives_idle', "
+                + "'tcp_keepalives_interval', 'tcp_keepalives_count', 'tcp_user_timeout']) name");
         List<int> settings = [];
         await using NpgsqlDataReader rows = await ask.ExecuteReaderAsync(Cancel);
         while (await rows.ReadAsync(Cancel))

@@ -30,7 +30,8 @@ public sealed class PostgresStandbyTests(PostgresServer server) : IClassFixture<
     {
         string connection = await server.GetConnectionStringAsync();
         _database = NpgsqlDataSource.Create(connection);
-        _journal = new PostgresLedgerJournal(new NpgsqlConnectionStringBuilder(connection) { ApplicationName = _options.Schema }.ConnectionString, _options);
+        _journal = new PostgresLedgerJournal(
+            new NpgsqlConnectionStringBuilder(connection) { ApplicationName = _options.Schema }.ConnectionString, _options);
         await _journal.AcquireWriterAsync(Cancel);
         await _journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
         await RequireStandbyAsync("absent");

@@ -46,7 +46,10 @@ public sealed class CheckpointStoreTests
         Assert.Equal([4], await again.FindNewestAsync());
         // The older one gives way, so that a torn write never takes both.
         await again.PutCheckpointAsync(5, new byte[] { 5 });
-        Assert.Equal("4 5", string.Join(" ", new[] { 0, 1 }.Select(slot => File.ReadAllBytes(Path.Combine(folder.Path, $"checkpoint-{slot}"))[^1]).Order()));
+        Assert.Equal(
+            "4 5",
+            string.Join(
+                " ", new[] { 0, 1 }.Select(slot => File.ReadAllBytes(Path.Combine(folder.Path, $"checkpoint-{slot}"))[^1]).Order()));
     }
 
     [Fact]

@@ -13,10 +13,12 @@ public sealed class DiskThreadsTests
         for (int round = 0; round < 40; round++)
         {
             using Barrier all = new(1 + round % 5);
-            await Task.WhenAll(Enumerable.Range(0, all.ParticipantCount).Select(_ => threads.RunAsync(() => Assert.True(all.SignalAndWait(TimeSpan.FromMinutes(1))))));
+            await Task.WhenAll(Enumerable.Range(0, all.ParticipantCount)
+                .Select(_ => threads.RunAsync(() => Assert.True(all.SignalAndWait(TimeSpan.FromMinutes(1))))));
         }
     }
 
     [Fact]
-    public Task A_failure_reaches_the_caller() => Assert.ThrowsAsync<IOException>(() => DiskThreads.Shared.RunAsync(static () => throw new IOException()));
+    public Task A_failure_reaches_the_caller() =>
+        Assert.ThrowsAsync<IOException>(() => DiskThreads.Shared.RunAsync(static () => throw new IOException()));
 }

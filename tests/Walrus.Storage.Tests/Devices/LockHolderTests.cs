@@ -15,7 +15,8 @@ public sealed class LockHolderTests : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux tells who holds a lock.");
         string file = Path.Combine(_folder, "lock");
-        ProcessStartInfo start = new("flock", ["--close", file, "sh", "-c", "echo locked; exec sleep 60"]) { RedirectStandardOutput = true };
+        ProcessStartInfo start =
+            new("flock", ["--close", file, "sh", "-c", "echo locked; exec sleep 60"]) { RedirectStandardOutput = true };
         using Process holder = Process.Start(start)!;
         try
         {
@@ -26,7 +27,8 @@ public sealed class LockHolderTests : IDisposable
             Assert.False(busy.IsHolderFrozen);
             using (Process stop = Process.Start("kill", ["-STOP", $"{holder.Id}"]))
                 await stop.WaitForExitAsync(TestContext.Current.CancellationToken);
-            JournalLockedException frozen = await Assert.ThrowsAsync<JournalLockedException>(async () => await journal.AcquireWriterAsync());
+            JournalLockedException frozen =
+                await Assert.ThrowsAsync<JournalLockedException>(async () => await journal.AcquireWriterAsync());
             Assert.Contains($"process {holder.Id}, which is frozen", frozen.Message, StringComparison.Ordinal);
             Assert.True(frozen.IsHolderFrozen);
         }

@@ -95,7 +95,8 @@ internal sealed class RecordingDevice : IStorageDevice
     {
         Change change = _changes[index];
         Kind proof = change.Kind is Kind.Create or Kind.Rename ? Kind.SyncNames : Kind.Sync;
-        return _changes.Take(changes).Skip(index).Any(later => later.Kind == proof && (proof == Kind.SyncNames || later.Name == change.Name));
+        return _changes.Take(changes).Skip(index)
+            .Any(later => later.Kind == proof && (proof == Kind.SyncNames || later.Name == change.Name));
     }
 
     private static bool Exists(MemoryDevice disk, string name) => disk.List().Contains(name);

@@ -85,7 +85,8 @@ public abstract class EventLogConformance
         await Assert.ThrowsAsync<ArgumentException>(async () => await log.AppendAsync([Run(7, 1, 4)]));
         await Assert.ThrowsAsync<ArgumentException>(async () => await log.AppendAsync([Run(6, 1, 2)]));
         await Assert.ThrowsAsync<ArgumentException>(async () => await log.AppendAsync([Run(6, 0, 4)]));
-        await Assert.ThrowsAsync<ArgumentException>(async () => await log.AppendAsync([new EventRun(6, 1, 4, new byte[EventRun.BytesMax + 1])]));
+        await Assert.ThrowsAsync<ArgumentException>(
+            async () => await log.AppendAsync([new EventRun(6, 1, 4, new byte[EventRun.BytesMax + 1])]));
         await Assert.ThrowsAsync<ArgumentException>(async () => await log.AppendAsync([Run(6, 2, 4), Run(9, 1, 4)]));
         await log.AppendAsync([]);
         RequireContent(await ReadAsync(log.ReadAsync(0, Cancel)), 6);
@@ -111,7 +112,8 @@ public abstract class EventLogConformance
     /// <summary>Block b of a log: height 2b, three events in two runs, from position 3b on.</summary>
     protected static EventRun[] Block(ulong block) => [Run(3 * block, 1, 2 * block), Run(3 * block + 1, 2, 2 * block)];
 
-    protected static EventRun Run(ulong first, uint count, ulong height) => new(first, count, height, Encoding.ASCII.GetBytes($"{first}+{count}@{height}"));
+    protected static EventRun Run(ulong first, uint count, ulong height) =>
+        new(first, count, height, Encoding.ASCII.GetBytes($"{first}+{count}@{height}"));
 
     protected static async Task<List<EventRun>> ReadAsync(IAsyncEnumerable<EventRun> runs)
     {

@@ -120,9 +120,11 @@ public sealed class EventLogCrashTests
         await log.AppendAsync([new EventRun(5, 2, 9, "abc"u8.ToArray())]);
         Assert.Equal("00000000000000000005.events", Assert.Single(device.List()));
         byte[] bytes = device.Read("00000000000000000005.events");
-        Assert.Equal("57414c4556454e54" + "01000000" + "0500000000000000" + "0700000000000000" + Ledger, Convert.ToHexStringLower(bytes[..60]));
+        Assert.Equal(
+            "57414c4556454e54" + "01000000" + "0500000000000000" + "0700000000000000" + Ledger, Convert.ToHexStringLower(bytes[..60]));
         Assert.Equal(Checksum.Of(bytes.AsSpan(0, 60)), BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(60)));
-        Assert.Equal("57455231" + "03000000" + "0500000000000000" + "0900000000000000" + "02000000", Convert.ToHexStringLower(bytes[64..92]));
+        Assert.Equal(
+            "57455231" + "03000000" + "0500000000000000" + "0900000000000000" + "02000000", Convert.ToHexStringLower(bytes[64..92]));
         uint seed = Checksum.Of(Ledger.ToArray());
         Assert.Equal(Checksum.Of([.. bytes[64..92], .. "abc"u8], seed), BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(92)));
         Assert.Equal("abc", Encoding.ASCII.GetString(bytes[96..]));
@@ -137,7 +139,8 @@ public sealed class EventLogCrashTests
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(60), Checksum.Of(bytes.AsSpan(0, 60)));
         device.Replace(device.List()[0], bytes);
         await using LocalEventLog log = new(device, Ledger);
-        StorageFormatException refused = await Assert.ThrowsAsync<StorageFormatException>(async () => await log.GoOnFromAsync(new EventLogStart(1, 1), Cancel));
+        StorageFormatException refused =
+            await Assert.ThrowsAsync<StorageFormatException>(async () => await log.GoOnFromAsync(new EventLogStart(1, 1), Cancel));
         Assert.Contains("version 9", refused.Message, StringComparison.Ordinal);
     }
 

@@ -88,7 +88,8 @@ public sealed class JournalDamageTests
         await using var journal = new LocalLedgerJournal(device, Small);
         Assert.Equal(Records.Length, await journal.AcquireWriterAsync(Cancel));
         Assert.Equal(Segments(disk).Count, reads.Select(read => read.File).Distinct().Count());
-        Assert.All(reads.Where(read => read.File != last), read => Assert.Equal((0, JournalSegmentHeader.Length), (read.Offset, read.Length)));
+        Assert.All(
+            reads.Where(read => read.File != last), read => Assert.Equal((0, JournalSegmentHeader.Length), (read.Offset, read.Length)));
     }
 
     [Fact]
@@ -234,7 +235,8 @@ public sealed class JournalDamageTests
         return disk;
     }
 
-    private static List<string> Segments(MemoryDevice disk) => [.. disk.List().Where(name => JournalSegmentHeader.TryParseName(name, out _))];
+    private static List<string> Segments(MemoryDevice disk) =>
+        [.. disk.List().Where(name => JournalSegmentHeader.TryParseName(name, out _))];
 
     private static IEnumerable<int> OneBitOfEachByte(byte[] bytes) => Enumerable.Range(0, bytes.Length).Select(at => at * 8 + at % 8);
 

@@ -128,7 +128,8 @@ public sealed class JournalFaultTests
     {
         var disk = new MemoryDevice();
         var rates = new DeviceFaultRates(seed) { ShortWrite = 0.05, NoSpace = 0.05, SyncError = 0.05 };
-        await using var journal = new LocalLedgerJournal(new FaultyDevice(disk, rates.Next), new LocalJournalOptions { SegmentBytes = 400 });
+        await using var journal =
+            new LocalLedgerJournal(new FaultyDevice(disk, rates.Next), new LocalJournalOptions { SegmentBytes = 400 });
         List<string> known = [];
         long head = -1;
         for (int round = 0; round < 60; round++)

@@ -52,7 +52,8 @@ public sealed class JournalSearchTests : IDisposable
     {
         await using LocalLedgerJournal journal = new(_folder.Path);
         await journal.AcquireWriterAsync(Cancel);
-        await journal.AppendAsync(0, [.. Enumerable.Range(0, Records).Select(static position => (ReadOnlyMemory<byte>)RecordOf(position))], Cancel);
+        await journal.AppendAsync(
+            0, [.. Enumerable.Range(0, Records).Select(static position => (ReadOnlyMemory<byte>)RecordOf(position))], Cancel);
     }
 
     /// <summary>Of any length, and full of what headers begin with.</summary>

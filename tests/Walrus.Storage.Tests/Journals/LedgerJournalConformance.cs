@@ -52,7 +52,9 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
         await Journal.AppendAsync(0, [Bytes.Of("a"), Bytes.Of(""), Bytes.Of("ccc")], Cancel);
         string?[] found = new string?[4];
         for (int i = 0; i < found.Length; i++)
-            found[i] = await Journal.FindAsync(i, Cancel) is { } record ? $"{record.Position}{System.Text.Encoding.UTF8.GetString(record.Bytes.Span)}" : null;
+            found[i] = await Journal.FindAsync(i, Cancel) is { } record
+                ? $"{record.Position}{System.Text.Encoding.UTF8.GetString(record.Bytes.Span)}"
+                : null;
         Assert.Equal(["0a", "1", "2ccc", null], found);
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(async () => await Journal.FindAsync(-1, Cancel));
     }
@@ -104,7 +106,8 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
         Assert.Equal(Enumerable.Range(0, records.Count).Select(position => (long)position), records.Select(record => record.Position));
         for (int writer = 0; writer < writers; writer++)
         {
-            IEnumerable<string> mine = records.Select(record => record.Text).Where(text => text.StartsWith($"{writer}:", StringComparison.Ordinal));
+            IEnumerable<string> mine =
+                records.Select(record => record.Text).Where(text => text.StartsWith($"{writer}:", StringComparison.Ordinal));
             Assert.Equal(Enumerable.Range(0, rounds).Select(round => $"{writer}:{round}"), mine);
         }
     }

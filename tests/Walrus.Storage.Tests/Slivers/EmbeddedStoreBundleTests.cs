@@ -40,7 +40,8 @@ public sealed class EmbeddedStoreBundleTests
     {
         using TemporaryFolder folder = TemporaryFolder.InMemory();
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(folder.Path))
-            await Task.WhenAll(Enumerable.Range(0, 80).Select(blob => store.PutTogetherAsync(Bytes.Keys((byte)blob, 498), _ => [1]).AsTask()));
+            await Task.WhenAll(
+                Enumerable.Range(0, 80).Select(blob => store.PutTogetherAsync(Bytes.Keys((byte)blob, 498), _ => [1]).AsTask()));
         await using EmbeddedSliverStore rebuilt = await OpenAsync(new LocalDevice(folder.Path));
         Assert.Equal((80 * 498, 0), (rebuilt.GetStatistics().Slivers, rebuilt.GetStatistics().DamagedRecords));
     }
@@ -78,7 +79,8 @@ public sealed class EmbeddedStoreBundleTests
             using (IStorageFile segment = _disk.Open(First, FileAccess.ReadWrite))
                 await segment.WriteAsync(LogFormat.HeaderLength + 20, [Bytes.Of("rot")]);
             ScrubReport report = await new SliverScrub(store).RunAsync(
-                async (damage, stop) => await store.PutSliverAsync(damage.Key!.Value, Bytes.For(damage.Key.Value), stop), CancellationToken.None);
+                async (damage, stop) => await store.PutSliverAsync(damage.Key!.Value, Bytes.For(damage.Key.Value), stop),
+                CancellationToken.None);
             Assert.Equal(3, report.Damaged);
         }
         await using EmbeddedSliverStore rebuilt = await OpenAsync(_disk);
@@ -94,7 +96,8 @@ public sealed class EmbeddedStoreBundleTests
         {
             await Parallel.ForAsync(0, blobs.Length, async (blob, stop) =>
             {
-                SliverPayload[] slivers = [.. blobs[blob].Select((key, i) => new SliverPayload(key.Shard, key.Axis, Large(key)) { IsRarelyRead = i >= blob % 4 })];
+                SliverPayload[] slivers = [.. blobs[blob].Select(
+                    (key, i) => new SliverPayload(key.Shard, key.Axis, Large(key)) { IsRarelyRead = i >= blob % 4 })];
                 await store.PutSliversAsync(blobs[blob][0].Blob, default, slivers, stop);
                 await RequireWholeAsync(store, blobs[blob]);
             });
@@ -154,7 +157,8 @@ public sealed class EmbeddedStoreBundleTests
         }
     }
 
-    private static ValueTask<EmbeddedSliverStore> OpenAsync(IStorageDevice device) => EmbeddedSliverStore.OpenAsync(device, indexFolder: null);
+    private static ValueTask<EmbeddedSliverStore> OpenAsync(IStorageDevice device) =>
+        EmbeddedSliverStore.OpenAsync(device, indexFolder: null);
 
     private static MemoryDevice Flip(MemoryDevice disk, string name, int offset)
     {

@@ -61,5 +61,6 @@ public sealed class EmbeddedStoreCostTests : IDisposable
             (await store.ReadSliverAsync(key, Cancel))!.Dispose();
     }
 
-    private static IEnumerable<SliverKey> Keys(byte blob) => Enumerable.Range(0, Slivers).Select(i => Bytes.Key(blob, i / 2, (Axis)(i % 2)));
+    private static IEnumerable<SliverKey> Keys(byte blob) =>
+        Enumerable.Range(0, Slivers).Select(i => Bytes.Key(blob, i / 2, (Axis)(i % 2)));
 }

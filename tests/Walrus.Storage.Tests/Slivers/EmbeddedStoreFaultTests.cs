@@ -55,7 +55,8 @@ public sealed class EmbeddedStoreFaultTests
             _fault = _ => default;
             Assert.False(store.ContainsSliver(Bytes.Key(2)));
             Assert.Equal(Bytes.Of("durable").ToArray(), await Bytes.TakeAsync(store.ReadSliverAsync(Bytes.Key(1), Cancel)));
-            await Assert.ThrowsAsync<StoreUnwritableException>(async () => await store.PutSliverAsync(Bytes.Key(3), Bytes.Of("no"), Cancel));
+            await Assert.ThrowsAsync<StoreUnwritableException>(
+                async () => await store.PutSliverAsync(Bytes.Key(3), Bytes.Of("no"), Cancel));
             await Assert.ThrowsAsync<StoreUnwritableException>(async () => await store.FlushAsync(Cancel));
             Assert.NotNull(store.GetStatistics().Unwritable);
         }
@@ -81,7 +82,8 @@ public sealed class EmbeddedStoreFaultTests
     public async Task A_read_only_disk_without_a_store_is_refused()
     {
         _fault = new DeviceFaultRates(seed: 1) { ReadOnly = true }.Next;
-        await Assert.ThrowsAsync<StoreUnwritableException>(async () => await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel));
+        await Assert.ThrowsAsync<StoreUnwritableException>(
+            async () => await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel));
     }
 
     [Theory]
@@ -93,8 +95,10 @@ public sealed class EmbeddedStoreFaultTests
         await store.PutSliverAsync(Bytes.Key(1), Bytes.Random(1, 100), Cancel);
         await store.PutMetadataAsync(Bytes.Blob(1), Bytes.Random(2, 100), Cancel);
         _fault = operation => operation.Kind == DeviceOperationKind.Read ? new(kind, 33) : default;
-        SliverCorruptedException sliver = await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadSliverAsync(Bytes.Key(1), Cancel));
-        SliverCorruptedException metadata = await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadMetadataAsync(Bytes.Blob(1), Cancel));
+        SliverCorruptedException sliver =
+            await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadSliverAsync(Bytes.Key(1), Cancel));
+        SliverCorruptedException metadata =
+            await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadMetadataAsync(Bytes.Blob(1), Cancel));
         _fault = _ => default;
         Assert.Equal((Bytes.Key(1), null), (sliver.Key, metadata.Key));
         Assert.Equal(2, store.GetStatistics().DamagedRecords);
@@ -108,7 +112,8 @@ public sealed class EmbeddedStoreFaultTests
     {
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel);
         await store.PutSliverAsync(Bytes.Key(1), Bytes.Of("first"), Cancel);
-        _fault = operation => operation.Kind == DeviceOperationKind.Write ? new(DeviceFaultKind.BitFlip, (LogRecordHeader.Length + 3) * 8) : default;
+        _fault = operation =>
+            operation.Kind == DeviceOperationKind.Write ? new(DeviceFaultKind.BitFlip, (LogRecordHeader.Length + 3) * 8) : default;
         await store.PutSliverAsync(Bytes.Key(2), Bytes.Of("second"), Cancel);
         _fault = _ => default;
         await Assert.ThrowsAsync<SliverCorruptedException>(async () => await store.ReadSliverAsync(Bytes.Key(2), Cancel));

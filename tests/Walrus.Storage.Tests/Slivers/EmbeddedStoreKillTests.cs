@@ -53,7 +53,9 @@ public sealed class EmbeddedStoreKillTests : IDisposable
         byte[]? metadata = await Bytes.TakeAsync(store.ReadMetadataAsync(EmbeddedStoreWriter.BlobOf(round), Cancel));
         bool deleted = EmbeddedStoreWriter.DeletedBy(round + 2) == round && done.Contains(round + 2);
         bool mayBeDeleted = EmbeddedStoreWriter.DeletedBy(round + 2) == round;
-        Assert.True(metadata is null || metadata.AsSpan().SequenceEqual(EmbeddedStoreWriter.MetadataOf(round)), $"Metadata of round {round} is wrong.");
+        Assert.True(
+            metadata is null || metadata.AsSpan().SequenceEqual(EmbeddedStoreWriter.MetadataOf(round)),
+            $"Metadata of round {round} is wrong.");
         if (done.Contains(round) && !mayBeDeleted)
             Assert.True(metadata is not null, $"Round {round} was flushed and its metadata is missing.");
         Assert.False(deleted && metadata is not null, $"Round {round} was deleted and is back.");

@@ -64,7 +64,8 @@ public sealed class EmbeddedStoreModelTests
         switch (step.Action)
         {
             case <= 1:
-                SliverKey[] keys = [step.Key, .. Bytes.Keys(step.Key.Blob.Bytes.ToArray()[0], 6).Where((_, i) => (step.Length >> i & 1) == 1)];
+                SliverKey[] keys =
+                    [step.Key, .. Bytes.Keys(step.Key.Blob.Bytes.ToArray()[0], 6).Where((_, i) => (step.Length >> i & 1) == 1)];
                 bool addsMetadata = step.Action == 1 && metadata.TryAdd(step.Key.Blob, [1]);
                 int added = keys.Count(key => slivers.TryAdd(key, payload)) + (addsMetadata ? 1 : 0);
                 Assert.Equal(added, await store.PutTogetherAsync(keys, _ => payload, step.Action == 1 ? [1] : null));

@@ -43,12 +43,14 @@ public sealed class EmbeddedStoreRewriteTests
         }
         // The index of this disk is gone with the store: it is made from the segments.
         await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel);
-        Assert.Equal((10, 0, 0), (reopened.GetStatistics().Blobs, reopened.GetStatistics().DamagedRecords, reopened.GetStatistics().CutBytes));
+        Assert.Equal(
+            (10, 0, 0), (reopened.GetStatistics().Blobs, reopened.GetStatistics().DamagedRecords, reopened.GetStatistics().CutBytes));
         for (int wave = 0; wave < 10; wave++)
         {
             Assert.Equal(new Epoch(100), reopened.FindEnd(BlobOf(wave, 0)));
             for (int i = 0; i < slivers; i++)
-                Assert.Equal(PayloadOf(wave, i, length), await Bytes.TakeAsync(reopened.ReadSliverAsync(KeyOf(BlobOf(wave, 0), i), Cancel)));
+                Assert.Equal(
+                    PayloadOf(wave, i, length), await Bytes.TakeAsync(reopened.ReadSliverAsync(KeyOf(BlobOf(wave, 0), i), Cancel)));
         }
     }
 
@@ -112,7 +114,8 @@ public sealed class EmbeddedStoreRewriteTests
     {
         var disk = new MemoryDevice();
         var options = new EmbeddedStoreOptions { SegmentBytes = 2000 };
-        var withoutHoles = new FaultyDevice(disk, operation => operation.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);
+        var withoutHoles =
+            new FaultyDevice(disk, operation => operation.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);
         using TemporaryFolder index = TemporaryFolder.InMemory();
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(withoutHoles, index.Path, options, Cancel))
         {
@@ -164,7 +167,8 @@ public sealed class EmbeddedStoreRewriteTests
     public async Task A_sync_that_fails_after_copying_takes_nothing_away()
     {
         bool fails = false;
-        var device = new FaultyDevice(new MemoryDevice(), operation => fails && operation.Kind == DeviceOperationKind.Sync ? new(DeviceFaultKind.Error) : default);
+        var device = new FaultyDevice(
+            new MemoryDevice(), operation => fails && operation.Kind == DeviceOperationKind.Sync ? new(DeviceFaultKind.Error) : default);
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, Small, Cancel);
         for (int wave = 0; wave < 2; wave++)
             await StoreWaveAsync(store, wave, 10, 2900, together: 2 - wave);
@@ -188,12 +192,14 @@ public sealed class EmbeddedStoreRewriteTests
             return isFull ? new(DeviceFaultKind.NoSpace) : default;
         }
 
-        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(new FaultyDevice(disk, Fault), null, cancellationToken: Cancel);
+        await using EmbeddedSliverStore store =
+            await EmbeddedSliverStore.OpenAsync(new FaultyDevice(disk, Fault), null, cancellationToken: Cancel);
         await store.PutTogetherAsync(Bytes.Keys(1, slivers), _ => Bytes.Random(1, (1 << 20) / slivers));
         await store.PutSliverAsync(Bytes.Key(2), Bytes.Of("lives on"), Cancel);
         await store.FlushAsync(Cancel);
         size = AllocatedOf(disk);
-        await Assert.ThrowsAsync<StoreUnwritableException>(async () => await store.PutSliverAsync(Bytes.Key(3), Bytes.Of("no room"), Cancel));
+        await Assert.ThrowsAsync<StoreUnwritableException>(
+            async () => await store.PutSliverAsync(Bytes.Key(3), Bytes.Of("no room"), Cancel));
         Assert.True(await store.DeleteBlobAsync(Bytes.Blob(1), Cancel));
         await store.FlushAsync(Cancel);
         Assert.InRange(store.GetStatistics().StoredBytes, 1, 3 * 4096);
@@ -238,7 +244,9 @@ public sealed class EmbeddedStoreRewriteTests
             for (int i = 0; i < 10; i++)
             {
                 byte[]? read = await Bytes.TakeAsync(store.ReadSliverAsync(KeyOf(BlobOf(wave, 0), i), Cancel));
-                Assert.True(read is not null && read.AsSpan().SequenceEqual(PayloadOf(wave, i, 2900)), $"After {when}: sliver {i} of wave {wave} is gone.");
+                Assert.True(
+                    read is not null && read.AsSpan().SequenceEqual(PayloadOf(wave, i, 2900)),
+                    $"After {when}: sliver {i} of wave {wave} is gone.");
             }
         }
     }

@@ -20,7 +20,8 @@ public sealed class LogFormatTests
         {
             await store.PutSliverAsync(Bytes.Key(7, 5, Axis.Secondary), Bytes.Of("sliver"), Cancel);
             await store.PutMetadataAsync(Bytes.Blob(7), Bytes.Of("meta"), Cancel);
-            await store.PutSliversAsync(Bytes.Blob(8), Bytes.Of("meta"), [new(new ShardIndex(5), Axis.Secondary, Bytes.Of("sliver"))], Cancel);
+            await store.PutSliversAsync(
+                Bytes.Blob(8), Bytes.Of("meta"), [new(new ShardIndex(5), Axis.Secondary, Bytes.Of("sliver"))], Cancel);
         }
         Assert.Equal(["0000000001.slivers", "store"], disk.List());
         Assert.Equal(GoldenIdentity, Convert.ToHexStringLower(disk.Read("store")));

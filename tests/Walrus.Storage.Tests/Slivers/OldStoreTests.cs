@@ -61,7 +61,8 @@ public sealed class OldStoreTests : IDisposable
             (keys, slivers) = ([.. old, .. added], [.. await store.ReadTogetherAsync(old), .. added.Select(Bytes.For)]);
             Assert.Equal(2, await store.PutTogetherAsync(keys, Bytes.For));
         }
-        Assert.Equal([2, 3], Directory.GetFiles(node, "*.slivers").Order(StringComparer.Ordinal).Select(file => (int)File.ReadAllBytes(file)[8]));
+        Assert.Equal(
+            [2, 3], Directory.GetFiles(node, "*.slivers").Order(StringComparer.Ordinal).Select(file => (int)File.ReadAllBytes(file)[8]));
         await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(node, cancellationToken: Cancel);
         Assert.Equal(keys, reopened.ListSlivers(keys[0].Blob));
         Assert.Equal(slivers, await reopened.ReadTogetherAsync(keys));

@@ -57,7 +57,8 @@ public sealed class SliverScrubTests
         await store.RotAsync(1, seed: 1, Cancel);
         var scrub = new SliverScrub(store);
         using var cancel = new CancellationTokenSource();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => scrub.RunAsync(async (_, _) => await cancel.CancelAsync(), cancel.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => scrub.RunAsync(async (_, _) => await cancel.CancelAsync(), cancel.Token));
         await Assert.ThrowsAsync<SliverCorruptedException>(() => scrub.RunAsync((damage, _) => throw damage, Cancel));
     }
 

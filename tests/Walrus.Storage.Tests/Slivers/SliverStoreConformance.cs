@@ -44,7 +44,8 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         int rotten = await ((IBitRot)Store).RotAsync(0.4, seed: 1, Cancel);
         Assert.InRange(rotten, 1, keys.Length - 1);
         using StoredSlivers read = await Store.ReadSliversAsync(keys, Cancel);
-        Assert.Equal(keys.Where((_, i) => !read.TryGet(i, out ReadOnlyMemory<byte> _)), read.Damaged.Select(damage => damage.Key!.Value).Order());
+        Assert.Equal(
+            keys.Where((_, i) => !read.TryGet(i, out ReadOnlyMemory<byte> _)), read.Damaged.Select(damage => damage.Key!.Value).Order());
         Assert.Equal((rotten, rotten), (read.Damaged.Count, await Store.PutTogetherAsync(keys, Bytes.For)));
         Assert.Equal(keys.Select(Bytes.For), await Store.ReadTogetherAsync(keys));
     }

@@ -12,7 +12,8 @@ public sealed class EmbeddedSliverStoreTests : SliverStoreConformance
 {
     private readonly TemporaryFolder _folder = new();
 
-    protected override async ValueTask<ISliverStore> CreateAsync() => await EmbeddedSliverStore.OpenAsync(_folder.Path, cancellationToken: Cancel);
+    protected override async ValueTask<ISliverStore> CreateAsync() =>
+        await EmbeddedSliverStore.OpenAsync(_folder.Path, cancellationToken: Cancel);
 
     public override async ValueTask DisposeAsync()
     {

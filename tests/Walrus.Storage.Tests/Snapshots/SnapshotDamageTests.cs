@@ -75,7 +75,8 @@ public sealed class SnapshotDamageTests
         }
     }
 
-    private static IEnumerable<ReadOnlyMemory<byte>> Frames(int position) => [new byte[] { (byte)position, 0 }, new byte[] { 0, (byte)position }];
+    private static IEnumerable<ReadOnlyMemory<byte>> Frames(int position) =>
+        [new byte[] { (byte)position, 0 }, new byte[] { 0, (byte)position }];
 
     private static async Task<byte[]> BytesAsync()
     {

@@ -57,11 +57,13 @@ internal static unsafe class ProductLanes
     private static void Sum(Lanes* left, Lanes* right, Lanes* p, Lanes* sums)
     {
         // The registers have room for ten of the sums.
-        Lanes t0 = default, t1 = default, t2 = default, t3 = default, t4 = default, t5 = default, t6 = default, t7 = default, t8 = default, t9 = default;
+        Lanes t0 = default, t1 = default, t2 = default, t3 = default, t4 = default,
+            t5 = default, t6 = default, t7 = default, t8 = default, t9 = default;
         sums[10] = sums[11] = sums[12] = sums[13] = default;
         for (Lanes* end = right + Count; right < end; right++)
         {
-            Lanes x = Avx2.Shuffle((*right).AsUInt32(), RealTwice).AsUInt64(), y = Avx2.Shuffle((*right).AsUInt32(), ImaginaryTwice).AsUInt64();
+            Lanes x = Avx2.Shuffle((*right).AsUInt32(), RealTwice).AsUInt64(),
+                y = Avx2.Shuffle((*right).AsUInt32(), ImaginaryTwice).AsUInt64();
             t0 += Times(x, left) + Times(y, left + Count);
             Lanes m = Times(t0, p + NegatedInverse) & p[LimbMask];
             t1 += (t0 + Times(m, p)) >>> Bits;

@@ -13,7 +13,8 @@ internal sealed record ObjectSafety(Level Level, string Label, string Explanatio
     public static ObjectSafety Of(BlobId blob, IReadOnlyList<NodeSlivers> nodes, int shardsToRead)
     {
         int holders = nodes.Count(static node => node.Present?.Length == node.Shards.Length), shards = 0;
-        int enough = 1 + nodes.Select(static node => node.Shards.Length).Order().TakeWhile(count => (shards += count) < shardsToRead).Count();
+        int enough =
+            1 + nodes.Select(static node => node.Shards.Length).Order().TakeWhile(count => (shards += count) < shardsToRead).Count();
         Level level = holders == nodes.Count ? Level.Good : CountPresent(nodes) >= shardsToRead ? Level.Warning : Level.Alarm;
         string explanation = $"Stored on {holders} of {Words.Count(nodes.Count, "node")}. Any {enough} can rebuild it.";
         return new ObjectSafety(level, $"{holders}/{Words.Count(nodes.Count, "node")}", explanation, blob);

@@ -29,7 +29,8 @@ public sealed class RemoteProofs(LedgerClient ledger, CheckpointKeeper keeper)
             throw new ProofUnavailableException($"the cluster that orders the ledger gives none: {failure.Message}");
         }
 
-        if (await keeper.AcceptAsync(proof.Checkpoint) is null || proof.Evidence.BlobId != blob || !proof.Evidence.IsShownBy(proof.Checkpoint.Header))
+        if (await keeper.AcceptAsync(proof.Checkpoint) is null || proof.Evidence.BlobId != blob
+            || !proof.Evidence.IsShownBy(proof.Checkpoint.Header))
             throw new ProofUnavailableException("the cluster that orders the ledger gave one that does not hold");
         return (proof.Checkpoint, proof.Evidence);
     }

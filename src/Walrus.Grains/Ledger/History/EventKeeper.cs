@@ -92,7 +92,9 @@ internal sealed partial class EventKeeper(ILedgerEventLog log, ILogger logger)
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "Events from position {Position} on are no longer kept until this process starts again; only the newest can be read.")]
+        [LoggerMessage(
+            1, LogLevel.Warning,
+            "Events from position {Position} on are no longer kept until this process starts again; only the newest can be read.")]
         public static partial void NotKept(ILogger logger, ulong position, Exception failure);
     }
 }

@@ -59,7 +59,8 @@ public static class JournalBlocks
     }
 
     /// <summary>The first block from a position on; none when only moves of the clock follow.</summary>
-    private static async Task<(long Position, Block Block)?> FindFromAsync(ILedgerJournal journal, long from, long to, CancellationToken cancellationToken)
+    private static async Task<(long Position, Block Block)?> FindFromAsync(
+        ILedgerJournal journal, long from, long to, CancellationToken cancellationToken)
     {
         for (long position = from; position <= to; position++)
         {
@@ -71,7 +72,8 @@ public static class JournalBlocks
     }
 
     private static async Task<Block?> ReadAsync(ILedgerJournal journal, long position, CancellationToken cancellationToken) =>
-        await journal.FindAsync(position, cancellationToken) is { } record && BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended appended
+        await journal.FindAsync(position, cancellationToken) is { } record
+        && BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended appended
             ? appended.Block
             : null;
 }

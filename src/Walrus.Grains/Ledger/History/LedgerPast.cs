@@ -16,7 +16,8 @@ namespace Walrus.Grains.Ledger;
 /// <param name="journal">Its blocks.</param>
 /// <param name="replica">The ledger as it is now.</param>
 /// <param name="snapshots">States that are kept; null when there are none.</param>
-public sealed class LedgerPast(LedgerFounding founding, ILedgerJournal journal, LedgerReplica replica, ILedgerSnapshots? snapshots = null) : IDisposable
+public sealed class LedgerPast(
+    LedgerFounding founding, ILedgerJournal journal, LedgerReplica replica, ILedgerSnapshots? snapshots = null) : IDisposable
 {
     /// <summary>Blocks that are executed again at most.</summary>
     public const long MostBlocks = 2000;
@@ -50,11 +51,14 @@ public sealed class LedgerPast(LedgerFounding founding, ILedgerJournal journal, 
     {
         (ulong start, long? snapshot) = await FindStartAsync(height, cancellationToken);
         if (height - start > MostBlocks)
-            throw new LedgerPastException($"The nearest state that is kept before block {height} is that of block {start}. No more than {MostBlocks} blocks are executed again.");
+            throw new LedgerPastException($"The nearest state that is kept before block {height} is that of block {start}. "
+                + $"No more than {MostBlocks} blocks are executed again.");
         if (snapshot is null && height > 0 && await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) > 1)
             throw new LedgerPastException($"This process joined from a snapshot, and keeps no state from before block {height}.");
         LedgerMachine machine = snapshot is { } kept
-            ? LedgerMachine.Restore(founding.Genesis, founding.Certificates, snapshots!.ReadAsync(kept, cancellationToken).ToBlockingEnumerable(cancellationToken), out _)
+            ? LedgerMachine.Restore(
+                founding.Genesis, founding.Certificates,
+                snapshots!.ReadAsync(kept, cancellationToken).ToBlockingEnumerable(cancellationToken), out _)
             : new LedgerMachine(founding.Genesis, founding.Certificates);
         if (machine.Head.Height == height)
             return machine;

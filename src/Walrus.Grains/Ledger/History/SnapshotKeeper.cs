@@ -21,7 +21,8 @@ namespace Walrus.Grains.Ledger;
 /// <param name="state">The lock.</param>
 /// <param name="logger">Hears of what could not be written.</param>
 internal sealed partial class SnapshotKeeper(
-    ILedgerSnapshots store, LedgerSnapshotOptions options, NetworkClock clock, ExecutedHeaders headers, EventKeeper? events, Lock state, ILogger logger)
+    ILedgerSnapshots store, LedgerSnapshotOptions options, NetworkClock clock,
+    ExecutedHeaders headers, EventKeeper? events, Lock state, ILogger logger)
 {
     private Writing? _writing;
     private long _position;
@@ -130,7 +131,8 @@ internal sealed partial class SnapshotKeeper(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The ledger's snapshot of {Position} entries was not written; the next start executes more blocks.")]
+        [LoggerMessage(
+            1, LogLevel.Warning, "The ledger's snapshot of {Position} entries was not written; the next start executes more blocks.")]
         public static partial void NotWritten(ILogger logger, long position, Exception? failure);
     }
 }

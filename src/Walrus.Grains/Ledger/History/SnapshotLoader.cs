@@ -46,7 +46,8 @@ internal sealed partial class SnapshotLoader(
     {
         // Reading back a state is computation from beginning to end; it may as well wait for the disk.
         LedgerMachine machine = LedgerMachine.Restore(
-            founding.Genesis, founding.Certificates, store.ReadAsync(position, cancellationToken).ToBlockingEnumerable(cancellationToken), out SnapshotHeader header);
+            founding.Genesis, founding.Certificates, store.ReadAsync(position, cancellationToken).ToBlockingEnumerable(cancellationToken),
+            out SnapshotHeader header);
         if (header.JournalPosition != (ulong)position)
             throw new InvalidSnapshotException($"it covers {header.JournalPosition} entries, and not {position} as its name says");
         RequireHandovers(machine, header);
@@ -71,7 +72,9 @@ internal sealed partial class SnapshotLoader(
 
     private static partial class Log
     {
-        [LoggerMessage(1, LogLevel.Warning, "The ledger's snapshot of {Position} entries is passed over, and history before it executed again as far as need be: {What}")]
+        [LoggerMessage(
+            1, LogLevel.Warning,
+            "The ledger's snapshot of {Position} entries is passed over, and history before it executed again as far as need be: {What}")]
         public static partial void PassedOver(ILogger logger, long position, string what);
     }
 }

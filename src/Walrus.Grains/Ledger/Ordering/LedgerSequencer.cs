@@ -35,7 +35,8 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
     private volatile DecisionWriter? _decisions;
 
     private LedgerSequencer(
-        ILedgerJournal journal, LedgerLead lead, CertificateChecks certificates, NetworkClock clock, LedgerSequencerOptions options, ILogger logger)
+        ILedgerJournal journal, LedgerLead lead, CertificateChecks certificates,
+        NetworkClock clock, LedgerSequencerOptions options, ILogger logger)
     {
         (_journal, _lead, _clock, _options, _logger) = (journal, lead, clock, options, logger);
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(lead.Ending);
@@ -53,7 +54,8 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
 
     /// <summary>Becomes the writer of the journal, founds the network if the journal is empty, and catches up.</summary>
     public static async Task<LedgerSequencer> StartAsync(
-        ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options, ILogger logger, CancellationToken cancellationToken)
+        ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock,
+        LedgerSequencerOptions options, ILogger logger, CancellationToken cancellationToken)
     {
         LedgerLead lead = await replica.LeadAsync(founding, cancellationToken);
         LedgerSequencer sequencer = new(journal, lead, new CertificateChecks(replica, founding.Certificates), clock, options, logger);

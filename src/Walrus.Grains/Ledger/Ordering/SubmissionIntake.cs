@@ -146,7 +146,8 @@ internal sealed class SubmissionIntake
         long bytes = 0;
         for (PendingSubmission? ready = submission; ready is not null; ready = _early.Take(ready.Sender, next.Of(ready.Sender)))
         {
-            if (ready.Fence is { } fence && ready.Nonce == next.Of(ready.Sender) && !_fences.TryPass(ready.Sender, fence.Blob, fence.PlannedAt))
+            if (ready.Fence is { } fence && ready.Nonce == next.Of(ready.Sender)
+                && !_fences.TryPass(ready.Sender, fence.Blob, fence.PlannedAt))
             {
                 ready.Refuse(SubmissionRefusals.StalePlan, _head());
                 continue;
@@ -228,7 +229,8 @@ internal sealed class NonceQueue(int perAccount)
     /// <summary>Takes out the account's transaction with this nonce, whose turn it is.</summary>
     public PendingSubmission? Take(Address sender, ulong nonce)
     {
-        if (!_early.TryGetValue(sender, out SortedDictionary<ulong, PendingSubmission>? waiting) || !waiting.Remove(nonce, out PendingSubmission? submission))
+        if (!_early.TryGetValue(sender, out SortedDictionary<ulong, PendingSubmission>? waiting)
+            || !waiting.Remove(nonce, out PendingSubmission? submission))
             return null;
         if (waiting.Count == 0)
             _early.Remove(sender);
@@ -239,7 +241,8 @@ internal sealed class NonceQueue(int perAccount)
     /// <summary>Takes out everything that arrived before <paramref name="timestamp"/>: what it waits for will not come.</summary>
     public List<PendingSubmission> TakeOlderThan(long timestamp)
     {
-        List<PendingSubmission> old = [.. _early.Values.SelectMany(static waiting => waiting.Values).Where(submission => submission.Arrived < timestamp)];
+        List<PendingSubmission> old =
+            [.. _early.Values.SelectMany(static waiting => waiting.Values).Where(submission => submission.Arrived < timestamp)];
         foreach (PendingSubmission submission in old)
             Take(submission.Sender, submission.Nonce);
         return old;

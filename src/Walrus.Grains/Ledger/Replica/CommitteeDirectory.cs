@@ -66,7 +66,8 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
 
     private static Walrus.Client.Committees.CommitteeMember Describe(LedgerMachine machine, Walrus.Ledger.Committees.CommitteeMember member)
     {
-        StorageNode node = machine.FindNode(member.Node) ?? throw new InvalidOperationException($"The ledger does not know node {member.Node} of its committee.");
+        StorageNode node = machine.FindNode(member.Node)
+            ?? throw new InvalidOperationException($"The ledger does not know node {member.Node} of its committee.");
         return new(member.Node, node.Name, AddressOf(node), member.Key.Bytes, member.Shards) { NetworkKey = node.NetworkKey };
     }
 }

@@ -16,15 +16,20 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
     public Task StartAsync(CancellationToken cancellationToken)
     {
         Meter meter = meters.Create(WalrusTelemetry.Name);
-        Observe(meter, "walrus.ledger.lag", "s", "Age of the last block that this process has executed; negative while the ledger is ahead of the clock.",
+        Observe(
+            meter, "walrus.ledger.lag", "s",
+            "Age of the last block that this process has executed; negative while the ledger is ahead of the clock.",
             machine => (clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds((long)machine.Head.Header.TimestampMs)).TotalSeconds);
         meter.CreateObservableGauge(
-            "walrus.clock.leap", () => clock.Confirmed.Leap.TotalSeconds, "s", "How far the machine's clock is ahead of the time that this process goes by, or behind it if negative; 0 while it counts.");
+            "walrus.clock.leap", () => clock.Confirmed.Leap.TotalSeconds, "s",
+            "How far the machine's clock is ahead of the time that this process goes by, or behind it if negative; 0 while it counts.");
         Observe(meter, "walrus.epoch.number", "{epoch}", "The current epoch.", static machine => machine.Epoch.Value);
         Observe(meter, "walrus.epoch.overdue", "s", "Time since the next step of the epoch was due; 0 before.",
             machine => machine.EpochStatus.NextDeadline() is { } due ? Math.Max(0, (clock.GetUtcNow() - due).TotalSeconds) : 0);
-        Observe(meter, "walrus.capacity.sold", "By", "Encoded bytes that are sold for the current epoch.", static machine => machine.UsedCapacity);
-        Observe(meter, "walrus.capacity.offered", "By", "Encoded bytes that may be sold for each epoch.", static machine => machine.TotalCapacity);
+        Observe(meter, "walrus.capacity.sold", "By", "Encoded bytes that are sold for the current epoch.", static machine =>
+            machine.UsedCapacity);
+        Observe(meter, "walrus.capacity.offered", "By", "Encoded bytes that may be sold for each epoch.", static machine =>
+            machine.TotalCapacity);
         Observe(meter, "walrus.capacity.left", "d", "Time until all capacity is sold, if sales continue as in the last week.",
             machine => _forecast.DaysLeft(machine.UsedCapacity, machine.TotalCapacity));
         meter.CreateObservableGauge("walrus.epoch.phase", Phases, unit: null, "1 for the phase that the epoch is in, 0 for the others.");
@@ -34,7 +39,9 @@ internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private void Observe(Meter meter, string name, string unit, string description, Func<LedgerMachine, double> value) =>
-        meter.CreateObservableGauge(name, () => HasStarted ? [new Measurement<double>(replica.Read(value))] : Array.Empty<Measurement<double>>(), unit, description);
+        meter.CreateObservableGauge(
+            name,
+            () => HasStarted ? [new Measurement<double>(replica.Read(value))] : Array.Empty<Measurement<double>>(), unit, description);
 
     private IEnumerable<Measurement<int>> Phases()
     {

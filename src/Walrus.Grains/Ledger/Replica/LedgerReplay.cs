@@ -21,7 +21,9 @@ public sealed class LedgerReplay : BackgroundService
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>A replay of this process's journal.</summary>
-    public LedgerReplay(ILedgerJournal journal, LedgerFounding founding, NetworkClock clock, ILedgerSnapshots? snapshots = null, ILogger<LedgerReplica>? logger = null)
+    public LedgerReplay(
+        ILedgerJournal journal, LedgerFounding founding, NetworkClock clock,
+        ILedgerSnapshots? snapshots = null, ILogger<LedgerReplica>? logger = null)
     {
         ArgumentNullException.ThrowIfNull(clock);
         _time = clock.Underlying;

@@ -71,7 +71,8 @@ public sealed partial class LedgerReplica : BackgroundService
         if (snapshots is not null)
         {
             _loader = new SnapshotLoader(snapshots, journal, founding, checkpoints, logger);
-            _keeper = new SnapshotKeeper(snapshots, _options = options ?? new LedgerSnapshotOptions(), clock, Headers, _events, _state, logger);
+            _keeper =
+                new SnapshotKeeper(snapshots, _options = options ?? new LedgerSnapshotOptions(), clock, Headers, _events, _state, logger);
         }
 
         _follower = new LedgerFollower(founding, clock, Headers, signatures: null);
@@ -79,13 +80,16 @@ public sealed partial class LedgerReplica : BackgroundService
 
     /// <summary>A second copy beside that of this process, which begins from its snapshots and writes none.</summary>
     internal LedgerReplica(
-        ILedgerJournal journal, LedgerFounding founding, NetworkClock clock, ILedgerSnapshots? snapshots, CheckedSignatures signatures, ILogger<LedgerReplica>? logger)
+        ILedgerJournal journal, LedgerFounding founding, NetworkClock clock, ILedgerSnapshots? snapshots,
+        CheckedSignatures signatures, ILogger<LedgerReplica>? logger)
     {
         (_journal, _time) = (journal, clock.Underlying);
         // What fails here fails the first ledger of the process too, which says so.
         Following = Ordering = Answering = Copying = new LedgerCondition("", new TroubleLog(NullLogger<LedgerReplica>.Instance));
         // The first ledger of the process says what cannot be used.
-        _loader = snapshots is null ? null : new SnapshotLoader(snapshots, journal, founding, checkpoints: null, NullLogger<LedgerReplica>.Instance);
+        _loader = snapshots is null
+            ? null
+            : new SnapshotLoader(snapshots, journal, founding, checkpoints: null, NullLogger<LedgerReplica>.Instance);
         _follower = new LedgerFollower(founding, clock, Headers, signatures);
     }
 
@@ -315,7 +319,8 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Applies everything that is durable now. The caller holds the turn.</summary>
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
-        if (!_follower.HasStarted && _loader is not null && await Task.Run(() => _loader.FindAsync(cancellationToken), cancellationToken) is { } restored)
+        if (!_follower.HasStarted && _loader is not null
+            && await Task.Run(() => _loader.FindAsync(cancellationToken), cancellationToken) is { } restored)
         {
             lock (_state)
                 _follower.Start(restored);

@@ -29,10 +29,12 @@ public sealed class RemoteLedgerJournal(LedgerClient ledger, Genesis genesis, Ti
 
     /// <inheritdoc/>
     public ValueTask<long> AppendAsync(
-        long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default) => throw NotOurs();
+        long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records,
+        CancellationToken cancellationToken = default) => throw NotOurs();
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<JournalRecord> ReadAsync(long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public async IAsyncEnumerable<JournalRecord> ReadAsync(
+        long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(from);
         if (from == 0)

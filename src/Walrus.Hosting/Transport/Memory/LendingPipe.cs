@@ -42,7 +42,8 @@ internal sealed class LendingPipe : PipeReader
             return;
         try
         {
-            await using (cancellationToken.UnsafeRegister(static pipe => ((LendingPipe)pipe!).End(reason: null), this).ConfigureAwait(false))
+            await using (cancellationToken.UnsafeRegister(
+                static pipe => ((LendingPipe)pipe!).End(reason: null), this).ConfigureAwait(false))
                 await returned.ConfigureAwait(false);
         }
         catch (IOException) when (cancellationToken.IsCancellationRequested)

@@ -15,7 +15,8 @@ internal readonly record struct IndexRow(uint Slot, LogLocation Location)
     public static int Search(ReadOnlySpan<IndexRow> rows, uint slot) => rows.BinarySearch(new BySlot(slot));
 
     /// <summary>The location of a slot in sorted rows.</summary>
-    public static LogLocation? Find(ReadOnlySpan<IndexRow> rows, uint slot) => Search(rows, slot) is >= 0 and int at ? rows[at].Location : null;
+    public static LogLocation? Find(ReadOnlySpan<IndexRow> rows, uint slot) =>
+        Search(rows, slot) is >= 0 and int at ? rows[at].Location : null;
 
     private readonly struct BySlot(uint slot) : IComparable<IndexRow>
     {

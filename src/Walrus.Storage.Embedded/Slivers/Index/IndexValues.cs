@@ -61,7 +61,8 @@ internal static class IndexValues
     }
 
     public static IndexedBlob ReadBlob(ReadOnlySpan<byte> bytes) => new(
-        BinaryPrimitives.ReadInt32LittleEndian(bytes), new Epoch(BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..])), ReadPoint(bytes[8..]));
+        BinaryPrimitives.ReadInt32LittleEndian(bytes),
+        new Epoch(BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..])), ReadPoint(bytes[8..]));
 
     public static void Write(SegmentUse use, Span<byte> bytes)
     {

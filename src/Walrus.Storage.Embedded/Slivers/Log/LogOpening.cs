@@ -32,7 +32,8 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
             var log = new SliverLog(device, options, storeId) { Broken = _unwritable };
             log.Adopt(segments, opening.Recovery.Durable);
             await SettleAsync(log, books, opening.Recovery.Torn);
-            return new OpenedLog(_lock, log, files, books, _damaged + opening.Recovery.Damaged, opening.Recovery.CutBytes, opening.WasRebuilt);
+            return new OpenedLog(
+                _lock, log, files, books, _damaged + opening.Recovery.Damaged, opening.Recovery.CutBytes, opening.WasRebuilt);
         }
         catch
         {

@@ -113,18 +113,21 @@ internal static class LogRecords
     {
         if (!location.IsPart)
         {
-            new LogRecordHeader(entry.Kind, entry.Key, location.Length, entry.PayloadChecksum, location.Record, default).Write(header, seed);
+            new LogRecordHeader(entry.Kind, entry.Key, location.Length, entry.PayloadChecksum, location.Record, default)
+                .Write(header, seed);
             return;
         }
         PartMagic.CopyTo(header);
         BinaryPrimitives.WriteUInt32LittleEndian(header[4..], entry.Key.Slot);
         BinaryPrimitives.WriteInt32LittleEndian(header[8..], location.Length);
         BinaryPrimitives.WriteUInt32LittleEndian(header[12..], entry.PayloadChecksum);
-        BinaryPrimitives.WriteUInt32LittleEndian(header[16..], PartChecksum(header, seed, location.Record, entry.Key.Blob, location.Bundle));
+        BinaryPrimitives.WriteUInt32LittleEndian(
+            header[16..], PartChecksum(header, seed, location.Record, entry.Key.Blob, location.Bundle));
     }
 
     /// <summary>Reads the header of a part as a put; false when it is damaged, or of another store, place, blob or bundle.</summary>
-    public static bool TryReadPart(ReadOnlySpan<byte> bytes, uint seed, LogPoint place, BlobId blob, uint bundle, out LogRecordHeader header)
+    public static bool TryReadPart(
+        ReadOnlySpan<byte> bytes, uint seed, LogPoint place, BlobId blob, uint bundle, out LogRecordHeader header)
     {
         header = default;
         if (bytes.Length < PartHeaderLength || !bytes.StartsWith(PartMagic))

@@ -100,7 +100,8 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         byte[] headers = ArrayPool<byte>.Shared.Rent(headerBytes);
         try
         {
-            LogLocation[] locations = LayOut(new LogPoint(segment.Number, checked((uint)segment.End)), marks ? durable : null, entries, headers);
+            LogLocation[] locations =
+                LayOut(new LogPoint(segment.Number, checked((uint)segment.End)), marks ? durable : null, entries, headers);
             await WriteBuffersAsync(segment, entries, length);
             Publish(segment, length);
             _marked = marks ? durable : _marked;

@@ -66,7 +66,8 @@ internal static class LogFormat
             throw new StorageFormatException($"{file} is not a file of a sliver store.");
         uint version = VersionOf(bytes);
         if (version is < MinVersion or > Version)
-            throw new StorageFormatException($"{file} has sliver store format version {version}; this program reads versions {MinVersion} to {Version}.");
+            throw new StorageFormatException(
+                $"{file} has sliver store format version {version}; this program reads versions {MinVersion} to {Version}.");
         storeId = new Guid(bytes.Slice(16, 16));
         return BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) == number;
     }

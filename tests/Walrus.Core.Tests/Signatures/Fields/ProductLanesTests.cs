@@ -7,10 +7,12 @@ namespace Walrus.Core.Tests.Signatures.Fields;
 public class ProductLanesTests
 {
     // The edges that matter to limbs are those of the Montgomery form.
-    private static readonly Gen<Fp2> Elements = Gen.Select(Numbers.BelowP, Numbers.BelowP, static (c0, c1) => new Fp2(WithWords(c0), WithWords(c1)));
+    private static readonly Gen<Fp2> Elements =
+        Gen.Select(Numbers.BelowP, Numbers.BelowP, static (c0, c1) => new Fp2(WithWords(c0), WithWords(c1)));
 
     [Fact]
-    public void Two_products_at_once_equal_two_single_ones() => Gen.Select(Elements, Elements, Elements, Elements).Sample(Check, iter: 20_000);
+    public void Two_products_at_once_equal_two_single_ones() =>
+        Gen.Select(Elements, Elements, Elements, Elements).Sample(Check, iter: 20_000);
 
     [Fact]
     public void The_largest_and_smallest_limbs_neither_overflow_nor_go_negative()

@@ -32,7 +32,8 @@ internal sealed class MixedLoad(WalrusNetwork network, LoadPlan plan, TimeProvid
     {
         Pace writes = new(plan.WritesPerSecond, time), reads = new(plan.ReadsPerSecond, time);
         IEnumerable<Task> writers = Enumerable.Range(0, plan.Writers).Select(_ => RepeatAsync(writes, WriteAsync, stop));
-        IEnumerable<Task> readers = Enumerable.Range(0, plan.Readers).Select(worker => RepeatAsync(reads, new Reader(this, plan.Seed + worker).ReadAsync, stop));
+        IEnumerable<Task> readers =
+            Enumerable.Range(0, plan.Readers).Select(worker => RepeatAsync(reads, new Reader(this, plan.Seed + worker).ReadAsync, stop));
         await Task.WhenAll([.. writers, .. readers]);
         _ran = time.GetElapsedTime(_start);
     }

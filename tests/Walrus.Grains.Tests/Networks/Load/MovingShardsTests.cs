@@ -21,7 +21,9 @@ public sealed class MovingShardsTests
 
     [Fact]
     public Task Three_epochs_of_moving_shards_cost_no_read() =>
-        RunAsync(epochs: 3, TimeSpan.FromSeconds(2), new LoadPlan { WritesPerSecond = 3, ReadsPerSecond = 15, Writers = 2, Readers = 4, Seed = 81 });
+        RunAsync(
+            epochs: 3, TimeSpan.FromSeconds(2),
+            new LoadPlan { WritesPerSecond = 3, ReadsPerSecond = 15, Writers = 2, Readers = 4, Seed = 81 });
 
     [Fact]
     [Trait("Category", "Campaign")]
@@ -30,7 +32,8 @@ public sealed class MovingShardsTests
 
     private static async Task RunAsync(int epochs, TimeSpan each, LoadPlan plan)
     {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = Nodes, Shards = Shards, Silos = 2, Seed = (ulong)plan.Seed });
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = Nodes, Shards = Shards, Silos = 2, Seed = (ulong)plan.Seed });
         WanderingStake stake = new(network, Nodes);
         MixedLoad load = new(network, plan, TimeProvider.System);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(Test);
@@ -54,7 +57,10 @@ public sealed class MovingShardsTests
             await running;
         }
 
-        Tell(network, load, $"{epochs} epochs, {moved} shards moved, changes of {string.Join(' ', changes.Select(static change => $"{change.TotalSeconds:0.0}"))} s");
+        Tell(
+            network, load,
+            $"{epochs} epochs, {moved} shards moved, "
+                + $"changes of {string.Join(' ', changes.Select(static change => $"{change.TotalSeconds:0.0}"))} s");
         Assert.Empty(load.FailedReads);
         // An upload that an epoch's end overtakes may be refused, and is told: what was acknowledged is what must be read.
         Assert.InRange(moved, Shards / 4 * epochs, Shards * epochs);
@@ -86,13 +92,16 @@ public sealed class MovingShardsTests
     {
         NodeReport[] reports = await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync()));
         TestContext.Current.TestOutputHelper?.WriteLine(string.Join("; ", reports.Select(static report =>
-            $"{report.Status}, backlog {report.Backlog}, {report.Shards.Count(static shard => shard.Status == ShardStatus.InTransfer)} of {report.Shards.Length} shards in transfer")));
+            $"{report.Status}, backlog {report.Backlog}, "
+            + $"{report.Shards.Count(static shard => shard.Status == ShardStatus.InTransfer)} "
+            + $"of {report.Shards.Length} shards in transfer")));
     }
 
     private static int Moved(WalrusNetwork network)
     {
         CommitteeSnapshot now = network.Services(0).GetRequiredService<CommitteeDirectory>().Current;
-        return Enumerable.Range(0, Shards).Count(shard => now.HolderOf(new ShardIndex(shard)).NodeId != now.Previous?.HolderOf(new ShardIndex(shard)).NodeId);
+        return Enumerable.Range(0, Shards)
+            .Count(shard => now.HolderOf(new ShardIndex(shard)).NodeId != now.Previous?.HolderOf(new ShardIndex(shard)).NodeId);
     }
 
     private static void Tell(WalrusNetwork network, MixedLoad load, string what)
@@ -100,7 +109,9 @@ public sealed class MovingShardsTests
         RecoveryTally[] tallies = [.. Enumerable.Range(0, 2).Select(silo => network.Services(silo).GetRequiredService<RecoveryTally>())];
         TestContext.Current.TestOutputHelper?.WriteLine($"{what}; {load.Describe()}");
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"transferred {tallies.Sum(tally => tally.TransferSlivers)} slivers, {tallies.Sum(tally => tally.TransferSliverBytes)} bytes (read {tallies.Sum(tally => tally.TransferBytesRead)}); recovered {tallies.Sum(tally => tally.Slivers)} slivers, {tallies.Sum(tally => tally.SliverBytes)} bytes (read {tallies.Sum(tally => tally.BytesRead)})");
+            $"transferred {tallies.Sum(tally => tally.TransferSlivers)} slivers, {tallies.Sum(tally => tally.TransferSliverBytes)} "
+                + $"bytes (read {tallies.Sum(tally => tally.TransferBytesRead)}); recovered {tallies.Sum(tally => tally.Slivers)} "
+                + $"slivers, {tallies.Sum(tally => tally.SliverBytes)} bytes (read {tallies.Sum(tally => tally.BytesRead)})");
         foreach (string failure in load.FailedReads.Concat(load.FailedWrites).Take(10))
             TestContext.Current.TestOutputHelper?.WriteLine(failure);
     }

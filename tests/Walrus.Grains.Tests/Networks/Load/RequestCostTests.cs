@@ -52,11 +52,13 @@ public sealed class RequestCostTests
         ParallelOptions options = new() { MaxDegreeOfParallelism = atATime };
         await Parallel.ForEachAsync(Enumerable.Range(0, times), options, async (turn, _) => await act(turn));
         return new Cost(
-            (Environment.CpuUsage.TotalTime - before) / times, Stopwatch.GetElapsedTime(start) / times, (GC.GetTotalAllocatedBytes() - allocated) / times);
+            (Environment.CpuUsage.TotalTime - before) / times, Stopwatch.GetElapsedTime(start) / times,
+            (GC.GetTotalAllocatedBytes() - allocated) / times);
     }
 
-    private static void Tell(int length, string what, Cost cost) => TestContext.Current.TestOutputHelper?.WriteLine(FormattableString.Invariant(
-        $"{length >> 10} KiB {what}: {cost.Processor.TotalMilliseconds:0.0} ms of processor time, one in {cost.Pace.TotalMilliseconds:0.0} ms, {cost.Allocated / 1e6:0.00} MB allocated"));
+    private static void Tell(int length, string what, Cost cost) =>
+        TestContext.Current.TestOutputHelper?.WriteLine(FormattableString.Invariant(
+            $"{length >> 10} KiB {what}: {cost.Processor.TotalMilliseconds:0.0} ms of processor time, one in {cost.Pace.TotalMilliseconds:0.0} ms, {cost.Allocated / 1e6:0.00} MB allocated"));
 
     private readonly record struct Cost(TimeSpan Processor, TimeSpan Pace, long Allocated);
 }
