@@ -11,6 +11,7 @@ internal sealed class SecondProcess : IAsyncDisposable
     private const string WritingVariable = "WALRUS_STORAGE_TESTS_WRITE";
     private const string KillingVariable = "WALRUS_STORAGE_TESTS_KILL";
     private const string FillingVariable = "WALRUS_STORAGE_TESTS_FILL";
+    private const string ExitingVariable = "WALRUS_STORAGE_TESTS_EXIT";
 
     private readonly Process _process;
 
@@ -74,6 +75,17 @@ internal sealed class SecondProcess : IAsyncDisposable
         return said.Split(Environment.NewLine)[..^1];
     }
 
+    /// <summary>Runs a process that exits while its stores are busy, and returns its exit code.</summary>
+    public static async Task<int> RunExitingAsync(string folder, CancellationToken cancellationToken)
+    {
+        var start = new ProcessStartInfo(Environment.ProcessPath!);
+        start.Environment[FolderVariable] = folder;
+        start.Environment[ExitingVariable] = "1";
+        using Process process = Process.Start(start)!;
+        await process.WaitForExitAsync(cancellationToken);
+        return process.ExitCode;
+    }
+
     /// <summary>The next line it says; null when it has ended.</summary>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken) =>
         await _process.StandardOutput.ReadLineAsync(cancellationToken);
@@ -110,6 +122,8 @@ internal sealed class SecondProcess : IAsyncDisposable
             return null;
         if (Environment.GetEnvironmentVariable(FillingVariable) is not null)
             return FullDiskWriter.RunAsync(folder);
+        if (Environment.GetEnvironmentVariable(ExitingVariable) is not null)
+            return ExitTests.ExitWhileBusyAsync(folder);
         if (Environment.GetEnvironmentVariable(KillingVariable) is { } point)
             return KillPointWriter.RunAsync(folder, KillPoint.Parse(point));
         return Environment.GetEnvironmentVariable(WritingVariable) is { } seed

@@ -3,6 +3,7 @@ using System.Net;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
+using Walrus.Core.Platforms;
 using Walrus.Grains.Blobs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
@@ -111,6 +112,6 @@ internal sealed class GivenUpProcess : IFatalErrorHandler
     public void OnFatalException(object? sender = null, string? context = null, Exception? exception = null)
     {
         Console.Error.WriteLine(exception is null ? GivenUp : ServerFailure.Explain(exception));
-        Environment.Exit(WalrusServer.Failed);
+        ProcessExit.Now(WalrusServer.Failed);
     }
 }

@@ -70,6 +70,6 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     private void EndInTime()
     {
         if (!_ended.Wait(Limit))
-            Environment.Exit(0);
+            ProcessExit.Now(0);
     }
 }

@@ -38,7 +38,9 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     private ServerCluster(ClusterPlan plan, string name, DataFolder folder, string? database, Dictionary<string, string> environment)
     {
-        Members = new ClusterMembers(plan.Membership, name, environment.GetValueOrDefault(RedisConnection, database ?? environment.GetValueOrDefault(SqliteConnection, "")));
+        Members = new ClusterMembers(
+            plan.Membership, name,
+            environment.GetValueOrDefault(RedisConnection, database ?? environment.GetValueOrDefault(SqliteConnection, "")));
         (_plan, _folder, _database, _environment) = (plan, folder, database, environment);
         Server = plan.Server;
         int first = ServerPorts.FindRow(2 * (plan.Nodes + plan.Gateways));
@@ -46,7 +48,10 @@ internal sealed class ServerCluster : IAsyncDisposable
         _gatewayPorts = [.. Enumerable.Range(first + plan.Nodes, plan.Gateways)];
         _siloPorts = [.. Enumerable.Range(first + plan.Nodes + plan.Gateways, plan.Nodes + plan.Gateways)];
         _clients = [.. _gatewayPorts.Select(static port =>
-            new HttpClient(new SocketsHttpHandler { Expect100ContinueTimeout = Timeout.InfiniteTimeSpan }) { BaseAddress = new Uri($"http://127.0.0.1:{port}") })];
+            new HttpClient(new SocketsHttpHandler { Expect100ContinueTimeout = Timeout.InfiniteTimeSpan })
+            {
+                BaseAddress = new Uri($"http://127.0.0.1:{port}"),
+            })];
         _links = plan.HasLinks ? [.. Enumerable.Range(first, plan.Nodes).Select(static port => new TestLink(port))] : [];
         _nodes = new ServerProcessHandle?[plan.Nodes];
         _gateways = new ServerProcessHandle?[plan.Gateways];
@@ -76,7 +81,8 @@ internal sealed class ServerCluster : IAsyncDisposable
         {
             await cluster.FoundAsync();
             await Parallel.ForEachAsync(Enumerable.Range(0, plan.Nodes), FewAtOnce, async (node, _) => await cluster.StartNodeAsync(node));
-            await Parallel.ForEachAsync(Enumerable.Range(0, plan.Gateways), FewAtOnce, async (gateway, _) => await cluster.StartGatewayAsync(gateway));
+            await Parallel.ForEachAsync(
+                Enumerable.Range(0, plan.Gateways), FewAtOnce, async (gateway, _) => await cluster.StartGatewayAsync(gateway));
             return cluster;
         }
         catch
@@ -120,7 +126,8 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Reaches a gateway, whichever process it is at the moment; fails while there is none.</summary>
     public HttpClient Gateway(int index) => _clients[index];
 
-    public IEnumerable<string> Output => _nodes.Concat(_gateways).Where(static process => process is not null).SelectMany(static process => process!.Output);
+    public IEnumerable<string> Output =>
+        _nodes.Concat(_gateways).Where(static process => process is not null).SelectMany(static process => process!.Output);
 
     /// <summary>What a gateway has said since its start; nothing while there is none.</summary>
     public IEnumerable<string> OutputOf(int gateway) => _gateways[gateway]?.Output ?? [];
@@ -131,7 +138,10 @@ internal sealed class ServerCluster : IAsyncDisposable
         assembly: Server);
 
     public async Task StartGatewayAsync(int index) => _gateways[index] = await ServerProcessHandle.StartAsync(
-        [.. Shared($"gateway-{index}"), "--roles", "gateway", "--account", NetworkFounder.GatewayName(_plan.SharesAccount ? 0 : index), "--gateway-port", $"{_gatewayPorts[index]}"],
+        [
+            .. Shared($"gateway-{index}"), "--roles", "gateway", "--account",
+            NetworkFounder.GatewayName(_plan.SharesAccount ? 0 : index), "--gateway-port", $"{_gatewayPorts[index]}",
+        ],
         EnvironmentOf($"gateway-{index}", _siloPorts[_plan.Nodes + index]),
         _gatewayPorts[index],
         Server);
@@ -148,8 +158,10 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     private static async Task StopAsync(ServerProcessHandle?[] processes, int index)
     {
-        Assert.Equal(0, await processes[index]!.TerminateAsync());
-        await processes[index]!.DisposeAsync();
+        ServerProcessHandle process = processes[index]!;
+        int code = await process.TerminateAsync();
+        Assert.True(code == 0, $"The process exited with code {code}. Its last lines:\n{string.Join('\n', process.Output.TakeLast(40))}");
+        await process.DisposeAsync();
         processes[index] = null;
     }
 
@@ -235,8 +247,14 @@ internal sealed class ServerCluster : IAsyncDisposable
         await File.WriteAllBytesAsync(GenesisFile, BcsFormat.ToBytes(genesis));
         if (_plan.Blocks == 0)
             return;
-        await using ILedgerJournal journal = _database is null ? new LocalLedgerJournal(LedgerFolder) : new PostgresLedgerJournal(_database);
-        IEnumerable<string> processes = [.. Enumerable.Range(0, Nodes).Select(static index => $"node-{index}"), .. Enumerable.Range(0, Gateways).Select(static index => $"gateway-{index}")];
+        await using ILedgerJournal journal = _database is null
+            ? new LocalLedgerJournal(LedgerFolder)
+            : new PostgresLedgerJournal(_database);
+        IEnumerable<string> processes =
+        [
+            .. Enumerable.Range(0, Nodes).Select(static index => $"node-{index}"),
+            .. Enumerable.Range(0, Gateways).Select(static index => $"gateway-{index}"),
+        ];
         await new LongHistory(genesis, journal).WriteAsync(_plan.Blocks, processes.Select(name => Path.Combine(_folder.Path, name)));
     }
 
@@ -252,11 +270,13 @@ internal sealed class ServerCluster : IAsyncDisposable
     {
         Dictionary<string, string> environment = new(_environment) { ["Orleans__Endpoints__SiloPort"] = $"{siloPort}" };
         if (_database is not null)
-            environment["ConnectionStrings__walrusdb"] = new NpgsqlConnectionStringBuilder(_database) { ApplicationName = process, MaxPoolSize = 10 }.ConnectionString;
+            environment["ConnectionStrings__walrusdb"] =
+                new NpgsqlConnectionStringBuilder(_database) { ApplicationName = process, MaxPoolSize = 10 }.ConnectionString;
         return environment;
     }
 
-    private static async Task<Dictionary<string, string>> EnvironmentAsync(ClusterPlan plan, string name, DataFolder folder, RedisServer redis)
+    private static async Task<Dictionary<string, string>> EnvironmentAsync(
+        ClusterPlan plan, string name, DataFolder folder, RedisServer redis)
     {
         Dictionary<string, string> environment = new() { ["Orleans__ClusterId"] = name, ["Orleans__ServiceId"] = name };
         if (plan.Membership == Membership.Sqlite)
