@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Founding;
@@ -61,15 +62,7 @@ internal static class GenesisCommand
         {
             output, keys, name, nodes, urls, shards, epoch, capacity, gateways, development, ordering, operators, skew,
         };
-        command.Validators.Add(result =>
-        {
-            Option[] ofOneOwner = [keys, nodes, urls, capacity, gateways, development];
-            if (result.GetResult(operators) is not { Implicit: false } && result.GetResult(keys) is null)
-                result.AddError("Option '--keys' is required.");
-            else if (result.GetResult(operators) is { Implicit: false } && ofOneOwner.FirstOrDefault(IsGiven) is { } clash)
-                result.AddError($"Option '{clash.Name}' cannot be used with --operator.");
-            bool IsGiven(Option option) => result.GetResult(option) is { Implicit: false };
-        });
+        command.Validators.Add(result => RequireOneSource(result, operators, keys, [keys, nodes, urls, capacity, gateways, development]));
         command.SetAction(parsed =>
         {
             OperatorFile[] files = [.. (parsed.GetValue(operators) ?? []).Select(OperatorFile.Read)];
@@ -166,6 +159,17 @@ internal static class GenesisCommand
 
     private static TimeSpan? EpochOf(string text) =>
         Quantity.TryParseDuration(text, out TimeSpan duration) && duration >= ShortestEpoch ? duration : null;
+
+    /// <summary>A genesis comes either from operators' files, or from one owner's keys and options.</summary>
+    private static void RequireOneSource(CommandResult result, Option operators, Option keys, Option[] ofOneOwner)
+    {
+        if (!IsGiven(operators) && result.GetResult(keys) is null)
+            result.AddError("Option '--keys' is required.");
+        else if (IsGiven(operators) && ofOneOwner.FirstOrDefault(IsGiven) is { } clash)
+            result.AddError($"Option '{clash.Name}' cannot be used with --operator.");
+
+        bool IsGiven(Option option) => result.GetResult(option) is { Implicit: false };
+    }
 
     private static long? CapacityOf(string text) =>
         Quantity.TryParseSize(text, out long bytes) && bytes is > 0 and < 1L << 54 ? bytes : null;
