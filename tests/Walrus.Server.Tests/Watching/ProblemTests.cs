@@ -3,6 +3,8 @@ using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Messages;
+using Walrus.Gateway.Payments;
+using Walrus.Grains;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -10,6 +12,7 @@ using Walrus.Grains.Time;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Transport;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
@@ -151,7 +154,19 @@ public sealed class ProblemTests : IAsyncLifetime
     {
         using HealthBoard board = CreateBoard();
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow() + behind);
-        await ActivatorUtilities.CreateInstance<ProcessProblems>(Services, board, clock).StartAsync(Cancel);
+        ActorParts own = Services.GetRequiredService<ActorParts>();
+        ProcessParts parts = new()
+        {
+            Founding = own.Founding,
+            Journal = own.Journal,
+            Checkpoints = own.Checkpoints,
+            Clock = clock,
+            Transport = Services.GetRequiredService<INodeTransport>(),
+            Nodes = [],
+            Account = own.Account,
+            Gateway = new GatewayParts { SpoolFolder = own.SpoolFolder, Vouchers = new MemoryVoucherStore() },
+        };
+        await ActivatorUtilities.CreateInstance<ProcessProblems>(Services, board, clock, parts).StartAsync(Cancel);
         return NamesOn(board);
     }
 
