@@ -77,9 +77,9 @@ internal sealed unsafe partial class NativePool(long maxBytes, TimeProvider time
     /// <summary>A large request accepts a block that is up to 50 % larger, so that blobs of similar sizes share blocks.</summary>
     private IdleBlock? TakeIdle(long capacity)
     {
-        for (long largest = capacity < HugePage
-            ? capacity
-            : capacity + capacity / 2; capacity <= largest; capacity = CapacityFor(capacity + 1))
+        for (long largest = capacity < HugePage ? capacity : capacity + capacity / 2;
+            capacity <= largest;
+            capacity = CapacityFor(capacity + 1))
         {
             if (_idle.TryGetValue(capacity, out List<IdleBlock>? blocks) && blocks.Count > 0)
                 return RemoveIdle(blocks, blocks.Count - 1);

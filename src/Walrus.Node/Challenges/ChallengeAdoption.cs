@@ -20,8 +20,9 @@ internal sealed partial class ChallengeAdoption(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await replica.WaitForPositionAsync(1, stoppingToken);
-        for (Task moved = replica.NextMove(); !replica.Read(
-            static machine => machine.EpochStatus.StartMs is not null); moved = replica.NextMove())
+        for (Task moved = replica.NextMove();
+            !replica.Read(static machine => machine.EpochStatus.StartMs is not null);
+            moved = replica.NextMove())
             await moved.WaitAsync(stoppingToken);
         if (replica.Read(FindVoters) is not { Count: > 0 } voters)
             return;

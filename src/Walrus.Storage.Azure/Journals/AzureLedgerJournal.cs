@@ -162,8 +162,8 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     /// <inheritdoc/>
     public async ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default)
     {
-        for (TimeSpan pause = _options.PollInterval; ; pause =
-            TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, _options.MaxPollInterval.Ticks)))
+        for (TimeSpan pause = _options.PollInterval; ;
+            pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, _options.MaxPollInterval.Ticks)))
         {
             Task appended = _appended.Next;
             if (await GetHeadAsync(cancellationToken) > position)

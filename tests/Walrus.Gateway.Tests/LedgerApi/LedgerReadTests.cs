@@ -70,8 +70,8 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(72, 500));
         List<LedgerEventAnswer> all = [];
-        for (LedgerEventPage page = await session.Ledger.GetEventsAsync(0, limit: 7); ; page =
-            await session.Ledger.GetEventsAsync(page.Next, limit: 7))
+        for (LedgerEventPage page = await session.Ledger.GetEventsAsync(0, limit: 7); ;
+            page = await session.Ledger.GetEventsAsync(page.Next, limit: 7))
         {
             all.AddRange(page.Events);
             if (page.Next == page.End)

@@ -292,8 +292,9 @@ internal sealed class SliverBooks : IDisposable
         Axis[] axes = [Axis.Primary, Axis.Secondary];
         foreach (Axis listed in axes)
         {
-            for (BlobId? after =
-                null; Catalog.ListSlivers(shard, listed, after, BlobsAtATime) is { Count: > 0 } page; after = page[^1].Blob)
+            for (BlobId? after = null;
+                Catalog.ListSlivers(shard, listed, after, BlobsAtATime) is { Count: > 0 } page;
+                after = page[^1].Blob)
             {
                 // Both slivers of a pair at once, so that the rows of their blob are written once.
                 removed += page.Sum(sliver => axes.Sum(axis => DeleteEntry(EntryKey.Sliver(sliver with { Axis = axis }), record)));
