@@ -105,7 +105,9 @@ public sealed class TestLink : IAsyncDisposable
             return;
         }
 
-        Socket server = new(SocketType.Stream, ProtocolType.Tcp);
+        // Nagle's algorithm would hold back the last piece of an answer for 40 ms.
+        client.NoDelay = true;
+        Socket server = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         lock (_sockets)
             _sockets.AddRange([client, server]);
         try
