@@ -8,6 +8,7 @@ using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Tests.Pages;
 using Walrus.Dashboard.Views;
+using Walrus.Testing;
 
 namespace Walrus.Dashboard.Tests.Buckets;
 
@@ -73,10 +74,12 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
     [Fact]
     public async Task A_dashboard_without_S3_signs_in_at_the_named_one_and_shows_the_account_to_fund()
     {
-        Use(new DashboardOptions(GatewayPort: null) { S3 = new((await Live.Network.ListenAsync()).S3) });
+        // The shared network funds its S3 account once another test has stored a file.
+        await using WalrusNetwork unused = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });
+        Use(new DashboardOptions(GatewayPort: null) { S3 = new((await unused.ListenAsync()).S3) });
         IRenderedComponent<BucketsPage> page = await ShowAsync<BucketsPage>(until: "form");
-        await page.Find("input").ChangeAsync(new ChangeEventArgs { Value = Live.Network.S3.AccessKey });
-        await page.Find("[type=password]").ChangeAsync(new ChangeEventArgs { Value = Live.Network.S3.SecretKey });
+        await page.Find("input").ChangeAsync(new ChangeEventArgs { Value = unused.S3.AccessKey });
+        await page.Find("[type=password]").ChangeAsync(new ChangeEventArgs { Value = unused.S3.SecretKey });
         await page.Find("form").SubmitAsync();
         Assert.Matches(
             "^walrus send-wal --to 0x[0-9a-f]{64} ", (await page.WaitForElementAsync(".cost pre", TimeSpan.FromSeconds(30))).TextContent);
