@@ -70,10 +70,8 @@ public sealed class NodeProbe(
 
         if (_last.GetValueOrDefault(member.NodeId) is { Report.Backlog: 0 } known)
             return known with { Times = times };
-        return (nodes.Hosts(member.Name)
-            ? await AskForReportAsync(member, cancellationToken)
-            : new NodeSign(Answers: true)) with
-        { Times = times };
+        NodeSign answering = nodes.Hosts(member.Name) ? await AskForReportAsync(member, cancellationToken) : new NodeSign(Answers: true);
+        return answering with { Times = times };
     }
 
     private async Task<NodeSign> AskForReportAsync(CommitteeMember member, CancellationToken cancellationToken)

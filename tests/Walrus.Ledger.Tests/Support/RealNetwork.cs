@@ -26,10 +26,10 @@ internal sealed class RealNetwork
 
     public RealNetwork()
     {
-        Genesis = GenesisDefaults.Create(
+        Genesis defaults = GenesisDefaults.Create(
             "example", 7, 3_600_000, [.. Enumerable.Range(0, Nodes).Select(Node)], Account(1).Address,
-            new GenesisAccount(_user.Address, GenesisDefaults.DevelopmentBalance)) with
-        { Parameters = [] };
+            new GenesisAccount(_user.Address, GenesisDefaults.DevelopmentBalance));
+        Genesis = defaults with { Parameters = [] };
         _machine = new LedgerMachine(Genesis, new CertificateVerifier());
     }
 
