@@ -59,6 +59,11 @@ internal sealed class StoreRewriter : IAsyncDisposable
                 await CopyLiveAsync(segment, pace, cancellationToken);
             }
             await ReleaseAsync(pace, cancellationToken);
+            while (await ChooseBlockingAsync(rewritten) is { } segment)
+            {
+                rewritten.Add(segment);
+                await CopyLiveAsync(segment, pace, cancellationToken);
+            }
         }
         finally
         {
@@ -101,15 +106,34 @@ internal sealed class StoreRewriter : IAsyncDisposable
     private async Task<LogSegment?> ChooseAsync(HashSet<LogSegment> except)
     {
         List<SegmentCost> costs = [];
-        await _writer.Queue.RunAsync(async () =>
-        {
-            SliverLog log = _writer.Log;
-            uint open = log.DurablePoint.Segment;
-            costs = await _writer.Index.AskInTurnAsync(books => log.Snapshot().Select(segment => new SegmentCost(
-                segment, books.UseOf(segment.Number).LiveBytes, segment.AllocatedBytes, segment.Number < open && !except.Contains(segment)))
-                    .ToList());
-        });
+        await _writer.Queue.RunAsync(async () => costs = await _writer.Index.AskInTurnAsync(books => CostsOf(books, except)));
         return SegmentChoice.FindNext(costs, _options.SegmentBytes);
+    }
+
+    /// <summary>
+    /// Where the file system cannot punch holes, one deleted record in a full segment keeps every later segment with a deletion. Only
+    /// rewriting the full one frees them.
+    /// </summary>
+    private async Task<LogSegment?> ChooseBlockingAsync(HashSet<LogSegment> except)
+    {
+        LogSegment? chosen = null;
+        await _writer.Queue.RunAsync(async () => chosen = await _writer.Index.AskInTurnAsync(books =>
+        {
+            List<SegmentCost> costs = CostsOf(books, except);
+            if (!SegmentChoice.IsOver(costs, _options.SegmentBytes))
+                return null;
+            HashSet<LogSegment> blocking = [.. new LogReclaim(_writer.Log, books).FindBlocking(_writer.Log.DurablePoint)];
+            return costs.Where(static cost => cost is { MayGo: true, LiveBytes: > 0 }).Select(static cost => cost.Segment)
+                .FirstOrDefault(segment => blocking.Contains(segment) && books.UseOf(segment.Number).HasUnerased);
+        }));
+        return chosen;
+    }
+
+    private List<SegmentCost> CostsOf(SliverBooks books, HashSet<LogSegment> except)
+    {
+        uint open = _writer.Log.DurablePoint.Segment;
+        return [.. _writer.Log.Snapshot().Select(segment => new SegmentCost(
+            segment, books.UseOf(segment.Number).LiveBytes, segment.AllocatedBytes, segment.Number < open && !except.Contains(segment)))];
     }
 
     /// <summary>Copies what lives in a segment; the flush at the end removes it.</summary>
@@ -276,8 +300,7 @@ internal static class SegmentChoice
     /// </summary>
     public static LogSegment? FindNext(IReadOnlyList<SegmentCost> segments, long segmentBytes)
     {
-        bool isOver =
-            segments.Sum(static cost => cost.AllocatedBytes) > segments.Sum(static cost => cost.LiveBytes) * SpaceMax + segmentBytes / 2;
+        bool isOver = IsOver(segments, segmentBytes);
         return segments
             .Where(cost => cost is { MayGo: true, LiveBytes: > 0 } && cost.AllocatedBytes > cost.LiveBytes * SpaceMax + WasteMin)
             .Where(cost => isOver || cost.LiveBytes <= cost.Segment.End / CheapShare)
@@ -285,4 +308,8 @@ internal static class SegmentChoice
             .Select(static cost => cost.Segment)
             .FirstOrDefault();
     }
+
+    /// <summary>Whether the store takes more of the disk than it should.</summary>
+    public static bool IsOver(IReadOnlyList<SegmentCost> segments, long segmentBytes) =>
+        segments.Sum(static cost => cost.AllocatedBytes) > segments.Sum(static cost => cost.LiveBytes) * SpaceMax + segmentBytes / 2;
 }

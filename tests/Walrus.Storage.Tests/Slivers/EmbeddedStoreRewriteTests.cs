@@ -73,6 +73,29 @@ public sealed class EmbeddedStoreRewriteTests
     }
 
     [Fact]
+    public async Task Without_holes_one_deleted_sliver_in_a_full_segment_does_not_keep_later_segments()
+    {
+        FaultyDevice disk = new(new MemoryDevice(), step => step.Kind == DeviceOperationKind.Punch ? new(DeviceFaultKind.Error) : default);
+        await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, null, Small, Cancel);
+        BlobId kept = BlobOf(0, 0), gone = BlobOf(0, 1);
+        await store.PutSliverAsync(KeyOf(gone, 0), Bytes.Random(0, 1000), Cancel);
+        for (int i = 0; i < 6; i++)
+            await store.PutSliverAsync(KeyOf(kept, i), Bytes.Random(i, 100_000), Cancel);
+        for (int i = 0; i < 40; i++)
+        {
+            await store.DeleteBlobAsync(gone, Cancel);
+            await store.PutSliverAsync(KeyOf(gone, 0), Bytes.Random(i, 100_000), Cancel);
+            await store.FlushAsync(Cancel);
+        }
+
+        await store.RewriteAsync(Cancel);
+        SliverStoreStatistics statistics = store.GetStatistics();
+        Assert.InRange(statistics.StoredBytes, statistics.LiveBytes, (long)(statistics.LiveBytes * 1.3) + SegmentBytes);
+        for (int i = 0; i < 6; i++)
+            Assert.Equal(Bytes.Random(i, 100_000).ToArray(), await Bytes.TakeAsync(store.ReadSliverAsync(KeyOf(kept, i), Cancel)));
+    }
+
+    [Fact]
     public async Task Neighbours_that_are_deleted_together_leave_no_block_between_them()
     {
         var disk = new MemoryDevice();
