@@ -125,7 +125,7 @@ public sealed class EmbeddedStoreRewriteTests
             await store.FlushAsync(Cancel);
             Assert.Equal(3, store.GetStatistics().Segments);
             await store.RewriteAsync(Cancel);
-            Assert.Equal(2, store.GetStatistics().Segments);
+            Assert.Equal((2, 0), (store.GetStatistics().Segments, store.GetStatistics().RewrittenBytes));
         }
         await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(disk, null, options, Cancel);
         Assert.Equal([Bytes.Blob(2), Bytes.Blob(4)], reopened.ListBlobs(null, 10));
@@ -150,14 +150,13 @@ public sealed class EmbeddedStoreRewriteTests
             await store.DeleteBlobAsync(Bytes.Blob(3), Cancel);
             await store.DeleteBlobAsync(Bytes.Blob(4), Cancel);
             await store.FlushAsync(Cancel);
-            await store.RewriteAsync(Cancel);
             Assert.Equal(3, store.GetStatistics().Segments);
         }
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(disk, index.Path, options, Cancel))
         {
             Assert.Equal(0, store.GetStatistics().IndexRebuilds);
             await store.RewriteAsync(Cancel);
-            Assert.Equal(2, store.GetStatistics().Segments);
+            Assert.Equal((2, 0), (store.GetStatistics().Segments, store.GetStatistics().RewrittenBytes));
         }
         await using EmbeddedSliverStore reopened = await EmbeddedSliverStore.OpenAsync(disk, null, options, Cancel);
         Assert.Equal([Bytes.Blob(2), Bytes.Blob(5)], reopened.ListBlobs(null, 10));
