@@ -11,7 +11,7 @@ resources:
 images:
   - name: walrus-server
     newName: walrus-server
-    newTag: 1.0.0
+    newTag: 1.1.0
 configMapGenerator:
   - name: genesis
     files:
