@@ -1,3 +1,4 @@
+using System.Data;
 using Npgsql;
 
 namespace Walrus.Storage;
@@ -22,10 +23,10 @@ internal sealed class PostgresPool : IDisposable
 
     // Every process declares its limit in its application name. All other clients count with the sessions that they have now.
     private const string Demand = """
-        SELECT coalesce(sum(greatest(sessions, substring(name FROM '^walrus max=(\d{1,6}) ')::int - 1)), 0)::int,
-            count(*) FILTER (WHERE name LIKE 'walrus max=%')::int,
+        SELECT coalesce(sum(greatest(sessions, substring(name FROM '^walrus max=(\d{1,6}) ')::int - 1)), 0)::int AS demand,
+            count(*) FILTER (WHERE name LIKE 'walrus max=%')::int AS processes,
             current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
-                - coalesce(current_setting('reserved_connections', true)::int, 0)
+                - coalesce(current_setting('reserved_connections', true)::int, 0) AS allowed
         FROM (SELECT application_name, count(*) FROM pg_stat_activity WHERE datid <> 0 AND usesysid <> 0 GROUP BY 1)
             AS client (name, sessions)
         """;
@@ -101,7 +102,9 @@ internal sealed class PostgresPool : IDisposable
         await using NpgsqlDataReader row = await ask.ExecuteReaderAsync();
         await row.ReadAsync();
         // Only one process writes, and only one at a time tries to take over.
-        (int needed, int processes, int allowed) = (row.GetInt32(0) + JournalSessions, row.GetInt32(1), row.GetInt32(2));
+        int needed = row.GetInt32("demand") + JournalSessions;
+        int processes = row.GetInt32("processes");
+        int allowed = row.GetInt32("allowed");
         return needed <= allowed
             ? null
             : $"PostgreSQL at {Server} allows {allowed} connections, but its {processes} Walrus processes and other clients may need "

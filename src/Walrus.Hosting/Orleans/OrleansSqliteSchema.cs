@@ -1,3 +1,4 @@
+using System.Data;
 using System.Globalization;
 using Microsoft.Data.Sqlite;
 
@@ -68,7 +69,7 @@ public static class OrleansSqliteSchema
         using SqliteDataReader rows = command.ExecuteReader();
         HashSet<KeyValuePair<string, string>> found = [];
         while (rows.Read())
-            found.Add(KeyValuePair.Create(rows.GetString(0), rows.GetString(1)));
+            found.Add(KeyValuePair.Create(rows.GetString("QueryKey"), rows.GetString("QueryText")));
         return found.SetEquals(Scripts.Queries());
     }
 

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Walrus.Core.Identifiers;
 using Walrus.S3.Model;
@@ -80,7 +81,7 @@ internal static class BlobTable
     {
         List<(long Id, ObjectId Object, long Live)> alive = await db.QueryAsync(
             $"SELECT id, object_id, live FROM blob WHERE state = {Kept} AND size > 0 AND bucket = $1 AND live > 0",
-            static row => (row.GetInt64(0), row.GetObjectId(1), row.GetInt64(2)), NoBucket);
+            static row => (row.GetInt64("id"), row.GetObjectId("object_id"), row.GetInt64("live")), NoBucket);
         foreach ((long id, _, long live) in alive.ExceptBy(needed.Select(static blob => blob.Location.Object), static row => row.Object))
             db.ReleaseBlob(id, live);
         foreach (Placement blob in needed.ExceptBy(alive.Select(static row => row.Object), static blob => blob.Location.Object))
@@ -105,7 +106,7 @@ internal static class BlobTable
 
     public static Task<List<EndingBlob>> FindEndingBlobsAsync(this SqlSession db, long bucket, Renewal renewal, int limit) => db.QueryAsync(
         $"SELECT object_id, locked_epoch FROM ({Ending}) ending WHERE bucket = $4 ORDER BY end_epoch LIMIT $5",
-        static row => new EndingBlob(row.GetObjectId(0), row[1] as long?),
+        static row => new EndingBlob(row.GetObjectId("object_id"), row["locked_epoch"] as long?),
         renewal.Deletable, renewal.Permanent, renewal.Locked, bucket, limit);
 
     /// <summary>Quilts that are mostly dead or due to be purged. The choice is random, so that unreadable ones block no others.</summary>
@@ -167,11 +168,12 @@ internal static class BlobTable
         """
         SELECT id, object_id, end_epoch, live, state, CASE WHEN purge_at IS NULL AND locked_epoch IS NULL AND live > 0 AND live < size
             THEN (SELECT 1 FROM (SELECT sealed_key FROM extent WHERE blob IS NOT NULL AND blob = l.id LIMIT 1) e
-                WHERE sealed_key IS NULL) END
+                WHERE sealed_key IS NULL) END AS exposed
         FROM blob l WHERE id > $1 ORDER BY id LIMIT $2
         """,
         static row => new BlobRow(
-            row.GetInt64(0), row.GetObjectId(1), row.GetInt64(2), row.GetInt64(3), (BlobState)row.GetInt64(4), !row.IsDBNull(5)),
+            row.GetInt64("id"), row.GetObjectId("object_id"), row.GetInt64("end_epoch"), row.GetInt64("live"),
+            (BlobState)row.GetInt64("state"), IsExposed: !row.IsDBNull("exposed")),
         after, limit);
 
     public static Task<List<ObjectId>> ListBlobObjectsAsync(this SqlSession db, ObjectId first, ObjectId last) =>
@@ -182,13 +184,12 @@ internal static class BlobTable
     {
         List<(long Bucket, BucketUsage Usage)> rows = await db.QueryAsync(
             $"""
-            SELECT bucket, count(*), sum(units), 0, 0, 0 FROM blob WHERE live > 0 AND state = {Kept} GROUP BY bucket
+            SELECT bucket, count(*) AS blobs, sum(units) AS units, 0 AS lost, 0 AS pending_files, 0 AS pending_bytes
+            FROM blob WHERE live > 0 AND state = {Kept} GROUP BY bucket
             UNION ALL SELECT bucket, 0, 0, count(*), 0, 0 FROM blob WHERE live > 0 AND state = {Gone} AND bucket <> $1 GROUP BY bucket
             UNION ALL SELECT bucket, 0, 0, 0, count(*), sum(length) FROM extent WHERE blob IS NULL GROUP BY bucket
             """,
-            static row =>
-                (row.GetInt64(0), new BucketUsage(row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4), row.GetInt64(5))),
-            NoBucket);
+            static row => (row.GetInt64("bucket"), ReadUsage(row)), NoBucket);
         return rows.GroupBy(static row => row.Bucket, static row => row.Usage).ToDictionary(static bucket => bucket.Key, BucketUsage.Sum);
     }
 
@@ -210,6 +211,9 @@ internal static class BlobTable
         (BlobLocation blob, long units, long size) = placement;
         return [await db.NewIdAsync(), bucket, blob.Object, blob.Blob, units, blob.EndEpoch, size, live, db.Now, placement.LockedEpoch];
     }
+
+    private static BucketUsage ReadUsage(DbDataReader row) => new(
+        row.GetInt64("blobs"), row.GetInt64("units"), row.GetInt64("lost"), row.GetInt64("pending_files"), row.GetInt64("pending_bytes"));
 
     private static ObjectId ReadObjectId(DbDataReader row) => row.GetObjectId(0);
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Walrus.S3.Model;
 
@@ -12,11 +13,13 @@ internal static class BucketTable
     private const string Select = $"SELECT {Columns} FROM bucket b {JoinSettings}";
     private const string SelectWalked = $"SELECT {Columns} FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE s.is_walked = 1";
 
+    private static readonly BucketReader Reader = new(new SqlColumns(Columns));
+
     public static Task<Bucket?> FindBucketAsync(this SqlSession db, string name) =>
-        db.FindAsync($"{Select} WHERE b.name = $1", static row => Read(row, 0), name);
+        db.FindAsync($"{Select} WHERE b.name = $1", Read, name);
 
     public static Task<Bucket?> FindBucketAsync(this SqlSession db, long id) =>
-        db.FindAsync($"{Select} WHERE b.id = $1", static row => Read(row, 0), id);
+        db.FindAsync($"{Select} WHERE b.id = $1", Read, id);
 
     public static async Task<Bucket> GetBucketAsync(this SqlSession db, string name) =>
         await db.FindBucketAsync(name) ?? throw S3Exception.NoSuchBucket(name);
@@ -26,14 +29,14 @@ internal static class BucketTable
         await db.FindBucketAsync(bucket.Name) is { } now && now.Id == bucket.Id ? now : throw S3Exception.NoSuchBucket(bucket.Name);
 
     /// <summary>The buckets whose objects maintenance has to look at.</summary>
-    public static Task<List<Bucket>> ListWalkedBucketsAsync(this SqlSession db) => db.QueryAsync(SelectWalked, static row => Read(row, 0));
+    public static Task<List<Bucket>> ListWalkedBucketsAsync(this SqlSession db) => db.QueryAsync(SelectWalked, Read);
 
     public static Task<Bucket?> FindWalkedBucketAsync(this SqlSession db, long id) =>
-        db.FindAsync($"{SelectWalked} AND s.bucket = $1", static row => Read(row, 0), id);
+        db.FindAsync($"{SelectWalked} AND s.bucket = $1", Read, id);
 
     public static async Task<List<Bucket>> ListBucketsAsync(this SqlSession db)
     {
-        List<Bucket> buckets = await db.QueryAsync(Select, static row => Read(row, 0));
+        List<Bucket> buckets = await db.QueryAsync(Select, Read);
         return [.. buckets.OrderBy(static bucket => bucket.Name, StringComparer.Ordinal)];
     }
 
@@ -80,8 +83,8 @@ internal static class BucketTable
         return (await SumAsync("object"), await SumAsync("object_version"));
 
         async Task<(long, long)> SumAsync(string table) => (await db.QueryAsync(
-            $"SELECT count(*), CAST(coalesce(sum(size), 0) AS bigint) FROM {table} WHERE bucket = $1",
-            static row => (row.GetInt64(0), row.GetInt64(1)), bucket.Id))[0];
+            $"SELECT count(*) AS versions, CAST(coalesce(sum(size), 0) AS bigint) AS bytes FROM {table} WHERE bucket = $1",
+            static row => (row.GetInt64("versions"), row.GetInt64("bytes")), bucket.Id))[0];
     }
 
     /// <summary>Deletes an empty bucket, and aborts its multipart uploads.</summary>
@@ -99,13 +102,7 @@ internal static class BucketTable
         db.Execute("DELETE FROM bucket WHERE id = $1", bucket.Id);
     }
 
-    public static Bucket Read(DbDataReader row, int at)
-    {
-        Bucket bucket = new(row.GetInt64(at), row.GetString(at + 1), row.GetString(at + 2), row.GetFlag(at + 3), row.GetTime(at + 4));
-        return row[at + 5] is string document
-            ? bucket with { Settings = BucketSettings.Decode(document), Used = row.GetNumber(at + 6) }
-            : bucket;
-    }
+    private static Bucket Read(DbDataReader row) => Reader.Read(row);
 
     private static async Task<long> SumBytesAsync(this SqlSession db, Bucket bucket)
     {
@@ -121,8 +118,10 @@ internal static class AccessKeyTable
 {
     public const string Columns = "k.name, k.owner, k.bucket, k.read_only, k.created, k.secret";
 
+    private static readonly AccessKeyReader Reader = new(new SqlColumns(Columns));
+
     public static Task<List<StoredKey>> ListKeysAsync(this SqlSession db) =>
-        db.QueryAsync($"SELECT {Columns} FROM access_key k ORDER BY id", static row => Read(row, 0));
+        db.QueryAsync($"SELECT {Columns} FROM access_key k ORDER BY id", Reader.Read);
 
     /// <summary>A user exists as long as it has a key.</summary>
     public static async Task<bool> HasUserAsync(this SqlSession db, string user) =>
@@ -137,7 +136,4 @@ internal static class AccessKeyTable
         if (await db.NumberAsync("DELETE FROM access_key WHERE name = $1 RETURNING id", id) == 0)
             throw new S3Exception(404, "NoSuchEntity", $"The access key '{id}' does not exist.");
     }
-
-    public static StoredKey Read(DbDataReader row, int at) =>
-        new(row.GetString(at), row.GetString(at + 1), row[at + 2] as string, row.GetFlag(at + 3), row.GetTime(at + 4), (byte[])row[at + 5]);
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Npgsql;
@@ -87,12 +88,13 @@ internal abstract class CatalogBackup
 
         CatalogSummary? summary = await db.FindAsync(
             """
-            SELECT owner, (SELECT max(version) FROM migration), (SELECT count(*) FROM bucket), (SELECT count(*) FROM object),
-                (SELECT count(*) FROM access_key)
+            SELECT owner, (SELECT max(version) FROM migration) AS schema_version, (SELECT count(*) FROM bucket) AS buckets,
+                (SELECT count(*) FROM object) AS objects, (SELECT count(*) FROM access_key) AS access_keys
             FROM state WHERE owner IS NOT NULL
             """,
             static row => new CatalogSummary(
-                row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), IsEmpty: row.GetInt64(2) + row.GetInt64(4) == 0));
+                row.GetString("owner"), row.GetInt64("schema_version"), row.GetInt64("buckets"), row.GetInt64("objects"),
+                IsEmpty: row.GetInt64("buckets") + row.GetInt64("access_keys") == 0));
         return summary is null ? null : await read(db, summary);
     });
 

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -152,7 +153,7 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
         db.Now = clock.GetUtcNow();
         CatalogSchema.AnnounceRelease(db, engine);
         CatalogIdentity? identity = null;
-        db.Prefetch(CatalogIdentity.Query, row => (identity, db.LastId) = (CatalogIdentity.Read(row), row.GetInt64(3)));
+        db.Prefetch(CatalogIdentity.Query, row => (identity, db.LastId) = (CatalogIdentity.Read(row), row.GetInt64("last_id")));
         foreach (PendingWrite write in batch)
         {
             db.Execute("SAVEPOINT one");
@@ -241,9 +242,10 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
 
     private sealed record CatalogIdentity(string? Owner, long Version, long LastSnapshot)
     {
-        public const string Query = "SELECT owner, (SELECT max(version) FROM migration), snapshot_number, last_id FROM state";
+        public const string Query = "SELECT owner, (SELECT max(version) FROM migration) AS schema_version, snapshot_number, last_id FROM state";
 
-        public static CatalogIdentity Read(DbDataReader row) => new(row[0] as string, row.GetNumber(1), row.GetInt64(2));
+        public static CatalogIdentity Read(DbDataReader row) =>
+            new(row["owner"] as string, row.GetNumber("schema_version"), row.GetInt64("snapshot_number"));
     }
 
     private sealed class ReplacedDatabaseException() : DbException("It was replaced or migrated while this process was using it.");

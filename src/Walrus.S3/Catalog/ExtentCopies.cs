@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using System.Text;
 
@@ -51,7 +52,7 @@ internal static class ExtentCopies
         await using DbDataReader row = await db.OpenAsync("SELECT id, created, data FROM extent WHERE blob IS NULL");
         long count = 0;
         for (; await row.ReadAsync(); count++)
-            new ExtentCopy(row.GetInt64(0), row.GetInt64(1), Blob: [], (byte[])row[2]).WriteTo(destination);
+            new ExtentCopy(row.GetInt64("id"), row.GetInt64("created"), Blob: [], (byte[])row["data"]).WriteTo(destination);
         return count;
     }
 
@@ -61,7 +62,7 @@ internal static class ExtentCopies
         SELECT e.id, e.length, e.created, l.object_id FROM extent e JOIN blob l ON l.id = e.blob
         WHERE e.blob IS NOT NULL AND e.first_column IS NOT NULL {(schemaVersion < 4 ? "" : "AND l.locked_epoch IS NULL")} ORDER BY e.blob
         """,
-        static row => new PackedExtent(row.GetInt64(0), row.GetInt64(1), row.GetInt64(2), (byte[])row[3]));
+        static row => new PackedExtent(row.GetInt64("id"), row.GetInt64("length"), row.GetInt64("created"), (byte[])row["object_id"]));
 
     /// <summary>Makes extents pending again, and releases their quilts. Returns how many there were.</summary>
     /// <param name="db">A write.</param>

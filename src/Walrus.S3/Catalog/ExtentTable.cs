@@ -1,6 +1,5 @@
+using System.Data;
 using System.Data.Common;
-using Walrus.Core.Bcs;
-using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
 using Walrus.S3.Model;
 
@@ -14,6 +13,8 @@ internal static class ExtentTable
 {
     public const string Columns = "e.id, e.length, e.sealed_key, e.data, l.blob_id, l.object_id, e.first_column, e.end_column, l.end_epoch";
     public const string JoinBlob = "LEFT JOIN blob l ON l.id = e.blob";
+
+    private static readonly ExtentReader Reader = new(new SqlColumns(Columns));
 
     /// <summary>Counts the references of a new part, and returns its segments.</summary>
     public static async Task<List<Segment>> AddContentAsync(this SqlSession db, long bucket, NewContent content)
@@ -57,7 +58,7 @@ internal static class ExtentTable
     }
 
     public static Task<List<Extent>> FindExtentsAsync(this SqlSession db, IEnumerable<long> ids) =>
-        db.QueryAsync($"SELECT {Columns} FROM extent e {JoinBlob} WHERE e.id {db.InList}", static row => Read(row, 0), ids.ToArray());
+        db.QueryAsync($"SELECT {Columns} FROM extent e {JoinBlob} WHERE e.id {db.InList}", Reader.Read, ids.ToArray());
 
     public static async Task<List<(Segment Segment, Extent Extent)>> LocateAsync(this SqlSession db, IReadOnlyList<Segment> segments)
     {
@@ -110,20 +111,7 @@ internal static class ExtentTable
         }
     }
 
-    public static Extent Read(DbDataReader row, int at) =>
-        new(row.GetInt64(at), row.GetInt64(at + 1), row[at + 2] as byte[], row[at + 3] as byte[], ReadLocation(row, at + 4));
-
-    private static BlobLocation? ReadLocation(DbDataReader row, int at)
-    {
-        if (row[at] is not byte[] blob)
-            return null;
-        QuiltColumns? columns = row.IsDBNull(at + 2) ? null : new QuiltColumns(Column(at + 2), Column(at + 3));
-        return new BlobLocation(BcsFormat.FromBytes<BlobId>(blob), row.GetObjectId(at + 1), columns, row.GetInt64(at + 4));
-
-        SliverIndex Column(int index) => new(row.GetInt32(index));
-    }
-
-    private static ExtentSummary ReadSummary(DbDataReader row) => new(row.GetInt64(0), row.GetInt64(1), row.GetTime(2));
+    private static ExtentSummary ReadSummary(DbDataReader row) => new(row.GetInt64("id"), row.GetInt64("length"), row.GetTime("created"));
 
     // Nearly always there is one group: every extent once.
     private static IEnumerable<(long[] Ids, int References)> GroupByReferences(IEnumerable<Segment> segments) => segments

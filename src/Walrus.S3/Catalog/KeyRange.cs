@@ -50,6 +50,8 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
     private const string NextUpload =
         $"SELECT {UploadTable.Columns} FROM upload WHERE bucket = $1 AND (key, token) > ($2, $3) AND key < $4 ORDER BY key, token LIMIT 1";
 
+    private static readonly SummaryReader Summaries = new(new SqlColumns(Columns));
+
     private readonly byte[] _prefix = prefix.ToUtf8(), _delimiter = delimiter.ToUtf8();
 
     private byte[] End => [.. _prefix, Ceiling];
@@ -134,5 +136,5 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
     public (string Key, string Token) MarkerOf(MultipartUpload upload) =>
         CommonPrefixOf(upload.Key) is { } common ? (common, "") : (upload.Key, upload.Token);
 
-    private static ObjectSummary ReadSummary(DbDataReader row) => ObjectTable.ReadSummary(row, 0);
+    private static ObjectSummary ReadSummary(DbDataReader row) => Summaries.Read(row);
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
@@ -68,8 +69,8 @@ internal static class LockTable
     public static Task<List<LockRow>> FindLocksAsync(this SqlSession db, params long[] ids) => db.QueryAsync(
         $"SELECT id, bucket, pending, locked_until, first_record, last_record FROM version_lock WHERE id {db.InList}",
         static row => new LockRow(
-            row.GetInt64(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetTime(2), row.GetTime(3),
-            row.IsDBNull(4) ? [] : [row.GetInt64(4), row.GetInt64(5)]),
+            row.GetInt64("id"), row.GetInt64("bucket"), row.IsDBNull("pending") ? null : row.GetTime("pending"),
+            row.GetTime("locked_until"), row.IsDBNull("first_record") ? [] : [row.GetInt64("first_record"), row.GetInt64("last_record")]),
         ids);
 
     /// <summary>Saves a row that this transaction has read, and counts the references to its records.</summary>

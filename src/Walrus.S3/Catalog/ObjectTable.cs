@@ -38,13 +38,21 @@ internal static class ObjectTable
     private const string NewestOld = "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 ORDER BY key, age LIMIT 1";
     private const string Stored =
         "id, bucket, key, modified, size, etag, algorithm, checksum, attributes, version_id, headers, parts, upload, first_extent";
+    private const string KeyColumns = $"{BucketTable.Columns}, {OfCurrent}";
+    private const string LookupColumns = $"{AccessKeyTable.Columns}, {KeyColumns}, {ExtentTable.Columns}, m.modified, m.version_id";
+
+    private static readonly LookupReader Lookups = new(new SqlColumns(LookupColumns));
+    private static readonly KeyStateReader KeyStates = new(new SqlColumns(KeyColumns));
+
+    // OfOld has the same columns in the same order, as their UNION requires.
+    private static readonly ObjectReader Versions = new(new SqlColumns(OfCurrent));
 
     /// <summary>Finds an access key, a bucket and an object in one round trip. An empty name finds nothing.</summary>
     public static async Task<Lookup> LookUpAsync(this SqlSession db, string accessKey, string bucket, string key, bool withExtent = false)
     {
         // A join on NULL reads no page, and after a commit every page has to be read again.
         const string Query = $"""
-            SELECT {AccessKeyTable.Columns}, {BucketTable.Columns}, {OfCurrent}, {ExtentTable.Columns}, m.modified, m.version_id
+            SELECT {LookupColumns}
             FROM (SELECT 1) one
             LEFT JOIN access_key k ON k.name = $1
             LEFT JOIN bucket b ON b.name = $2 {BucketTable.JoinSettings}
@@ -52,22 +60,16 @@ internal static class ObjectTable
             LEFT JOIN extent e ON e.id = CASE WHEN $4 = 1 THEN o.first_extent END {ExtentTable.JoinBlob}
             LEFT JOIN object_version m ON m.bucket = CASE WHEN o.id IS NULL THEN b.id END AND m.key = $3 AND m.superseded IS NULL
             """;
-        return (await db.FindAsync(Query, ReadAll, accessKey, bucket, key.ToUtf8(), withExtent))!;
-
-        Lookup ReadAll(DbDataReader row) => new(
-            row.IsDBNull(0) ? null : AccessKeyTable.Read(row, 0),
-            row.IsDBNull(6) ? null : BucketTable.Read(row, 6),
-            Read(row, 13) ?? (row.IsDBNull(35) ? null : StoredObject.Marker(key, row.GetTime(35), row[36] as string)),
-            row.IsDBNull(26) ? null : ExtentTable.Read(row, 26));
+        return (await db.FindAsync(Query, row => Lookups.Read(row, key), accessKey, bucket, key.ToUtf8(), withExtent))!;
     }
 
     /// <exception cref="S3Exception">The bucket has been deleted.</exception>
     public static async Task<KeyState> FindKeyAsync(this SqlSession db, Bucket bucket, string key) => await db.FindAsync(
         $"""
-        SELECT {BucketTable.Columns}, {OfCurrent} FROM bucket b {BucketTable.JoinSettings}
+        SELECT {KeyColumns} FROM bucket b {BucketTable.JoinSettings}
         LEFT JOIN object o ON o.bucket = b.id AND o.key = $2 WHERE b.id = $1
         """,
-        row => new KeyState(BucketTable.Read(row, 0), key, Read(row, 7)), bucket.Id, key.ToUtf8())
+        row => KeyStates.Read(row, key), bucket.Id, key.ToUtf8())
         ?? throw S3Exception.NoSuchBucket(bucket.Name);
 
     /// <summary>A version by its name; without one, the current object.</summary>
@@ -80,13 +82,13 @@ internal static class ObjectTable
         string test = version == NullVersion ? $"{OfKey} AND o.version_id IS NULL" : $"{OfKey} AND o.id = $3 AND o.version_id = $4";
         return await db.FindAsync(
             $"SELECT {OfCurrent} FROM object o WHERE {test} UNION ALL SELECT {OfOld} FROM object_version o WHERE {test}",
-            static row => Read(row, 0), bucket.Id, key.ToUtf8(), RowOf(version) ?? 0, version);
+            Read, bucket.Id, key.ToUtf8(), RowOf(version) ?? 0, version);
     }
 
     /// <summary>Versions of any age by their rows' ids, with their parts.</summary>
     public static Task<List<StoredObject>> FindVersionsAsync(this SqlSession db, IEnumerable<long> ids) => db.QueryAsync(
         $"SELECT {OfCurrent} FROM object o WHERE o.id {db.InList} UNION ALL SELECT {OfOld} FROM object_version o WHERE o.id {db.InList}",
-        static row => Read(row, 0)!, ids.ToArray());
+        Read, ids.ToArray());
 
     public static async Task<bool> HasOlderVersionAsync(this SqlSession db, Bucket bucket, ObjectSummary version) => await db.NumberAsync(
         "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 AND age > $3 LIMIT 1", bucket.Id, version.Key.ToUtf8(),
@@ -192,18 +194,6 @@ internal static class ObjectTable
         await db.NoteIfExposedAsync(bucket, version.Summary);
     }
 
-    public static ObjectSummary ReadSummary(DbDataReader row, int at)
-    {
-        ChecksumAlgorithm algorithm = ChecksumAlgorithm.Parse(row.GetString(at + 4));
-        return new(row.GetKey(at), row.GetTime(at + 1), row.GetInt64(at + 2), row.GetString(at + 3), algorithm, row.GetString(at + 5))
-        {
-            Attributes = ObjectAttributes.Decode(row[at + 6] as string),
-            Id = row.GetInt64(at + 7),
-            Version = row[at + 8] as string,
-            Superseded = row.IsDBNull(at + 9) ? null : row.GetTime(at + 9),
-        };
-    }
-
     private static async Task InsertAsync(this SqlSession db, Bucket bucket, StoredObject stored)
     {
         const string Values = "$1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14";
@@ -235,7 +225,7 @@ internal static class ObjectTable
         const string Test = "o.bucket = $1 AND o.key = $2 AND o.modified = $3 AND substr(o.version_id, 17) = $4";
         return await db.FindAsync(
             $"SELECT {OfCurrent} FROM object o WHERE {Test} UNION ALL SELECT {OfOld} FROM object_version o WHERE {Test} LIMIT 1",
-            static row => Read(row, 0), bucket.Id, recorded.Key.ToUtf8(), recorded.Modified, SuffixOf(recorded));
+            Read, bucket.Id, recorded.Key.ToUtf8(), recorded.Modified, SuffixOf(recorded));
     }
 
     private static string SuffixOf(ObjectSummary version) => version.Version?[16..] ?? "00000000";
@@ -290,7 +280,5 @@ internal static class ObjectTable
     private static long? FirstExtentOf(StoredObject stored) =>
         stored.Segments.Select(static segment => (long?)segment.Extent).FirstOrDefault();
 
-    private static StoredObject? Read(DbDataReader row, int at) => row.IsDBNull(at) ? null
-        : new(
-            ReadSummary(row, at), StoredHeaders.Decode(row.GetString(at + 10)), Part.Decode((byte[])row[at + 11]), row[at + 12] as string);
+    private static StoredObject Read(DbDataReader row) => Versions.Read(row);
 }

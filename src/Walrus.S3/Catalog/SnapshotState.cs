@@ -1,3 +1,4 @@
+using System.Data;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.S3.Catalog;
@@ -24,12 +25,14 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
     public static async Task<SnapshotState> ReadAsync(SqlSession db) => (await db.FindAsync(
         """
         SELECT snapshot_number, snapshot_head, snapshot_time, snapshot_token,
-            coalesce((SELECT min(id) FROM change), 1), coalesce((SELECT max(id) FROM change), 0)
+            coalesce((SELECT min(id) FROM change), 1) AS first_change, coalesce((SELECT max(id) FROM change), 0) AS last_change
         FROM state
         """,
         static row => new SnapshotState(
-            row.GetInt64(0), row.IsDBNull(1) ? null : row.GetObjectId(1), row.IsDBNull(2) ? null : row.GetTime(2), row[3] as string,
-            row.GetInt64(4), row.GetInt64(5))))!;
+            row.GetInt64("snapshot_number"),
+            row.IsDBNull("snapshot_head") ? null : row.GetObjectId("snapshot_head"),
+            row.IsDBNull("snapshot_time") ? null : row.GetTime("snapshot_time"),
+            row["snapshot_token"] as string, row.GetInt64("first_change"), row.GetInt64("last_change"))))!;
 
     /// <summary>Gives an attempt a number above both the last one and <paramref name="newest"/>.</summary>
     public static Task<(long Number, string Token)> StartAttemptAsync(SqlSession db, long newest, string token) => db.FindAsync(
@@ -38,7 +41,7 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
             snapshot_token = coalesce(snapshot_token, $2)
         RETURNING snapshot_number, snapshot_token
         """,
-        static row => (row.GetInt64(0), row.GetString(1)), newest, token);
+        static row => (row.GetInt64("snapshot_number"), row.GetString("snapshot_token")), newest, token);
 
     /// <summary>Records a snapshot, unless a later attempt has overtaken it.</summary>
     public static void Record(SqlSession db, long number, ObjectId head, DateTimeOffset taken) => db.Execute(

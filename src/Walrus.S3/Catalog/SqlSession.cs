@@ -128,18 +128,27 @@ internal abstract class SqlSession : IAsyncDisposable
     });
 }
 
-/// <summary>Reads what <see cref="SqlSession"/> binds.</summary>
+/// <summary>
+/// Reads what <see cref="SqlSession"/> binds. The overloads that take a name look it up at every call, so rows that requests read in
+/// bulk go through <see cref="SqlColumns"/> instead.
+/// </summary>
 internal static class SqlRows
 {
     /// <summary>The sum of no rows is null, and counts as 0.</summary>
     public static long GetNumber(this DbDataReader row, int column) => row.IsDBNull(column) ? 0 : row.GetInt64(column);
+
+    public static long GetNumber(this DbDataReader row, string column) => row.GetNumber(row.GetOrdinal(column));
 
     public static bool GetFlag(this DbDataReader row, int column) => row.GetInt64(column) != 0;
 
     public static DateTimeOffset GetTime(this DbDataReader row, int column) =>
         DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(column));
 
+    public static DateTimeOffset GetTime(this DbDataReader row, string column) => row.GetTime(row.GetOrdinal(column));
+
     public static ObjectId GetObjectId(this DbDataReader row, int column) => BcsFormat.FromBytes<ObjectId>((byte[])row[column]);
+
+    public static ObjectId GetObjectId(this DbDataReader row, string column) => row.GetObjectId(row.GetOrdinal(column));
 
     /// <summary>Keys are stored as bytes, because S3 sorts them by their UTF-8.</summary>
     public static string GetKey(this DbDataReader row, int column) => Encoding.UTF8.GetString((byte[])row[column]);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data;
 using System.Data.Common;
 using System.Globalization;
 using Microsoft.Data.Sqlite;
@@ -103,7 +104,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
         public override async Task<string> SuspendTriggersAsync()
         {
             List<(string Name, string Sql)> triggers = await QueryAsync(
-                "SELECT name, sql FROM sqlite_schema WHERE type = 'trigger'", static row => (row.GetString(0), row.GetString(1)));
+                "SELECT name, sql FROM sqlite_schema WHERE type = 'trigger'", static row => (row.GetString("name"), row.GetString("sql")));
             await RunScriptAsync(string.Join(';', triggers.Select(static trigger => $"DROP TRIGGER {trigger.Name}")));
             return string.Join(';', triggers.Select(static trigger => trigger.Sql));
         }

@@ -10,9 +10,12 @@ internal static class UploadTable
 {
     public const string Columns = "id, key, token, created, algorithm, is_composite, headers, attributes";
 
-    public static MultipartUpload Read(DbDataReader row) => new(
-        row.GetInt64(0), row.GetKey(1), row.GetKey(2), row.GetTime(3), ChecksumAlgorithm.Parse(row[4] as string), row.GetFlag(5),
-        new ObjectMetadata(StoredHeaders.Decode(row.GetString(6)), ObjectAttributes.Decode(row[7] as string)));
+    private const string PartColumns = "content, modified";
+
+    private static readonly UploadReader Uploads = new(new SqlColumns(Columns));
+    private static readonly UploadedPartReader Parts = new(new SqlColumns(PartColumns));
+
+    public static MultipartUpload Read(DbDataReader row) => Uploads.Read(row);
 
     public static async Task InsertUploadAsync(this SqlSession db, Bucket bucket, MultipartUpload upload)
     {
@@ -32,8 +35,8 @@ internal static class UploadTable
 
     public static Task<List<UploadedPart>> ListPartsAsync(this SqlSession db, long upload, long after = 0, int limit = Part.MaxNumber) =>
         db.QueryAsync(
-            "SELECT content, modified FROM part WHERE upload = $1 AND number > $2 ORDER BY number LIMIT $3",
-            static row => new UploadedPart(ReadPart(row), row.GetTime(1)), upload, after, limit);
+            $"SELECT {PartColumns} FROM part WHERE upload = $1 AND number > $2 ORDER BY number LIMIT $3",
+            Parts.Read, upload, after, limit);
 
     /// <summary>Adds or replaces a part. The caller has counted its references to extents.</summary>
     public static async Task PutPartAsync(this SqlSession db, long upload, Part part, DateTimeOffset modified)

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Net;
 using Npgsql;
 using Walrus.Core.Bcs;
@@ -64,17 +65,18 @@ internal sealed class ClusterTables(NpgsqlConnection connection, CancellationTok
     public async Task<List<AnnouncedNode>> ReadNodesAsync()
     {
         await using NpgsqlCommand command = PostgresSchema.Command(connection, """
-            SELECT name, url, address, capacity, fingerprint, announced > clock_timestamp() - interval '10 seconds'
+            SELECT name, url, address, capacity, fingerprint, announced > clock_timestamp() - interval '10 seconds' AS is_waiting
             FROM walrus_cluster.node ORDER BY length(name), name COLLATE "C"
             """);
         await using NpgsqlDataReader row = await command.ExecuteReaderAsync(cancellationToken);
         List<AnnouncedNode> nodes = [];
         while (await row.ReadAsync(cancellationToken))
         {
-            nodes.Add(new AnnouncedNode(row.GetString(0), new Uri(row.GetString(1)), IPAddress.Parse(row.GetString(2)), row.GetInt64(3))
+            IPAddress address = IPAddress.Parse(row.GetString("address"));
+            nodes.Add(new AnnouncedNode(row.GetString("name"), new Uri(row.GetString("url")), address, row.GetInt64("capacity"))
             {
-                Fingerprint = row.GetString(4),
-                IsWaiting = row.GetBoolean(5),
+                Fingerprint = row.GetString("fingerprint"),
+                IsWaiting = row.GetBoolean("is_waiting"),
             });
         }
 

@@ -345,10 +345,13 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         var chain = new PostgresChain(_location, from);
         await using NpgsqlCommand read = PostgresSchema.Command(connection, _schema.Read, from, end, bytes);
         await using NpgsqlDataReader rows = await read.ExecuteReaderAsync(cancellationToken);
+        int positionColumn = rows.GetOrdinal("position");
+        int chainColumn = rows.GetOrdinal("chain");
+        int bytesColumn = rows.GetOrdinal("bytes");
         while (await rows.ReadAsync(cancellationToken))
         {
-            byte[] record = await rows.IsDBNullAsync(2, cancellationToken) ? [] : rows.GetFieldValue<byte[]>(2);
-            if (chain.Accept(rows.GetInt64(0), unchecked((uint)rows.GetInt32(1)), record) is { } next)
+            byte[] record = await rows.IsDBNullAsync(bytesColumn, cancellationToken) ? [] : rows.GetFieldValue<byte[]>(bytesColumn);
+            if (chain.Accept(rows.GetInt64(positionColumn), unchecked((uint)rows.GetInt32(chainColumn)), record) is { } next)
                 records.Add(next);
         }
         if (records.Count == 0)
