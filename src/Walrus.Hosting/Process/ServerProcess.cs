@@ -150,15 +150,19 @@ public sealed class ServerProcess : IAsyncDisposable
         if (Parts.Gateway?.Development is { } development)
             Development = new DevelopmentAccountNote(development.Address, _keys.AccountFile(NetworkFounder.DevelopmentAccount));
         if (Has(ServerRoles.S3))
-        {
-            (S3Parts? s3, S3Obstacle) = S3Parts.Open(_options, _keys, gateway.SpoolFolder, _options.Dev ? members.Development() : null);
-            // The default roles include S3 also where it was never set up. A lost key is a fault with any roles.
-            bool isKeyLost = _keys.BucketsFile is { } file && S3Obstacle?.Contains(file, StringComparison.Ordinal) == true;
-            Parts = Parts with { S3 = s3, S3Fault = isKeyLost || _options.Roles != ServerRoles.All ? S3Obstacle : null };
-        }
-
+            OpenS3(gateway.SpoolFolder, members);
         if (Has(ServerRoles.Dashboard))
             Parts = Parts with { Dashboard = PlanDashboard() };
+    }
+
+    private void OpenS3(string spoolFolder, MemberKeys members)
+    {
+        Ed25519Account? sponsor = _options.Dev ? members.Development() : null;
+        (S3Parts? s3, S3Obstacle? obstacle) = S3Parts.Open(_options, _keys, spoolFolder, sponsor);
+        S3Obstacle = obstacle?.Reason;
+        // The default roles include S3 even where it was never set up. A lost key is a fault with any roles.
+        bool isFault = obstacle is { IsKeyLost: true } || _options.Roles != ServerRoles.All;
+        Parts = Parts with { S3 = s3, S3Fault = isFault ? S3Obstacle : null };
     }
 
     /// <summary>Where this process keeps its events and snapshots of the ledger; null when the ledger ends with the process.</summary>

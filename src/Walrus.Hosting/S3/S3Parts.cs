@@ -10,6 +10,11 @@ using Walrus.S3.Model;
 
 namespace Walrus.Hosting.S3;
 
+/// <summary>Why S3 cannot run.</summary>
+/// <param name="Reason">One line for the operator.</param>
+/// <param name="IsKeyLost">Whether the file with the buckets' key is missing or unusable. Otherwise S3 was never set up.</param>
+internal sealed record S3Obstacle(string Reason, bool IsKeyLost);
+
 /// <summary>The S3 interface of a process. Without an endpoint it does not listen, and the host calls it in memory.</summary>
 internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
 {
@@ -31,7 +36,8 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
     /// <summary>
     /// Opens the key and chooses the database. If S3 cannot run, the process serves its other roles, and the reason is one line.
     /// </summary>
-    public static (S3Parts? Parts, string? Obstacle) Open(ServerOptions options, KeyRing keys, string spoolFolder, Ed25519Account? sponsor)
+    public static (S3Parts? Parts, S3Obstacle? Obstacle) Open(
+        ServerOptions options, KeyRing keys, string spoolFolder, Ed25519Account? sponsor)
     {
         bool isTemporary = options is { Journal: StorageKind.Memory, Ledger: null };
         string? postgres = isTemporary ? null : PostgresOf(options);
@@ -45,7 +51,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
             ? Path.Combine(Path.GetTempPath(), $"walrus-s3-{Path.GetRandomFileName()}")
             : Path.Combine(options.DataFolder ?? spoolFolder, "s3");
         if (Directory.Exists(folder) && !keys.Derives && !File.Exists(keys.BucketsFile))
-            return Off($"'{keys.BucketsFile}' is missing, and no new key can open the buckets; restore it from a backup of the keys");
+            return KeyLost($"'{keys.BucketsFile}' is missing, and no new key can open the buckets; restore it from a backup of the keys");
 
         try
         {
@@ -71,11 +77,14 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            return Off($"'{keys.BucketsFile}' cannot be read or created: {failure.Message}");
+            return KeyLost($"'{keys.BucketsFile}' cannot be read or created: {failure.Message}");
         }
 
-        (S3Parts?, string?) Off(string obstacle) =>
-            options.Roles == ServerRoles.S3 ? throw new OptionException($"--roles s3: {obstacle}.") : (null, obstacle);
+        (S3Parts?, S3Obstacle?) KeyLost(string reason) => Off(reason, isKeyLost: keys.BucketsFile is not null);
+
+        (S3Parts?, S3Obstacle?) Off(string reason, bool isKeyLost = false) => options.Roles == ServerRoles.S3
+            ? throw new OptionException($"--roles s3: {reason}.")
+            : (null, new S3Obstacle(reason, isKeyLost));
     }
 
     /// <summary>The database of names for a backup or a restore; null if the options give it no place.</summary>
