@@ -47,7 +47,7 @@ public sealed class S3PartsTests : IDisposable
     }
 
     private string? FindObstacle(ServerOptions options) =>
-        S3Parts.Open(options, new KeyRing(options.KeysFolder, seed: null), _data, sponsor: null).Obstacle;
+        S3Parts.Open(options, new KeyRing(options.KeysFolder, seed: null), _data, sponsor: null).Obstacle?.Reason;
 
     private ServerOptions Parse(string settings) => ServerOptions.From(new ConfigurationBuilder()
         .AddCommandLine([.. settings.Split('|').Append($"Data={_data}").Select(static setting => $"Walrus:{setting}")]).Build());
