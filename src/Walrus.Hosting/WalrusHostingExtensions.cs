@@ -42,25 +42,7 @@ public static class WalrusHostingExtensions
         ArgumentNullException.ThrowIfNull(parts);
         builder.Services.AddSingleton(parts.Transport);
         builder.Services.AddSingleton<IStorageNodeConnector>(parts.Transport);
-        builder.Services.AddWalrusActors(new ActorParts
-        {
-            Founding = parts.Founding,
-            Journal = parts.Journal,
-            RemoteLedger = parts.RemoteLedger,
-            Following = parts.Following,
-            Consensus = parts.Consensus,
-            EpochSnapshots = parts.EpochSnapshots,
-            SignedNote = parts.SignedNote,
-            ConfirmedNote = parts.ConfirmedNote,
-            WakeUpPause = parts.WakeUpPause,
-            Snapshots = parts.Snapshots,
-            Events = parts.Events,
-            Checkpoints = parts.Checkpoints,
-            Clock = parts.Clock,
-            Account = parts.Account,
-            Nodes = [.. parts.Nodes.Select(static hosted => hosted.Node)],
-            SpoolFolder = parts.Gateway?.SpoolFolder ?? Path.GetTempPath(),
-        });
+        builder.Services.AddWalrusActors(parts.ToActorParts());
         ProcessProblems.Register(builder.Services, parts);
         // The health board logs each problem once. The health checks would log it for every request.
         builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);

@@ -4,6 +4,7 @@ using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
+using Walrus.Grains;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -13,7 +14,6 @@ using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Node;
 using Walrus.Node.Pending;
-using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
@@ -27,41 +27,44 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 public sealed record ProcessParts
 {
+    /// <summary>
+    /// What the actors need. The properties of the same names read and write this record, and the required ones replace its nulls.
+    /// <see cref="ToActorParts"/> adds the nodes and the spool folder.
+    /// </summary>
+    internal ActorParts Actors { get; init; } = new()
+    {
+        Founding = null!,
+        Journal = null!,
+        Checkpoints = null!,
+        Clock = null!,
+        Account = null!,
+        Nodes = [],
+        SpoolFolder = "",
+    };
+
     /// <summary>The network this process belongs to.</summary>
-    public required LedgerFounding Founding { get; init; }
+    public required LedgerFounding Founding { get => Actors.Founding; init => Actors = Actors with { Founding = value }; }
 
     /// <summary>Journal of the ledger. The caller closes it.</summary>
-    public required ILedgerJournal Journal { get; init; }
+    public required ILedgerJournal Journal { get => Actors.Journal; init => Actors = Actors with { Journal = value }; }
 
     /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
-    public LedgerClient? RemoteLedger { get; init; }
-
-    /// <summary>Keeps the highest header that a node of this process has signed.</summary>
-    internal ILedgerBookmark SignedNote { get; init; } = new MemoryLedgerBookmark();
-
-    /// <summary>Keeps the time of this process's last confirmation in each epoch.</summary>
-    internal ILedgerBookmark ConfirmedNote { get; init; } = new MemoryLedgerBookmark();
-
-    /// <summary>How long the grains may lag behind blocks that only store blobs.</summary>
-    internal TimeSpan WakeUpPause { get; init; }
-
-    /// <summary>Where the snapshots for new operators are kept; null to offer none.</summary>
-    internal EpochSnapshotStores? EpochSnapshots { get; init; }
+    public LedgerClient? RemoteLedger { get => Actors.RemoteLedger; init => Actors = Actors with { RemoteLedger = value }; }
 
     /// <summary>Set if another operator orders the ledger, whose blocks are then copied into <see cref="Journal"/>.</summary>
-    internal FollowSettings? Following { get; init; }
+    internal FollowSettings? Following { get => Actors.Following; init => Actors = Actors with { Following = value }; }
 
     /// <summary>Where states of the ledger are kept, so that a start need not execute all history; null to keep none.</summary>
-    public ILedgerSnapshots? Snapshots { get; init; }
+    public ILedgerSnapshots? Snapshots { get => Actors.Snapshots; init => Actors = Actors with { Snapshots = value }; }
 
     /// <summary>Where the ledger's events are kept, so that those of any age can be read. The caller closes it.</summary>
-    public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
+    public ILedgerEventLog Events { get => Actors.Events; init => Actors = Actors with { Events = value }; }
 
     /// <summary>Where the committee's signatures are kept. The caller closes it.</summary>
-    public required ICheckpointStore Checkpoints { get; init; }
+    public required ICheckpointStore Checkpoints { get => Actors.Checkpoints; init => Actors = Actors with { Checkpoints = value }; }
 
     /// <summary>The network's time.</summary>
-    public required NetworkClock Clock { get; init; }
+    public required NetworkClock Clock { get => Actors.Clock; init => Actors = Actors with { Clock = value }; }
 
     /// <summary>How nodes listen and are reached.</summary>
     public required INodeTransport Transport { get; init; }
@@ -85,7 +88,7 @@ public sealed record ProcessParts
     public bool TakesDevelopmentControls { get; init; }
 
     /// <summary>The account that pays for what this process does: storing, and the permissionless steps of epochs.</summary>
-    public required Ed25519Account Account { get; init; }
+    public required Ed25519Account Account { get => Actors.Account; init => Actors = Actors with { Account = value }; }
 
     /// <summary>The gateway of this process; null when it has none.</summary>
     public GatewayParts? Gateway { get; init; }
@@ -97,10 +100,16 @@ public sealed record ProcessParts
     internal S3Parts? S3 { get; init; }
 
     /// <summary>The surroundings for ordering by the committee.</summary>
-    internal ConsensusParts Consensus { get; init; } = new();
+    internal ConsensusParts Consensus { get => Actors.Consensus; init => Actors = Actors with { Consensus = value }; }
 
     /// <summary>Why S3 is off although the operator expects it to run; null otherwise.</summary>
     internal string? S3Fault { get; init; }
+
+    internal ActorParts ToActorParts() => Actors with
+    {
+        Nodes = [.. Nodes.Select(static hosted => hosted.Node)],
+        SpoolFolder = Gateway?.SpoolFolder ?? Path.GetTempPath(),
+    };
 }
 
 /// <summary>Where the dashboard of a process listens.</summary>

@@ -1,6 +1,7 @@
 using Walrus.Client.Founding;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
+using Walrus.Grains;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -129,13 +130,7 @@ public sealed class ServerProcess : IAsyncDisposable
         {
             Founding = await FoundAsync(genesis, cancellationToken),
             Journal = _journal,
-            Following = _follower?.Settings,
-            SignedNote = new StorageFactory(_options).CreateSignedNote(),
-            ConfirmedNote = new StorageFactory(_options).CreateConfirmedNote(),
             Snapshots = LedgerFolder is null ? null : new LocalLedgerSnapshots(Path.Combine(LedgerFolder, "snapshots")),
-            EpochSnapshots = LedgerFolder is null || nodes.Count == 0 ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
-            Consensus = PlanConsensus(),
-            WakeUpPause = TimeSpan.FromMilliseconds(250),
             Events = _events,
             Checkpoints = _checkpoints,
             Clock = new NetworkClock(time),
@@ -147,6 +142,7 @@ public sealed class ServerProcess : IAsyncDisposable
             Account = account,
             Gateway = Has(ServerRoles.Gateway) ? gateway.Open() : null,
         };
+        Parts = Parts with { Actors = PlanActors(Parts.Actors, hasNodes: nodes.Count > 0) };
         if (Parts.Gateway?.Development is { } development)
             Development = new DevelopmentAccountNote(development.Address, _keys.AccountFile(NetworkFounder.DevelopmentAccount));
         if (Has(ServerRoles.S3))
@@ -154,6 +150,17 @@ public sealed class ServerProcess : IAsyncDisposable
         if (Has(ServerRoles.Dashboard))
             Parts = Parts with { Dashboard = PlanDashboard() };
     }
+
+    /// <summary>Adds the parts that depend on the server's options and folders.</summary>
+    private ActorParts PlanActors(ActorParts common, bool hasNodes) => common with
+    {
+        Following = _follower?.Settings,
+        SignedNote = new StorageFactory(_options).CreateSignedNote(),
+        ConfirmedNote = new StorageFactory(_options).CreateConfirmedNote(),
+        EpochSnapshots = LedgerFolder is null || !hasNodes ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
+        Consensus = PlanConsensus(),
+        WakeUpPause = TimeSpan.FromMilliseconds(250),
+    };
 
     private void OpenS3(string spoolFolder, MemberKeys members)
     {
