@@ -94,40 +94,78 @@ public static class ActorExtensions
     /// <summary>Adds placement, clock, replica and drivers of one silo.</summary>
     public static IServiceCollection AddWalrusActors(this IServiceCollection services, ActorParts parts)
     {
+        // Hosted services start in the order in which these steps add them.
+        services.AddGrainCalls();
+        services.AddParts(parts);
+        services.AddSteadyTime(parts.Clock.Underlying);
+        services.AddHealth(parts);
+        services.AddOrderer(parts);
+        services.AddReplay(parts);
+        services.AddReplica(parts);
+        services.AddCheckpoints(parts);
+        services.AddNodeClients(parts);
+        services.AddChallenges();
+        services.AddEpochSnapshots(parts.EpochSnapshots);
+        services.AddConsensus(parts.Consensus);
+        services.AddDrivers();
+        services.AddStorageNodes(parts);
+        services.AddCheckpointWorkers();
+        return services;
+    }
+
+    /// <summary>Where grains run, and how their failures travel between silos.</summary>
+    private static void AddGrainCalls(this IServiceCollection services)
+    {
         services.AddPlacementDirector<NodePinned, NodePinnedDirector>();
-        // Failures keep their type and text on the way between silos, and so do those of a database inside them: an answer that cannot be
-        // sent is never heard.
+        services.AddSingleton<ClusterNodes>();
+        // Exceptions keep their type and message between silos, as do the database errors inside them. If a reply cannot be
+        // serialized, the caller never gets it.
         services.Configure<ExceptionSerializationOptions>(static exceptions =>
         {
             exceptions.SupportedNamespacePrefixes.Add(nameof(Walrus));
             exceptions.SupportedNamespacePrefixes.Add("Npgsql");
         });
-        services.AddSingleton<ClusterNodes>();
+    }
+
+    private static void AddParts(this IServiceCollection services, ActorParts parts)
+    {
         services.AddSingleton(parts);
         services.AddSingleton(parts.Founding);
         services.AddSingleton(parts.Journal);
+        services.AddSingleton(parts.Events);
         services.AddSingleton(parts.Clock);
         services.AddKeyedSingleton<TimeProvider>(NetworkClock.ServiceKey, parts.Clock);
-        services.AddSteadyTime(parts.Clock.Underlying);
-        services.AddHealth(parts);
         services.AddSingleton(new ProcessAccount(parts.Account));
         services.AddSingleton(new LocalNodes(parts.Nodes));
-        services.AddSingleton(new LedgerSequencerOptions());
         if (parts.Snapshots is { } snapshots)
             services.AddSingleton(snapshots);
+    }
+
+    /// <summary>Where this process sends its transactions.</summary>
+    private static void AddOrderer(this IServiceCollection services, ActorParts parts)
+    {
+        services.AddSingleton(new LedgerSequencerOptions());
+        services.AddSingleton<AccountSubmitters>();
         if (parts.Following is { } following)
             services.AddFollowing(following);
         else if (parts.RemoteLedger is { } remote)
             services.AddSingleton<ILedgerOrderer>(new RemoteOrderer(remote));
         else
             services.AddSingleton<ILedgerOrderer, ClusterOrderer>();
-        if (parts is { ReplayBeforeSigning: true, RemoteLedger: null, Following: null, Nodes.Count: > 0 })
-        {
-            services.AddSingleton<LedgerReplay>();
-            services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplay>());
-        }
+    }
 
-        services.AddSingleton(parts.Events);
+    /// <summary>Only a process that can both make a block and sign it needs the second ledger.</summary>
+    private static void AddReplay(this IServiceCollection services, ActorParts parts)
+    {
+        if (parts is not { ReplayBeforeSigning: true, RemoteLedger: null, Following: null, Nodes.Count: > 0 })
+            return;
+        services.AddSingleton<LedgerReplay>();
+        services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplay>());
+    }
+
+    /// <summary>This process's copy of the ledger, and the views of it.</summary>
+    private static void AddReplica(this IServiceCollection services, ActorParts parts)
+    {
         services.AddSingleton<LedgerReplica>();
         services.AddSingleton(provider =>
             new LedgerWakeUps(provider.GetRequiredService<LedgerReplica>(), parts.WakeUpPause, TimeProvider.System));
@@ -135,27 +173,28 @@ public static class ActorExtensions
         services.AddSingleton<CommitteeDirectory>();
         services.AddSingleton<ReadingCommittees>();
         services.AddSingleton<LedgerArchive>();
-        services.AddCheckpoints(parts);
-        services.AddSingleton<AccountSubmitters>();
-        services.AddSingleton<ClockDriver>();
-        services.AddNodeClients(parts);
-        services.AddChallenges();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReplicaBeforeActors>();
         services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplica>());
         if (parts.Following is not null)
             services.AddHostedService(static provider => provider.GetRequiredService<LedgerCopier>());
-        services.AddEpochSnapshots(parts.EpochSnapshots);
-        services.AddConsensus(parts.Consensus);
+    }
+
+    /// <summary>The background services that watch the ledger and the clock, and advance epochs and challenges.</summary>
+    private static void AddDrivers(this IServiceCollection services)
+    {
         services.AddHostedService<LedgerGauges>();
+        services.AddSingleton<ClockDriver>();
         services.AddSingleton<ClockWatch>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClockWatch>());
         services.AddHostedService<LedgerStarter>();
         services.AddHostedService<EpochDriver>();
         services.AddHostedService<ChallengeOpener>();
-        services.AddStorageNodes(parts);
+    }
+
+    private static void AddCheckpointWorkers(this IServiceCollection services)
+    {
         services.AddHostedService(static provider => provider.GetRequiredService<CheckpointKeeper>());
         services.AddHostedService(static provider => provider.GetRequiredService<AvailabilityProver>());
-        return services;
     }
 
     private static void AddFollowing(this IServiceCollection services, FollowSettings settings)
