@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.Quilts;
 using Walrus.Dashboard.Auditing;
@@ -75,8 +76,14 @@ public static class DashboardApp
         services.AddSingleton<S3SignIns>().AddSingleton<ZipDownloads>().AddScoped<S3Session>().AddScoped<ObjectSurvey>();
     }
 
-    private static INodeProbe CreateProbe(IServiceProvider process) =>
-        process.GetService<INodeProbe>() ?? ActivatorUtilities.CreateInstance<NodeProbe>(process);
+    private static INodeProbe CreateProbe(IServiceProvider process)
+    {
+        if (process.GetService<INodeProbe>() is { } given)
+            return given;
+        NodeProbe probe = ActivatorUtilities.CreateInstance<NodeProbe>(process);
+        probe.Outages = new OutageLog(process.GetRequiredService<ILogger<NodeProbe>>());
+        return probe;
+    }
 
     private static NetworkTrends CreateTrends(IServiceProvider process)
     {

@@ -3,6 +3,7 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Nodes;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
@@ -31,9 +32,12 @@ public sealed class NodeProbe(
     private long _reported;
     private ImmutableDictionary<ObjectId, AnswerTimes> _times = ImmutableDictionary<ObjectId, AnswerTimes>.Empty;
 
+    /// <summary>Logs why a node counts as down.</summary>
+    internal OutageLog? Outages { get; set; }
+
     /// <summary>
-    /// Asks all of them at once whether they answer; who does not within seconds is away. Reports are asked for less often, and from nodes
-    /// that have just come back.
+    /// Probes all nodes at once. A node that does not answer within three seconds counts as down. Reports are fetched less often, and
+    /// whenever a node has just come back.
     /// </summary>
     public async Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation)
     {
@@ -46,31 +50,34 @@ public sealed class NodeProbe(
         using CancellationTokenSource limit = new(NodeTimeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         KeyValuePair<ObjectId, NodeSign>[] signs = await Task.WhenAll(committees.Current.Members.Select(async member =>
-            KeyValuePair.Create(member.NodeId, await AskAsync(member, either.Token))));
+            KeyValuePair.Create(member.NodeId, await AskAsync(member, either.Token, cancellation))));
         cancellation.ThrowIfCancellationRequested();
         _times = signs.Where(static sign => sign.Value.Times is not null)
             .ToImmutableDictionary(static sign => sign.Key, static sign => sign.Value.Times!);
         return _last = signs.ToImmutableDictionary();
     }
 
-    private async Task<NodeSign> AskAsync(CommitteeMember member, CancellationToken cancellationToken)
+    private async Task<NodeSign> AskAsync(CommitteeMember member, CancellationToken deadline, CancellationToken caller)
     {
         AnswerTimes times = _times.GetValueOrDefault(member.NodeId, AnswerTimes.None);
         long start = clock.Underlying.GetTimestamp();
         try
         {
-            await clients.For(member).GetHealthAsync(detailed: false, cancellationToken);
+            await clients.For(member).GetHealthAsync(detailed: false, deadline);
             times = times.With(clock.Underlying.GetElapsedTime(start));
+            Outages?.Answered(member.Name);
         }
         // Whatever the cause, a node without a valid answer counts as down.
-        catch (Exception)
+        catch (Exception failure)
         {
+            if (!caller.IsCancellationRequested)
+                Outages?.Failed(member.Name, failure);
             return new NodeSign(Answers: false);
         }
 
         if (_last.GetValueOrDefault(member.NodeId) is { Report.Backlog: 0 } known)
             return known with { Times = times };
-        NodeSign answering = nodes.Hosts(member.Name) ? await AskForReportAsync(member, cancellationToken) : new NodeSign(Answers: true);
+        NodeSign answering = nodes.Hosts(member.Name) ? await AskForReportAsync(member, deadline) : new NodeSign(Answers: true);
         return answering with { Times = times };
     }
 

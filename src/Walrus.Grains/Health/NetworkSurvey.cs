@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -17,12 +18,15 @@ namespace Walrus.Grains.Health;
 /// </summary>
 internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
-    IGrainFactory grains, NetworkClock clock, ConsensusWatch consensus)
+    IGrainFactory grains, NetworkClock clock, ConsensusWatch consensus, ILogger<NetworkSurvey> logger)
 {
+    private const string JournalPeer = "the ledger's journal";
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan GoneMemory = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();
+    private readonly OutageLog _outages = new(logger);
     private readonly Dictionary<string, (ProcessStatusBody Report, SiloAddress Silo, long Seen)> _known = [];
     private Task<NetworkStatusBody>? _running;
 
@@ -126,10 +130,12 @@ internal sealed class NetworkSurvey(
         try
         {
             await journal.GetHeadAsync(limit.Token);
+            _outages.Answered(JournalPeer);
             return true;
         }
-        catch (Exception away) when (away is IOException or OperationCanceledException)
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
+            _outages.Failed(JournalPeer, failure);
             return false;
         }
     }
@@ -166,16 +172,20 @@ internal sealed class NetworkSurvey(
     {
         if (silo.Equals(silos.SiloAddress))
             return self.Report();
+        string peer = $"the process at {silo.Endpoint}";
         try
         {
             IProcessGrain process = grains.GetGrain<IProcessGrain>(silo.ToParsableString());
             string report = await process.ReportAsync().WaitAsync(Timeout, clock.Underlying);
             using JsonDocument json = JsonDocument.Parse(report);
-            return ApiJson.Read<ProcessStatusBody>(json.RootElement);
+            ProcessStatusBody status = ApiJson.Read<ProcessStatusBody>(json.RootElement);
+            _outages.Answered(peer);
+            return status;
         }
         // Whatever the cause, the status shows the process as silent.
-        catch (Exception)
+        catch (Exception failure)
         {
+            _outages.Failed(peer, failure);
             return null;
         }
     }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 
@@ -19,6 +20,7 @@ public sealed partial class ClockWatch(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
+    private readonly OutageLog _outages = new(logger);
     private Fault _fault;
     private TimeSpan _aheadOfOthers;
 
@@ -81,11 +83,14 @@ public sealed partial class ClockWatch(
     {
         try
         {
-            return clock.Machine.Raw - await clients.For(member).GetTimeAsync(cancellationToken);
+            TimeSpan? ahead = clock.Machine.Raw - await clients.For(member).GetTimeAsync(cancellationToken);
+            _outages.Answered(member.Name);
+            return ahead;
         }
-        // Whatever it is, a node of which nothing sensible comes back has no say.
-        catch (Exception)
+        // Whatever the cause, a node without a valid answer is left out of the comparison.
+        catch (Exception failure)
         {
+            _outages.Failed(member.Name, failure);
             return null;
         }
     }

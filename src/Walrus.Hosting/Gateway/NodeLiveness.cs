@@ -1,9 +1,11 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Watching;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
@@ -13,13 +15,15 @@ namespace Walrus.Hosting.Gateway;
 /// Whether the storage nodes of the committee answer this gateway. Each scrape starts a probe, and the next scrape reports it:
 /// without scrapes, nothing is sent.
 /// </summary>
-internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, IMeterFactory meters)
+internal sealed class NodeLiveness(
+    CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, IMeterFactory meters, ILogger<NodeLiveness> logger)
     : IHostedService, IDisposable
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
+    private readonly OutageLog _outages = new(logger);
     private readonly CancellationTokenSource _stopping = new();
     private volatile Measurement<int>[] _answers = [];
     private Task _round = Task.CompletedTask;
@@ -76,11 +80,14 @@ internal sealed class NodeLiveness(CommitteeDirectory committees, StorageNodeCli
         try
         {
             await clients.For(member).GetHealthAsync(detailed: false, cancellationToken);
+            _outages.Answered(member.Name);
             return true;
         }
-        // Whatever it is, a node of which nothing sensible comes back does not serve this gateway.
-        catch (Exception)
+        // Whatever the cause, a node without a valid answer counts as down.
+        catch (Exception failure)
         {
+            if (!_stopping.IsCancellationRequested)
+                _outages.Failed(member.Name, failure);
             return false;
         }
     }

@@ -18,6 +18,7 @@ internal sealed partial class DeadSilos(
     /// <summary>Each process watches this many successors in the ring of addresses, so this many may die at once.</summary>
     private const int Watched = 3;
     private const int RefusalsForDeath = 3;
+    private const string Members = "the cluster's members";
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(400);
     private static readonly Problem PeerUnreachable = new("peer_unreachable") { Grace = TimeSpan.FromSeconds(5) };
 
@@ -26,6 +27,7 @@ internal sealed partial class DeadSilos(
 
     private readonly Dictionary<SiloAddress, int> _refusals = [];
     private readonly HashSet<SiloAddress> _fallen = [];
+    private readonly OutageLog _outages = new(logger);
     private SiloAddress[] _silent = [];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -36,10 +38,12 @@ internal sealed partial class DeadSilos(
             try
             {
                 await ProbeAsync(stoppingToken);
+                _outages.Answered(Members);
             }
-            catch (Exception) when (!stoppingToken.IsCancellationRequested)
+            catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
             {
-                // The table of members does not answer, as MembersWatch says; the next look comes soon.
+                // Usually the membership table is unreachable, which MembersWatch reports. The next tick tries again.
+                _outages.Failed(Members, failure);
             }
         }
     }
