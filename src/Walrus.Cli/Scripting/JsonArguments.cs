@@ -35,6 +35,9 @@ internal static class JsonArguments
         return [.. names, .. options, SharedOptions.Json.Name, "--", .. arguments];
     }
 
+    private static bool IsNamed(Argument argument, string name) =>
+        argument.Name.Replace("_", "", StringComparison.Ordinal).Equals(name, StringComparison.OrdinalIgnoreCase);
+
     private static void Add(Command command, IEnumerable<Option> known, JsonProperty field, List<string> options, List<string> arguments)
     {
         string name = "--" + ToKebab(field.Name);
@@ -45,8 +48,7 @@ internal static class JsonArguments
             else if (field.Value.ValueKind == JsonValueKind.True)
                 options.Add(option.Name);
         }
-        else if (command.Arguments.Any(
-            argument => argument.Name.Replace("_", "", StringComparison.Ordinal).Equals(field.Name, StringComparison.OrdinalIgnoreCase)))
+        else if (command.Arguments.Any(argument => IsNamed(argument, field.Name)))
         {
             arguments.AddRange(ValuesOf(field.Value));
         }

@@ -19,8 +19,8 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
     public async IAsyncEnumerable<LedgerBlob> GetBlobsAsync(
         BlobId? blob = null, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        await foreach (LedgerObjectAnswer item in GetAsync(
-            BlobType, owned => blob is null || owned.BlobId == blob, cancellation).ConfigureAwait(false))
+        IAsyncEnumerable<LedgerObjectAnswer> items = GetAsync(BlobType, owned => blob is null || owned.BlobId == blob, cancellation);
+        await foreach (LedgerObjectAnswer item in items.ConfigureAwait(false))
             yield return ApiJson.Read<BlobObjectBody>(item.Fields).ToBlob();
     }
 
@@ -42,8 +42,8 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
                 page?.Objects.Where(owned => owned.Type == type && isWanted(owned)).Select(static owned => owned.Id) ?? [];
             foreach (ObjectId[] some in ids.Chunk(AtOnce))
             {
-                foreach (LedgerObjectAnswer? item in await Task.WhenAll(
-                    some.Select(id => FindAsync(id, cancellationToken))).ConfigureAwait(false))
+                LedgerObjectAnswer?[] found = await Task.WhenAll(some.Select(id => FindAsync(id, cancellationToken))).ConfigureAwait(false);
+                foreach (LedgerObjectAnswer? item in found)
                 {
                     if (item is not null)
                         yield return item;

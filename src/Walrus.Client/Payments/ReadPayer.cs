@@ -98,8 +98,9 @@ public sealed class ReadPayer
             SignedVoucher voucher = _signer.Sign(
                 blob, terms, channel, (ulong)step.Length, await NetworkAsync(cancellationToken).ConfigureAwait(false),
                 terms.LeastExpiry.Plus(_options.SpareEpochs));
-            if (await _blobs.CopyAsync(
-                blob, step, step.Length, voucher, destination, cancellationToken).ConfigureAwait(false) is not { } refusal)
+            ErrorEnvelope? refusal =
+                await _blobs.CopyAsync(blob, step, step.Length, voucher, destination, cancellationToken).ConfigureAwait(false);
+            if (refusal is null)
                 return terms with
                 {
                     Channel = channel with

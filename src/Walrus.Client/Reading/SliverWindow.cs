@@ -107,8 +107,9 @@ internal sealed class SliverWindow : IAsyncDisposable
         if (count == 0 || count < Math.Min(remaining, Math.Min(_width / 2, _fetcher.SliversPerRequest(Axis.Primary))))
             return;
         Fetch? held = count == remaining ? _held : null;
-        foreach (Fetch fetch in Start(
-            Enumerable.Range(_next, held is null ? count : count - 1).Select(static index => new SliverIndex(index))))
+        int toFetch = held is null ? count : count - 1;
+        IEnumerable<SliverIndex> indices = Enumerable.Range(_next, toFetch).Select(static index => new SliverIndex(index));
+        foreach (Fetch fetch in Start(indices))
             _ahead.Enqueue(fetch);
         if (held is not null)
             _ahead.Enqueue(held);

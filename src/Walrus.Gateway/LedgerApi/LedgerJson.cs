@@ -40,9 +40,11 @@ internal static class LedgerJson
     /// <summary>An account with a page of its objects; null if it was never sent anything.</summary>
     public static AccountBody? FindAccount(LedgerMachine machine, Address address, ObjectId? after, int limit)
     {
+        Account? found = machine.FindAccount(address);
         // An address that was given objects, but never WAL, has no account of coins.
-        if ((machine.FindAccount(address)
-            ?? (machine.OwnedObjects(address).Any() ? new Account(Balance: 0, Nonce: 0) : null)) is not { } account)
+        if (found is null && machine.OwnedObjects(address).Any())
+            found = new Account(Balance: 0, Nonce: 0);
+        if (found is not { } account)
             return null;
         ObjectId[] page = [.. machine.OwnedObjects(address, after).Take(limit + 1)];
         IEnumerable<OwnedObjectBody> objects = page.Take(limit).Select(machine.FindObject).OfType<LedgerObject>()

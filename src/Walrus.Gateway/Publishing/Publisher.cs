@@ -160,8 +160,8 @@ internal sealed partial class Publisher(
             commands.Add(new ExtendBlob(blob.Id, step.Epochs));
         if (commands.Count == 0)
             return unchanged;
-        if (await PayAsync(
-            commands.Aggregate(new TransactionBuilder(), static (all, command) => all.Add(command)), fence) is not { } effects)
+        TransactionBuilder transaction = commands.Aggregate(new TransactionBuilder(), static (all, command) => all.Add(command));
+        if (await PayAsync(transaction, fence) is not { } effects)
             return null;
         return step.Epochs == 0 ? unchanged
             : Created(

@@ -73,13 +73,13 @@ internal sealed class StorePlanner(LedgerMachine machine, StoreTicket store)
     /// </summary>
     private PublishOutcome.NewlyCreated? AsUnreportedResult(BlobObjectInfo known)
     {
-        if (known.CertifiedEpoch is null || known.Deletable == _request.Permanent || !IsRequestedEnd(known.End)
-            || FindEffectsSinceArrival(known.Event) is not { } effects || store.Taken.Contains(known.Id)
-            || !effects.Events.Any(
-                emitted => emitted.Body is BlobCertified { IsExtension: false } certified && certified.ObjectId == known.Id))
-        {
+        if (known.CertifiedEpoch is null || known.Deletable == _request.Permanent || !IsRequestedEnd(known.End))
             return null;
-        }
+        if (FindEffectsSinceArrival(known.Event) is not { } effects || store.Taken.Contains(known.Id))
+            return null;
+        IEnumerable<BlobCertified> certifications = effects.Events.Select(static emitted => emitted.Body).OfType<BlobCertified>();
+        if (!certifications.Any(certified => !certified.IsExtension && certified.ObjectId == known.Id))
+            return null;
 
         ObjectId? shared = _request.Share && effects.Created is [.., ObjectId last] ? last : null;
         return machine.FindBlobObject(shared ?? known.Id) is { } found && found.Id == known.Id

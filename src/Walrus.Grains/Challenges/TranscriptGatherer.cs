@@ -103,8 +103,9 @@ public sealed class TranscriptGatherer(
         List<TranscriptCommand> commands, CancellationToken cancellationToken)
     {
         Dictionary<ShardIndex, ShardAnswers> answers = [];
-        foreach (CommitteeMember member in committee.Members.Where(
-            member => challenge.Answered.TryGetValue(member.NodeId, out byte answered) && answered == opened.Round))
+        IEnumerable<CommitteeMember> answeredThisRound =
+            committee.Members.Where(member => challenge.Answered.TryGetValue(member.NodeId, out byte round) && round == opened.Round);
+        foreach (CommitteeMember member in answeredThisRound)
         {
             foreach (ShardIndex shard in member.Shards.Where(challenge.Commitments.ContainsKey))
             {

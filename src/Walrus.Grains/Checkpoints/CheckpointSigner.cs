@@ -24,8 +24,8 @@ public sealed class CheckpointSigner(
     {
         ArgumentNullException.ThrowIfNull(node);
         await guard.RequireAsync();
-        if ((await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying)
-            ?? await FindHandedOverAsync(height)) is not { } header)
+        BlockHeader? executed = await replica.WaitForHeaderAsync(height, HeaderTimeout, clock.Underlying);
+        if ((executed ?? await FindHandedOverAsync(height)) is not { } header)
             return null;
         if (replay is not null && replica.Headers.IsMadeHere(height) && await replay.FindAsync(height, HeaderTimeout) != header)
             return null;

@@ -100,8 +100,9 @@ internal sealed partial class DeadSilos(
         if (members.Members.FirstOrDefault(row => row.Item1.SiloAddress.Equals(silo)) is not (MembershipEntry entry, string etag)
             || entry.Status == SiloStatus.Dead)
             return false;
-        if (!members.Members.Any(
-            row => row.Item1.Status == SiloStatus.Active && !row.Item1.SiloAddress.Equals(silo) && !IsHere(row.Item1.SiloAddress)))
+        IEnumerable<SiloAddress> active =
+            members.Members.Where(static row => row.Item1.Status == SiloStatus.Active).Select(static row => row.Item1.SiloAddress);
+        if (!active.Any(other => !other.Equals(silo) && !IsHere(other)))
             return true;
         DateTime now = time.GetUtcNow().UtcDateTime;
         SiloAddress[] suspectors = [.. (entry.SuspectTimes ?? []).Where(suspicion => suspicion.Item2 > now - SuspicionLife)

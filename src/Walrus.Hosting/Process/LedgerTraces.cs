@@ -56,8 +56,8 @@ internal sealed class LedgerTraces(ServerOptions options)
         {
             try
             {
-                if (await TraceAsync(
-                    $"the slivers in {store}", new LocalLedgerBookmark(store), () => HoldsAnything(store), cancellationToken) is { } trace)
+                LocalLedgerBookmark bookmark = new(store);
+                if (await TraceAsync($"the slivers in {store}", bookmark, () => HoldsAnything(store), cancellationToken) is { } trace)
                     traces.Add(trace);
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
@@ -78,9 +78,8 @@ internal sealed class LedgerTraces(ServerOptions options)
             : Enumerable.Range(0, options.Nodes ?? ServerOptions.DefaultNodes).Select(NetworkFounder.NodeName);
         foreach (string node in nodes)
         {
-            if (await TraceAsync(
-                $"the slivers of {node} in the blob storage", new StorageFactory(options).CreateBookmark(node),
-                static () => false, cancellationToken) is { } trace)
+            ILedgerBookmark bookmark = new StorageFactory(options).CreateBookmark(node);
+            if (await TraceAsync($"the slivers of {node} in the blob storage", bookmark, static () => false, cancellationToken) is { } trace)
                 traces.Add(trace);
         }
 

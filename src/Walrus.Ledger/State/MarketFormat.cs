@@ -43,19 +43,25 @@ internal static class MarketFormat
         markets.EventBlobs.Value = EventBlobState.Read(ref reader);
         markets.Subsidies.Value = SubsidyState.Read(ref reader);
         markets.Governance.Value = GovernanceState.Read(ref reader);
-        foreach ((Epoch end, PoolSchedule pools) in reader.Vector(
-            static (ref BcsReader r) => KeyValuePair.Create(new Epoch(r.U32()), PoolSchedule.Read(ref r))))
+        foreach ((Epoch end, PoolSchedule pools) in reader.Vector(ReadPoolEnd))
             markets.PoolEnds.Set(end, pools);
-        foreach ((ObjectId node, CapabilityState said) in reader.Vector(
-            static (ref BcsReader r) => KeyValuePair.Create(ObjectId.Read(ref r), CapabilityState.Read(ref r))))
+        foreach ((ObjectId node, CapabilityState said) in reader.Vector(ReadCapability))
             markets.Capabilities.Set(node, said);
         foreach (ReadChannel channel in reader.Vector(static (ref BcsReader r) => ReadChannel.Read(ref r)))
             markets.Channels.Set(channel.Parties, channel);
         foreach (Proposal proposal in reader.Vector(static (ref BcsReader r) => Proposal.Read(ref r)))
             markets.Proposals.Set(proposal.Id, proposal);
-        foreach ((ObjectId node, NodePrincipal principal) in reader.Vector(
-            static (ref BcsReader r) => KeyValuePair.Create(ObjectId.Read(ref r), NodePrincipal.Read(ref r))))
+        foreach ((ObjectId node, NodePrincipal principal) in reader.Vector(ReadPrincipal))
             markets.Principals.Set(node, principal);
         return markets;
     }
+
+    private static KeyValuePair<Epoch, PoolSchedule> ReadPoolEnd(ref BcsReader reader) =>
+        new(new Epoch(reader.U32()), PoolSchedule.Read(ref reader));
+
+    private static KeyValuePair<ObjectId, CapabilityState> ReadCapability(ref BcsReader reader) =>
+        new(ObjectId.Read(ref reader), CapabilityState.Read(ref reader));
+
+    private static KeyValuePair<ObjectId, NodePrincipal> ReadPrincipal(ref BcsReader reader) =>
+        new(ObjectId.Read(ref reader), NodePrincipal.Read(ref reader));
 }

@@ -45,15 +45,13 @@ internal static class StateFormat
     {
         LedgerState state = new(rules, source.Next(SystemState.Read), source.Next(EpochState.Read), source.Next(MarketFormat.Read));
         state.ActiveSet.Value = source.Next(ActiveSet.Read);
-        foreach ((Address address, Account account) in source.Table(
-            static (ref BcsReader r) => KeyValuePair.Create(Address.Read(ref r), Account.Read(ref r))))
+        foreach ((Address address, Account account) in source.Table(ReadAccount))
             state.Accounts.Set(address, account);
         foreach (LedgerObject item in source.Table(LedgerObject.Read))
             state.Objects.Set(item.Id, item);
         foreach (StorageNode node in source.Table(StorageNode.Read))
             state.Nodes.Set(node.Id, node);
-        foreach ((ObjectId node, StakingPool pool) in source.Table(
-            static (ref BcsReader r) => KeyValuePair.Create(ObjectId.Read(ref r), StakingPool.Read(ref r))))
+        foreach ((ObjectId node, StakingPool pool) in source.Table(ReadPool))
             state.Pools.Set(node, pool);
         foreach (SlashingProposal proposal in source.Table(SlashingProposal.Read))
             state.Slashings.Set(proposal.Candidate, proposal);
@@ -116,4 +114,10 @@ internal static class StateFormat
             yield return writer.Written.Length;
         }
     }
+
+    private static KeyValuePair<Address, Account> ReadAccount(ref BcsReader reader) =>
+        new(Address.Read(ref reader), Account.Read(ref reader));
+
+    private static KeyValuePair<ObjectId, StakingPool> ReadPool(ref BcsReader reader) =>
+        new(ObjectId.Read(ref reader), StakingPool.Read(ref reader));
 }

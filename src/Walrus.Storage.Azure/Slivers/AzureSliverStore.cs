@@ -156,8 +156,9 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot
             // From here on the store is empty, whatever becomes of the rest.
             await new AzureIdentity(_container.GetBlobClient(AzureNames.Identity(_prefix))).ReplaceAsync(storeId, cancellationToken);
             _held = new AzureHoldings(_container, _prefix, storeId);
-            await foreach (BlobItem item in _container.GetBlobsAsync(
-                BlobTraits.None, BlobStates.None, old.Names.Everything, cancellationToken))
+            IAsyncEnumerable<BlobItem> oldBlobs =
+                _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, old.Names.Everything, cancellationToken);
+            await foreach (BlobItem item in oldBlobs)
                 await _container.DeleteBlobIfExistsAsync(item.Name, cancellationToken: cancellationToken);
             return true;
         });

@@ -84,8 +84,8 @@ internal static class LifecycleDocument
         XElement[] all =
             [.. filter.Elements().Concat(filter.Child("And").RequireOnly(Conditions)?.Elements() ?? []).Concat(rule.Children("Prefix"))];
         XElement used = new("Filter", all.Where(static condition => condition.Value.Length > 0));
-        if (used.Elements().CountBy(static condition => condition.Name.LocalName).Any(
-            static kind => kind is { Key: not "Tag", Value: > 1 }))
+        IEnumerable<KeyValuePair<string, int>> counts = used.Elements().CountBy(static condition => condition.Name.LocalName);
+        if (counts.Any(static kind => kind is { Key: not "Tag", Value: > 1 }))
             throw S3Exception.MalformedXml("A rule may have only one Prefix, and one limit of each kind on the size.");
 
         string? prefix = used.Text("Prefix") ?? (filter.Child("Prefix") is null ? null : "");

@@ -119,8 +119,8 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
                 request.Http.Request.Headers.TryAdd(name, value);
         }
 
-        if (!SignatureV2.TextsOf(request, claim.Expires).Any(
-            text => SignatureChain.Matches(SignatureV2.Sign(secret, text), claim.Signature)))
+        IEnumerable<string> texts = SignatureV2.TextsOf(request, claim.Expires);
+        if (!texts.Any(text => SignatureChain.Matches(SignatureV2.Sign(secret, text), claim.Signature)))
             throw new S3Exception(403, "SignatureDoesNotMatch", $"{Mismatch} A Content-Type must be signed too.");
     }
 
