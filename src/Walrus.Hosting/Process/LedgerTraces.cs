@@ -79,7 +79,8 @@ internal sealed class LedgerTraces(ServerOptions options)
         foreach (string node in nodes)
         {
             ILedgerBookmark bookmark = new StorageFactory(options).CreateBookmark(node);
-            if (await TraceAsync($"the slivers of {node} in the blob storage", bookmark, static () => false, cancellationToken) is { } trace)
+            string data = $"the slivers of {node} in the blob storage";
+            if (await TraceAsync(data, bookmark, static () => false, cancellationToken) is { } trace)
                 traces.Add(trace);
         }
 

@@ -242,7 +242,8 @@ internal sealed class CatalogDatabase(ISqlEngine engine, S3Setup setup, LedgerFo
 
     private sealed record CatalogIdentity(string? Owner, long Version, long LastSnapshot)
     {
-        public const string Query = "SELECT owner, (SELECT max(version) FROM migration) AS schema_version, snapshot_number, last_id FROM state";
+        public const string Query =
+            "SELECT owner, (SELECT max(version) FROM migration) AS schema_version, snapshot_number, last_id FROM state";
 
         public static CatalogIdentity Read(DbDataReader row) =>
             new(row["owner"] as string, row.GetNumber("schema_version"), row.GetInt64("snapshot_number"));
