@@ -1,4 +1,5 @@
-# The whole deployment: kubectl apply -k deploy/kubernetes. docs/deployment.md has the commands that make the files under secrets.
+# The whole deployment: kubectl apply -k deploy/kubernetes.
+# docs/reference/key-files.md has the commands that create the files in secrets/.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: walrus
