@@ -12,8 +12,7 @@ internal static class NetworkFolder
     private static readonly TimeSpan UsualEpoch = TimeSpan.FromDays(1);
 
     /// <summary>Makes sure that there is a genesis file, and that it is that of these settings.</summary>
-    /// <exception cref="SettingException">The network that is there was founded with other settings, or the folder cannot be
-    /// used.</exception>
+    /// <exception cref="SettingException">The folder is unusable, or holds a network with other settings.</exception>
     public static void Prepare(NetworkSettings network)
     {
         try

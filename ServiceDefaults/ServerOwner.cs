@@ -20,9 +20,8 @@ public static class ServerOwner
     public static bool IsKnown => SocketOwners.AreKnown;
 
     /// <summary>
-    /// Whether the owner sent this request with a tool or typed it into a browser. A request that a web page caused does not count, not
-    /// even
-    /// from this server's own origin: stored pages are served there.
+    /// Whether the owner sent this request with a tool or typed it into a browser.
+    /// Requests from web pages never count, even from this server's own origin, because stored pages are served there.
     /// </summary>
     public static bool Sent(HttpRequest request) => IsConnected(request) && !IsFromPage(request.Headers);
 

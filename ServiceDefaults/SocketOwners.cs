@@ -17,10 +17,7 @@ internal static class SocketOwners
     /// <summary>Whether the system says it.</summary>
     public static bool AreKnown => Self.Value is not null;
 
-    /// <summary>
-    /// Whether the socket at the other end of a connection belongs to the user of this process or to root. True where the system does not
-    /// say.
-    /// </summary>
+    /// <summary>Whether the peer's socket belongs to this process's user or to root. True if the system does not report owners.</summary>
     /// <param name="other">Address and port of the other end.</param>
     /// <param name="here">Address and port of this end.</param>
     public static bool IsOwn(IPEndPoint other, IPEndPoint here) =>

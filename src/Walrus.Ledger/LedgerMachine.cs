@@ -79,8 +79,8 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>
-    /// As <see cref="Produce"/>, but changes nothing before <see cref="Commit"/>: a lock shared with queries is enough, for one call at a
-    /// time.
+    /// As <see cref="Produce"/>, but changes nothing before <see cref="Commit"/>:
+    /// a lock shared with queries is enough, for one call at a time.
     /// </summary>
     public PreparedBlock Prepare(IReadOnlyList<SignedTransaction> transactions, ulong nowMs)
     {

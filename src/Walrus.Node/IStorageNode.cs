@@ -69,8 +69,9 @@ public interface IStorageNode
     /// <param name="persistence">Permanent, or the deletable blob object.</param>
     /// <param name="wait">How long to wait for the registration; zero: not at all.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StorageNodeRefusalException">NotRegistered (also: the object is of another blob or kind),
-    /// MissingSlivers.</exception>
+    /// <exception cref="StorageNodeRefusalException">
+    /// NotRegistered (also: the object is of another blob or kind), MissingSlivers.
+    /// </exception>
     ValueTask<SignedMessage> ConfirmAsync(BlobId blob, BlobPersistence persistence, TimeSpan wait, CancellationToken cancellation);
 
     /// <summary>The status of the blob in the node's view of the ledger.</summary>

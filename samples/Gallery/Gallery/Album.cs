@@ -28,8 +28,8 @@ internal sealed class Album(IAmazonS3 s3, string bucket, HttpClient http)
             || await DetectTypeAsync(thumbnail) is not (("image/jpeg" or "image/webp") and var thumbnailType))
             throw new BadHttpRequestException("A thumbnail is a JPEG or WebP picture of at most 2 MiB.");
 
-        // S3 lists keys in ascending order, so a countdown puts the newest first. The original goes last, because it makes the photo
-        // visible.
+        // S3 lists keys in ascending order, so a countdown puts the newest first.
+        // The original is stored last, because it makes the photo visible.
         string id = $"{long.MaxValue - added.UtcTicks:x16}{Random.Shared.Next():x8}";
         await PutAsync(Thumbnails, thumbnail, thumbnailType);
         await PutAsync(Originals, original, type);

@@ -4,8 +4,8 @@ using Walrus.Storage.Clusters;
 namespace Walrus.Cli.Founding;
 
 /// <summary>
-/// Reaches a cluster with a secret through the two variables that its hosts have. They are not options, because other users can see a
-/// command line.
+/// Reaches a cluster with a secret through the two variables that its hosts have.
+/// They are not options, because other users can see a command line.
 /// </summary>
 internal static class ClusterAccess
 {

@@ -46,10 +46,7 @@ internal sealed class ProgressLine : IProgress<long>, IDisposable
             ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: false, count => HumanText.Count((int)count, thing))
             : null;
 
-    /// <summary>
-    /// The same for bytes that are sent. The blob is not stored before the storage nodes have confirmed it, which comes after the last
-    /// byte.
-    /// </summary>
+    /// <summary>The same for uploads. After the last byte, the storage nodes still have to confirm the blob.</summary>
     public static ProgressLine? StartUpload(CommandConsole console, string label, long total) =>
         console.ErrorIsTerminal ? new ProgressLine(console.Error, console.Clock, label, total, isUpload: true) : null;
 

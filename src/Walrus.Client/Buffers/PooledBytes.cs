@@ -2,10 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Client.Buffers;
 
-/// <summary>
-/// Bytes in a buffer of the shared pool, with their exact length. Disposing gives the buffer back; the bytes must not
-/// be used afterwards.
-/// </summary>
+/// <summary>Bytes in a pooled buffer, with their exact length. Disposing returns the buffer, so do not use them afterwards.</summary>
 public sealed class PooledBytes : IMemoryOwner<byte>
 {
     private readonly int _length;

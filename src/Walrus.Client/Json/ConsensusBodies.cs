@@ -20,8 +20,9 @@ internal sealed record ConsensusBody(
 /// <param name="Name">Its name.</param>
 /// <param name="Shards">The weight of its vote.</param>
 /// <param name="Proposed">Blocks that it proposed.</param>
-/// <param name="Voted">Commit certificates that have its vote. A certificate takes only the first quorum, so a slow node is often
-/// missing.</param>
+/// <param name="Voted">
+/// Commit certificates that have its vote. A certificate takes only the first quorum, so a slow node is often missing.
+/// </param>
 /// <param name="FailedRounds">Rounds in which it was the proposer, and nothing was decided.</param>
 /// <param name="IsPassedOver">It has lately failed to propose, and loses its turns for two minutes.</param>
 internal sealed record ConsensusMemberBody(

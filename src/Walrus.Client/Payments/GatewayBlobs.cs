@@ -39,8 +39,7 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
     /// <summary>
     /// Copies a part of a blob; the refusal of the voucher when the gateway does not take it, and then nothing was copied.
     /// </summary>
-    /// <exception cref="ReadPaymentException">The gateway refuses for another reason, or sends other bytes than the requested
-    /// ones.</exception>
+    /// <exception cref="ReadPaymentException">The gateway refuses for another reason, or sends the wrong bytes.</exception>
     public async Task<ErrorEnvelope?> CopyAsync(
         BlobId blob, ByteRange? part, long length, SignedVoucher? voucher, Stream destination, CancellationToken cancellationToken)
     {

@@ -5,8 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Payments;
 
 /// <summary>
-/// A gateway's terms for a read. They are sent in the metadata of answers with 402, as text: amounts in decimals, ids as they are written
-/// elsewhere.
+/// A gateway's terms for a read. A 402 answer carries them in its metadata as text: decimal amounts, and ids in their usual form.
 /// </summary>
 /// <param name="Gateway">The account that channels are opened to.</param>
 /// <param name="PricePerMib">FROST for a started MiB.</param>

@@ -32,8 +32,9 @@ public sealed class ReadChannelClient
         _ledger.GetJsonAsync($"/v1/read-channels/{_reader}", ReadTermsBody.Read, cancellation);
 
     /// <summary>Pays into the channel, which this opens if there is none.</summary>
-    /// <exception cref="TransactionAbortedException">The ledger refuses: the account has less, or the channel is closing. So with every
-    /// method that spends.</exception>
+    /// <exception cref="TransactionAbortedException">
+    /// The ledger refuses: the balance is too low, or the channel is closing. Every method that spends can throw this.
+    /// </exception>
     public async Task<TransactionEffects> DepositAsync(ulong amount, CancellationToken cancellation = default) =>
         await SubmitAsync(gateway => new DepositForReads(gateway, amount), cancellation).ConfigureAwait(false);
 

@@ -46,8 +46,9 @@ public sealed class ReadPayer
     public ReadChannelClient Channel { get; }
 
     /// <summary>Copies a blob to <paramref name="destination"/>.</summary>
-    /// <exception cref="ReadTooDearException">It costs more than the limit allows. Nothing was read then, unless the price rose on the
-    /// way.</exception>
+    /// <exception cref="ReadTooDearException">
+    /// The cost exceeds the limit. Nothing was read, unless the price rose during the read.
+    /// </exception>
     /// <exception cref="VoucherRefusedException">The gateway takes no voucher of this reader.</exception>
     /// <exception cref="ReadPaymentException">The gateway cannot be reached, refuses, or breaks off.</exception>
     /// <exception cref="LedgerApiException">The ledger API refuses.</exception>

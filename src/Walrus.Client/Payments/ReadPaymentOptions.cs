@@ -9,8 +9,8 @@ public sealed record ReadPaymentOptions
     public required ulong Limit { get; init; }
 
     /// <summary>
-    /// Unencoded bytes between two vouchers: what a gateway that takes a voucher and gives nothing has gained. Whole MiB, as the price is
-    /// for started ones.
+    /// Unencoded bytes between two vouchers: the most that a gateway gains by taking a voucher and sending nothing.
+    /// Use whole MiB, because the price is rounded up to them.
     /// </summary>
     public long StepBytes { get; init; } = 4 << 20;
 

@@ -45,10 +45,7 @@ public sealed class QuiltFileRead : IDisposable
     /// <summary>The bytes that each node served for this read.</summary>
     public ServedTally Served => _fetcher.Served;
 
-    /// <summary>
-    /// Reads only this part of the file. To be called before anything is copied; the first bytes of the part are here when the task
-    /// completes.
-    /// </summary>
+    /// <summary>Reads only this part of the file. Call it before copying. The task completes once the first bytes have arrived.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The file has no such part.</exception>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory did not come free in time.</exception>

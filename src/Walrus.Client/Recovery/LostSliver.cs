@@ -20,8 +20,7 @@ public sealed record LostSliver(VerifiedBlobMetadata Metadata, Axis Axis, Sliver
 
     /// <summary>
     /// Where symbols may come from, best first: slivers of the other axis whose symbols are the sliver's own data, then the others; at
-    /// nodes in good standing, then the others; at those of the committee to fall back on last. The node that lost the sliver is not among
-    /// them.
+    /// nodes in good standing, then the others; at those of the committee to fall back on last. The node that lost the sliver is excluded.
     /// </summary>
     internal IEnumerable<SymbolSource> Sources(CommitteeSnapshot committee, ObjectId self, Func<CommitteeMember, bool> isSuspect)
     {

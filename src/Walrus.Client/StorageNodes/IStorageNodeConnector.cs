@@ -1,8 +1,7 @@
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// The seam between clients and storage nodes: sockets, or the same HTTP endpoints in memory. Faults of the way to a
-/// node act here.
+/// The seam between clients and storage nodes: sockets, or the same HTTP endpoints in memory. Network faults are injected here.
 /// </summary>
 public interface IStorageNodeConnector
 {

@@ -1,9 +1,6 @@
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>
-/// The node's answer breaks the protocol: too long, not decodable, or bytes that do not verify. A correct node never
-/// gives one.
-/// </summary>
+/// <summary>The node's answer is too long, cannot be decoded, or fails verification. A correct node never sends one.</summary>
 public sealed class InvalidNodeAnswerException : StorageNodeException
 {
     /// <summary>With a message that names the defect of the answer.</summary>

@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>
-/// The node speaks for another epoch than it is asked for. Around an epoch's end correct nodes do so: they follow the ledger each at its
-/// own pace.
+/// The node answers for a different epoch than the requested one.
+/// Correct nodes do so around an epoch change, because each follows the ledger at its own pace.
 /// </summary>
 public sealed class NodeInOtherEpochException : StorageNodeException
 {

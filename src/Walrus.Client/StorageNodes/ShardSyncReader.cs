@@ -16,8 +16,7 @@ internal sealed class ShardSyncReader(Stream answer, int sliverLimit) : IAsyncDi
     private readonly byte[] _one = new byte[1];
     private readonly byte[] _number = new byte[MaxUlebLength];
 
-    /// <exception cref="BcsException">The bytes are not canonical, a sliver is too long, or there are more of them than one answer
-    /// has.</exception>
+    /// <exception cref="BcsException">The bytes are not canonical, a sliver is too long, or there are too many slivers.</exception>
     /// <exception cref="EndOfStreamException">The answer ends early.</exception>
     public async IAsyncEnumerable<SyncedSliver> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -19,8 +19,7 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
     /// <summary>A connector with its own connections.</summary>
     /// <param name="connectionsPerNode">Most connections open to one node at a time; further requests wait.</param>
     /// <param name="connectTimeout">Time for a connection to be made; a dead node must not hold up a quorum. 2 s by default.</param>
-    /// <param name="inProcess">Connects to what listens at a place in this process; null when nothing does, and it is reached over
-    /// TCP.</param>
+    /// <param name="inProcess">Connects to a listener in this process; returns null for an address that needs TCP.</param>
     public SocketNodeConnector(int connectionsPerNode = 32, TimeSpan? connectTimeout = null, Func<DnsEndPoint, Stream?>? inProcess = null)
     {
         (_connectionsPerNode, _connectTimeout) = (connectionsPerNode, connectTimeout ?? TimeSpan.FromSeconds(2));

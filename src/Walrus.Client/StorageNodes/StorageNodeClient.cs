@@ -141,8 +141,9 @@ public sealed class StorageNodeClient
     /// <param name="filter">Which symbols.</param>
     /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, SymbolNotPresentAtShards, Unavailable,
-    /// ….</exception>
+    /// <exception cref="StorageNodeRefusedException">
+    /// MetadataNotFound, SliverNotFound, SymbolNotPresentAtShards, Unavailable, ….
+    /// </exception>
     public Task<PooledBytes> GetRecoverySymbolsAsync(BlobId blob, SymbolFilter filter, int symbolSize, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(filter);
@@ -151,17 +152,15 @@ public sealed class StorageNodeClient
         return _channel.GetBytesAsync($"v1/blobs/{blob}/recoverySymbols?{filter.ToQuery()}", limit, _options.RequestTimeout, cancellation);
     }
 
-    /// <summary>
-    /// The symbols that the node's slivers provide for some systematic slivers, without proofs: BCS as <see cref="DecodingSymbolListing"/>
-    /// reads it.
-    /// </summary>
+    /// <summary>The node's symbols for some systematic slivers, without proofs, as BCS for <see cref="DecodingSymbolListing"/>.</summary>
     /// <param name="blob">The blob.</param>
     /// <param name="axis">Axis of the slivers to recover.</param>
     /// <param name="targets">The slivers to recover.</param>
     /// <param name="symbolSize">Bytes of a symbol of this blob; bounds the answer.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StorageNodeRefusedException">MetadataNotFound, SliverNotFound, RecoverySymbolOutOfRange, Unavailable,
-    /// ….</exception>
+    /// <exception cref="StorageNodeRefusedException">
+    /// MetadataNotFound, SliverNotFound, RecoverySymbolOutOfRange, Unavailable, ….
+    /// </exception>
     public Task<PooledBytes> GetDecodingSymbolsAsync(
         BlobId blob, Axis axis, IReadOnlyCollection<SliverIndex> targets, int symbolSize, CancellationToken cancellation)
     {
@@ -237,8 +236,9 @@ public sealed class StorageNodeClient
     }
 
     /// <summary>The answers of a shard of the node in the current epoch's storage challenge; not verified.</summary>
-    /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not
-    /// answer.</exception>
+    /// <exception cref="StorageNodeRefusedException">
+    /// Unavailable while a round runs; SliverNotFound when the shard did not answer.
+    /// </exception>
     public async Task<ShardAnswers> GetChallengeAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
     {
         int length = _parameters.Shards * Bytes32.Length;
@@ -256,8 +256,9 @@ public sealed class StorageNodeClient
     /// <param name="other">The other.</param>
     /// <param name="length">Bytes of the values of two shards.</param>
     /// <param name="cancellation">Cancels the call.</param>
-    /// <exception cref="StorageNodeRefusedException">Unavailable while a round runs; SliverNotFound when the shard did not
-    /// answer.</exception>
+    /// <exception cref="StorageNodeRefusedException">
+    /// Unavailable while a round runs; SliverNotFound when the shard did not answer.
+    /// </exception>
     public async Task<byte[]> GetChallengeValuesAsync(
         Epoch epoch, ShardIndex shard, ShardIndex other, int length, CancellationToken cancellation)
     {

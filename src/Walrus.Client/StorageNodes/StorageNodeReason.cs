@@ -132,8 +132,7 @@ public static class StorageNodeReasons
     private static readonly Dictionary<string, StorageNodeReason> ByName = Rows.ToDictionary(row => row.Value.Name, row => row.Key);
 
     /// <summary>
-    /// The answer of a node whose store takes no writes. To clients that know nothing of the cause, which stands in the metadata, the node
-    /// is unavailable.
+    /// The answer of a node whose store takes no writes. The cause is in the metadata; clients that ignore it see an unavailable node.
     /// </summary>
     public static ErrorEnvelope Unwritable { get; } =
         new(ErrorStatus.Unavailable, StorageNodeReason.Unavailable.WireName(), ErrorDomains.Storage, "the node's store takes no writes")

@@ -13,8 +13,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Storing;
 
 /// <summary>Stores blobs through a gateway, which pays for them.</summary>
-/// <param name="http">Reaches the gateway; its base address is the gateway's. It must not limit the time of an upload. Not
-/// disposed.</param>
+/// <param name="http">Has the gateway's base address. It must not time out uploads, and is not disposed.</param>
 public sealed class PublisherClient(HttpClient http)
 {
     /// <summary>Lets a gateway store that asks for a token; each is good for one store. It is sent with nothing else.</summary>

@@ -4,8 +4,8 @@ using System.Text;
 namespace Walrus.Client.Text;
 
 /// <summary>
-/// Text of users within a line for people: names and attributes may hold characters that end the line, move the cursor or turn the text
-/// around.
+/// Makes users' text safe to print on one line.
+/// Names and attributes may contain characters that end the line, move the cursor or reverse the text direction.
 /// </summary>
 public static class VisibleText
 {

@@ -25,8 +25,7 @@ namespace Walrus.Client.Writing;
 /// <param name="work">Where encoding runs.</param>
 /// <param name="time">The clock of deadlines and pauses.</param>
 /// <param name="options">Limits.</param>
-/// <param name="verifier">Checks the certificates; one that is shared with a ledger in the process saves it from checking them
-/// again.</param>
+/// <param name="verifier">Checks the certificates. A ledger in this process that shares it need not check them again.</param>
 /// <param name="meters">Makes the meter for the time that a quorum takes; null to measure nothing.</param>
 public sealed class BlobUploader(
     StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time,

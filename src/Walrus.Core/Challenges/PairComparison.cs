@@ -26,8 +26,7 @@ public sealed record CellProof(GeneralRecoverySymbol Symbol, VerifiedBlobMetadat
 /// <param name="question">What was asked.</param>
 /// <param name="own">The own shard.</param>
 /// <param name="other">The other shard.</param>
-/// <param name="isExcused">Whether differences in a blob do not count: it is invalid by now, or was on the deny list of either
-/// node.</param>
+/// <param name="isExcused">Whether to ignore a blob's differences: it is now invalid, or was on either node's deny list.</param>
 public sealed class PairComparison(ChallengeQuestion question, ShardIndex own, ShardIndex other, Func<BlobId, bool> isExcused)
 {
     /// <summary>Whether values are those that the other shard's answer was computed from.</summary>

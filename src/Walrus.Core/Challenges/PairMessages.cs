@@ -21,8 +21,7 @@ internal sealed unsafe class PairMessages : IDisposable
     public PairMessages(int count, int maxAtOnce)
     {
         _count = count;
-        // A block waits until more follows, and the last is filled up with zeros. The odd cache line keeps strides apart from powers of
-        // two.
+        // A block waits until more follows, and the last is padded with zeros. The odd cache line avoids power-of-two strides.
         _stride = (2 * BlockSize + maxAtOnce + BlockSize - 1) / BlockSize * BlockSize + 64;
         _memory = NativePool.Rent((long)count * _stride);
         _states = NativePool.Rent(LeafStateLayout.Size(count));

@@ -6,8 +6,7 @@ namespace Walrus.Core.Encoding;
 
 /// <summary>
 /// Encodes blobs: slivers, their Merkle roots and the blob id. Reads every byte of the blob at most twice.
-/// The memory in use does not grow with the blob beyond some 300 MB and a few megabytes a thread. Immutable; one instance serves all
-/// threads.
+/// Memory use stays below about 300 MB plus a few megabytes a thread, whatever the blob's size. Immutable and thread-safe.
 /// </summary>
 /// <param name="parameters">The network's parameters.</param>
 public sealed class BlobEncoder(RedStuffParameters parameters)

@@ -7,8 +7,7 @@ public enum ConsistencyCheck
     Skip,
 
     /// <summary>
-    /// Every systematic primary sliver that was not among the verified inputs is recomputed; all correct readers then obtain the same
-    /// bytes.
+    /// Recomputes each systematic primary sliver that was not a verified input, so all correct readers get the same bytes.
     /// </summary>
     Default,
 

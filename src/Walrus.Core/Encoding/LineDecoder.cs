@@ -30,8 +30,7 @@ internal sealed unsafe class LineDecoder : IDisposable
     }
 
     /// <summary>
-    /// Writes the decoded symbols of a missing sliver to <paramref name="symbols"/>, those of the lines <paramref name="stride"/> bytes
-    /// apart.
+    /// Writes the decoded symbols of a missing sliver to <paramref name="symbols"/>, with lines <paramref name="stride"/> bytes apart.
     /// </summary>
     public void Read(int missing, int count, int slice, Span<byte> symbols, int stride)
     {

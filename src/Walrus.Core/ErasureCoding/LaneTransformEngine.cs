@@ -104,8 +104,8 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
     // Threes as long as no single level is left over at the end, which would cost a whole pass.
     private static int NextPass(int levels) => levels == 4 && TLane.MaxLevels == 3 ? 2 : Math.Min(levels, TLane.MaxLevels);
 
-    // A pass uses the factors from one multiple of a power of two up to the next at its lowest level, and smaller ones above it: the
-    // first decides.
+    // A pass uses the factors from one multiple of a power of two up to the next at its lowest level, and
+    // smaller ones above it: the first decides.
     private static bool AreOfSubfield(int distance, int start, int delta) => (start + delta) / distance < CantorField.SubfieldSize;
 
     private void EvaluateWhole(byte* source, byte* target, PlaneLayout layout, int size, int first, int end, int delta)

@@ -42,9 +42,8 @@ internal static unsafe class MixingInMemory<TWord, TLanes>
     }
 
     /// <summary>
-    /// The mixing functions of number <paramref name="first"/> and of the next one, counted modulo 4, step by step in turns: of
-    /// columns, or of diagonals, where <paramref name="shift"/> is 1 and every word comes from that many columns further than the
-    /// word before it.
+    /// The mixing functions of number <paramref name="first"/> and of the next one, counted modulo 4, step by step in turns: of columns, or
+    /// of diagonals, where <paramref name="shift"/> is 1 and every word comes from that many columns further than the word before it.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Mix(

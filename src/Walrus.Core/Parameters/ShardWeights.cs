@@ -1,8 +1,8 @@
 namespace Walrus.Core.Parameters;
 
 /// <summary>
-/// How many of n shards may be faulty, and how many make a quorum. These are the ledger's predicates, used everywhere; <c>w</c> is a sum of
-/// shards.
+/// How many of n shards may be faulty, and how many make a quorum.
+/// Everything uses these predicates of the ledger; <c>w</c> is a sum of shards.
 /// </summary>
 public static class ShardWeights
 {

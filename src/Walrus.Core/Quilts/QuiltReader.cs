@@ -81,10 +81,7 @@ public sealed class QuiltReader
         return QuiltPatchFormat.ReadHead(stream, (long)columns.Count * _geometry.ColumnSize);
     }
 
-    /// <summary>
-    /// Whether these slivers have everything that stands before the contents of a patch. <see cref="QuiltPatchHead.MaxBytes"/> are always
-    /// enough.
-    /// </summary>
+    /// <summary>Whether these slivers contain a patch's whole header. <see cref="QuiltPatchHead.MaxBytes"/> are always enough.</summary>
     /// <param name="columns">Where the patch lies.</param>
     /// <param name="slivers">Secondary slivers from its first on, in order.</param>
     /// <exception cref="ArgumentException">These are other slivers.</exception>

@@ -36,8 +36,7 @@ public sealed class InconsistencyProof
     public ImmutableArray<RecoverySymbol> Symbols { get; }
 
     /// <summary>Requires that the proof convinces.</summary>
-    /// <exception cref="InvalidInconsistencyProofException">The blob's sliver is as the metadata says, or the proof is
-    /// malformed.</exception>
+    /// <exception cref="InvalidInconsistencyProofException">The sliver matches the metadata, or the proof is malformed.</exception>
     /// <exception cref="InvalidSymbolException">A symbol does not belong to the blob.</exception>
     public void Verify(VerifiedBlobMetadata metadata)
     {

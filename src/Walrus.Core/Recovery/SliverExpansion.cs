@@ -17,8 +17,7 @@ public sealed class SliverExpansion
     private readonly Sliver _sliver;
 
     /// <summary>Expands a sliver.</summary>
-    /// <exception cref="ArgumentException">The sliver does not have as many symbols as slivers of its axis, or there is no such
-    /// sliver.</exception>
+    /// <exception cref="ArgumentException">The sliver has the wrong number of symbols for its axis, or does not exist.</exception>
     public SliverExpansion(Sliver sliver, RedStuffParameters parameters)
     {
         if (sliver.Index.Value >= parameters.Shards || sliver.SymbolSize % 2 != 0 || sliver.SymbolSize > RedStuffParameters.MaxSymbolSize

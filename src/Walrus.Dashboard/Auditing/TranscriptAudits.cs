@@ -15,8 +15,8 @@ namespace Walrus.Dashboard.Auditing;
 public sealed record TranscriptVerdict(ChallengeAuditReport? Report, string? Contradiction);
 
 /// <summary>
-/// Checks transcripts of storage challenges for viewers with the audit that <c>walrus verify challenge</c> does. One at a time: it takes a
-/// processor.
+/// Audits transcripts of storage challenges for viewers, as <c>walrus verify challenge</c> does.
+/// Only one audit runs at a time, because each occupies a core.
 /// </summary>
 public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
 {

@@ -33,8 +33,7 @@ public enum LedgerFigure
 }
 
 /// <summary>The block in which each figure last changed. Immutable.</summary>
-/// <param name="IsWhole">Whether it was followed from the ledger's beginning on, so that what has no block here is as the genesis made
-/// it.</param>
+/// <param name="IsWhole">Whether it starts at the genesis, so that a figure without a block here has never changed.</param>
 /// <param name="Heights">Blocks by figure, and by the object it belongs to where there are many of the kind.</param>
 public sealed record FigureTrail(bool IsWhole, ImmutableDictionary<(LedgerFigure Figure, ObjectId Of), ulong> Heights)
 {

@@ -14,8 +14,7 @@ using Walrus.Ledger.Queries;
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>
-/// The ledger data that the dashboard shows, as of one block. Its parts are the ledger's own immutable records, so that taking them is
-/// quick.
+/// The ledger data that the dashboard shows, as of one block. It shares the ledger's immutable records, so it is cheap to take.
 /// </summary>
 public sealed record LedgerFacts
 {

@@ -17,8 +17,9 @@ public interface INodeControls
     Task<bool> StartAsync(int index, CancellationToken cancellation);
 
     /// <summary>Damages what the node stores, or how it answers. False: there is no node of this index.</summary>
-    /// <exception cref="NotSupportedException">The node's process does not run, or takes no controls; or its store cannot be made to
-    /// rot.</exception>
+    /// <exception cref="NotSupportedException">
+    /// The node's process is down or takes no controls, or its store cannot simulate damage.
+    /// </exception>
     Task<bool> InjectAsync(int index, NodeFault fault, CancellationToken cancellation);
 }
 

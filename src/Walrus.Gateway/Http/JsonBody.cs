@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Walrus.Gateway.Http;
 
 /// <summary>
-/// Reads JSON bodies: bad syntax is 400, a wrong type or an unknown member 422, another media type 415, and too many bytes 413 (HTTP API
-/// 2.2).
+/// Reads JSON bodies: bad syntax is 400, a wrong type or an unknown member 422, another media type
+/// 415, and too many bytes 413 (HTTP API 2.2).
 /// </summary>
 internal static class JsonBody
 {

@@ -26,8 +26,7 @@ internal static class Refusals
 
     /// <summary>Wraps a handler so that the refusals it throws are sent.</summary>
     /// <param name="handler">The handler.</param>
-    /// <param name="envelopeDomain">For routes that never answer in plain text: the domain in which they report a malformed
-    /// request.</param>
+    /// <param name="envelopeDomain">The error domain of malformed requests, for routes that never answer in plain text.</param>
     public static RequestDelegate Guard(RequestDelegate handler, string? envelopeDomain = null) => async http =>
     {
         try

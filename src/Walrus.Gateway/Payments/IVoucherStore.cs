@@ -3,8 +3,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Keeps the latest voucher of each reader, so that a crash does not lose what is not settled. Safe for concurrent use by different
-/// readers.
+/// Keeps each reader's latest voucher, so that unsettled ones survive a crash. Safe for concurrent use by different readers.
 /// </summary>
 public interface IVoucherStore
 {

@@ -22,8 +22,7 @@ internal sealed class ReadPayments(
     private static readonly TimeSpan SettlementLimit = TimeSpan.FromSeconds(30);
 
     /// <summary>Lets a read of <paramref name="bytes"/> unencoded bytes in; to be disposed when it has ended, however it did.</summary>
-    /// <exception cref="RefusalException">No voucher covers it; or too much stands unpaid, and the ledger does not take the
-    /// settlement.</exception>
+    /// <exception cref="RefusalException">No voucher covers it, or too much is unpaid and the ledger refuses to settle.</exception>
     public async ValueTask<PaidRead> AdmitAsync(HttpRequest request, long bytes, CancellationToken cancellationToken)
     {
         if (bytes == 0 || Now().Price == 0)

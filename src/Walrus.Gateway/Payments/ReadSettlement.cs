@@ -11,8 +11,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Gateway.Payments;
 
 /// <summary>
-/// Settles vouchers in one transaction. One that the ledger would refuse is left out, for it would take the others with it: what it stood
-/// for is lost.
+/// Settles vouchers in one transaction. A voucher that the ledger would refuse is left out, because it would fail
+/// the whole transaction. Its amount is lost.
 /// </summary>
 internal sealed partial class ReadSettlement(
     LedgerReplica replica, ReaderAccounts accounts, AccountSubmitter submitter, ILogger<ReadSettlement> logger)

@@ -68,8 +68,7 @@ internal sealed class ReaderAccount : IDisposable
     public void Follow(ReadChannel channel) => Locked(() => FollowLocked(channel));
 
     /// <summary>Accepts a voucher that covers <paramref name="bytes"/> more; false when it is good but does not.</summary>
-    /// <exception cref="Walrus.Ledger.Errors.LedgerException">The ledger would refuse it, or it promises no more than the one
-    /// before.</exception>
+    /// <exception cref="Walrus.Ledger.Errors.LedgerException">The ledger would refuse it, or it adds nothing to the last one.</exception>
     public bool Accept(SignedVoucher voucher, ulong bytes, NetworkId network, Epoch now, ulong price) => Locked(() =>
     {
         ulong promised = voucher.Voucher.CumulativeBytes;
@@ -114,8 +113,9 @@ internal sealed class ReaderAccount : IDisposable
         Locked(() => _latest is { } latest ? new StoredVoucher(latest, _meter.DeliveredBytes, Served()) : null);
 
     /// <summary>The voucher to settle, when something was delivered for it or a read waits for it to be settled.</summary>
-    /// <param name="whileReading">Whether to settle it while reads are running: one that fails is paid for then, and the reader's next read
-    /// is free.</param>
+    /// <param name="whileReading">
+    /// Whether to settle it while reads are running: one that fails is paid for then, and the reader's next read is free.
+    /// </param>
     public UnsettledVoucher? FindUnsettled(bool whileReading = true) => Locked(() =>
     {
         // From the turn on in which its voucher is accepted.

@@ -47,8 +47,7 @@ internal sealed partial class Publisher(
     /// <summary>
     /// Stores the bytes, which are in use until the task completes. Equal stores that overlap, at any gateway, are carried out once.
     /// </summary>
-    /// <exception cref="RefusalException">The ledger does not sell so many epochs, the blob is blocked here, or an equal store
-    /// failed.</exception>
+    /// <exception cref="RefusalException">The epochs exceed the limit, the blob is blocked here, or an equal store failed.</exception>
     public Task<PublishOutcome> StoreAsync(
         IBlobSource source, StoreRequest request, Arrival arrival, CancellationToken cancellationToken) =>
         StoreAsync(() => Task.FromResult(source), request, arrival, cancellationToken);

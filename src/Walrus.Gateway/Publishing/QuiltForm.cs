@@ -100,8 +100,8 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
 }
 
 /// <summary>
-/// The part <c>_metadata</c> of a form: <c>[{"identifier":"a.txt","tags":{"k":"v"}}]</c>. Entries without a file are ignored (HTTP API
-/// 5.2).
+/// The part <c>_metadata</c> of a form: <c>[{"identifier":"a.txt","tags":{"k":"v"}}]</c>.
+/// Entries without a file are ignored (HTTP API 5.2).
 /// </summary>
 internal sealed class QuiltFormTags
 {

@@ -58,8 +58,7 @@ internal sealed partial class StoreGuard(ILogger logger)
 }
 
 /// <summary>
-/// The publisher's answer when the ledger does not take its transaction: the ledger's own reason, in the class that tells a client what to
-/// do.
+/// The answer when the ledger refuses the publisher's transaction: its reason, in a class that tells the client what to do.
 /// </summary>
 internal static class LedgerRefusalEnvelope
 {

@@ -65,8 +65,9 @@ internal sealed record StoreRequest
     }
 
     /// <summary>Reads the strict query of <c>PUT /v1/blobs</c> and <c>PUT /v1/quilts</c>.</summary>
-    /// <exception cref="RefusalException">A parameter is unknown, repeated or malformed; or both permanent and deletable were asked
-    /// for.</exception>
+    /// <exception cref="RefusalException">
+    /// A parameter is unknown, repeated or malformed, or both permanent and deletable are set.
+    /// </exception>
     public static StoreRequest Parse(IQueryCollection query) => Parse(QueryReader.Strict(query, Parameters));
 
     /// <summary>As the other overload, of a query that may have more.</summary>

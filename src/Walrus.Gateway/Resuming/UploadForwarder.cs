@@ -10,8 +10,8 @@ namespace Walrus.Gateway.Resuming;
 internal delegate void TrustGateways(SocketsHttpHandler handler);
 
 /// <summary>
-/// Hands a request to the gateway that has the upload: its bytes rest where its first part was sent, and a load balancer may send the
-/// others anywhere.
+/// Forwards a request to the gateway that has the upload.
+/// The bytes stay where the first part arrived, but a load balancer may send later parts anywhere.
 /// </summary>
 /// <param name="self">The name of this gateway.</param>
 /// <param name="find">Finds the others.</param>

@@ -41,8 +41,9 @@ public interface IBlobStoreGrain : IGrainWithStringKey
 /// <summary>One request to store the blob.</summary>
 /// <param name="Operation">Identifies the request, so that a repeated call finds the lead it was given.</param>
 /// <param name="Fingerprint">Equal for stores with the same account, epoch and parameters.</param>
-/// <param name="Age">Time since the request arrived. It shares the results of this period; the clocks of two machines are never
-/// compared.</param>
+/// <param name="Age">
+/// Time since the request arrived. It shares the results of this period; the clocks of two machines are never compared.
+/// </param>
 /// <param name="HasKey">It has an idempotency key, so it also shares an object that was created before it arrived.</param>
 /// <param name="Deleted">The object of a result that the request was given and that no longer exists.</param>
 [GenerateSerializer, Immutable, Alias("walrus.store-claim")]
@@ -56,8 +57,7 @@ public sealed record StoreClaim(
 /// <summary>Answer to a <see cref="StoreClaim"/>.</summary>
 /// <param name="Leads">The caller carries out its store now.</param>
 /// <param name="Result">The result of an equal store.</param>
-/// <param name="Taken">For a leader: objects of recent stores that finished, which it must not mistake for the work of a dead
-/// leader.</param>
+/// <param name="Taken">Objects of recently finished stores, which a leader must not mistake for a dead leader's work.</param>
 [GenerateSerializer, Immutable, Alias("walrus.store-turn")]
 public sealed record StoreTurn([property: Id(0)] bool Leads, [property: Id(1)] SharedResult? Result, [property: Id(2)] ObjectId[] Taken);
 

@@ -11,8 +11,8 @@ namespace Walrus.Grains.Contracts.Checkpoints;
 public interface ICheckpointGrain : IGrainWithIntegerKey
 {
     /// <summary>
-    /// A call may be lost with the process that it was on its way to, and is made again after this time (h:m:s): somewhat longer than a
-    /// gathering takes.
+    /// A call can be lost when its target process dies, so it is retried after this time (h:m:s), which is a little
+    /// longer than gathering the signatures takes.
     /// </summary>
     const string LostAfter = "00:00:10";
 

@@ -37,8 +37,7 @@ public interface INodeControlGrain : IGrainWithStringKey
     Task ResumeAsync();
 
     /// <summary>
-    /// The node reads over everything it holds, now or after the present walk. Refused with a <see cref="NotSupportedException"/> while it
-    /// is drained.
+    /// Scrubs the node's whole store, now or after the current scrub. Throws <see cref="NotSupportedException"/> while the node is drained.
     /// </summary>
     [Alias("scrub")]
     Task ScrubAsync();

@@ -4,9 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Contracts.Slivers;
 
 /// <summary>
-/// One shard at one storage node, on the silo of that node; the key is <c>node-name/shard</c> (<see cref="SliverGrainKey"/>).
-/// It owns the shard's transfer, recovery, challenge answers and deletion. Requests read its state from the node's memory and do not call
-/// it.
+/// One shard at one storage node, on the silo of that node; the key is <c>node-name/shard</c> (<see cref="SliverGrainKey"/>). It owns the
+/// shard's transfer, recovery, challenge answers and deletion. Requests read its state from the node's memory without calling it.
 /// </summary>
 [Alias("walrus.sliver")]
 public interface ISliverGrain : IGrainWithStringKey

@@ -7,8 +7,8 @@ namespace Walrus.Grains.Challenges;
 public static class ShownBlobs
 {
     /// <summary>
-    /// Whether a blob was asked for in this epoch and has been deleted or found invalid since: its symbols are shown until nothing can be
-    /// disputed.
+    /// Whether a blob was asked for in this epoch and has been deleted or found invalid since:
+    /// its symbols are still served until disputes are closed.
     /// </summary>
     public static bool IsShown(this LedgerMachine machine, BlobId blob)
     {

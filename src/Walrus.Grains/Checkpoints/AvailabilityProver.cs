@@ -11,7 +11,7 @@ using Walrus.Ledger.Proofs;
 
 namespace Walrus.Grains.Checkpoints;
 
-/// <summary>There is no proof at present: the committee does not sign, or too many ask.</summary>
+/// <summary>There is no proof at present: the committee does not sign, or too many requests are waiting.</summary>
 public sealed class ProofUnavailableException(string message) : Exception(message);
 
 /// <summary>
@@ -35,8 +35,9 @@ public sealed class AvailabilityProver(
     /// A proof as of a head that is at least at the replica's present height, with the hand-overs from the committee of
     /// <paramref name="from"/> on.
     /// </summary>
-    /// <exception cref="ProofUnavailableException">Too few nodes signed in time, a hand-over is not signed yet, or too many
-    /// ask.</exception>
+    /// <exception cref="ProofUnavailableException">
+    /// Too few nodes signed in time, a hand-over is not signed yet, or too many requests are waiting.
+    /// </exception>
     public async Task<AvailabilityProof> ProveAsync(BlobId blob, Epoch from, CancellationToken cancellation = default)
     {
         // The first block that a committee answers for comes after block 0.

@@ -7,8 +7,8 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Headers that this process computed by executing the blocks. The last few thousand are kept, and all of the blocks that changed the
-/// epoch. Thread-safe.
+/// Headers that this process computed by executing the blocks.
+/// The last few thousand are kept, and all of the blocks that changed the epoch. Thread-safe.
 /// </summary>
 public sealed class ExecutedHeaders
 {

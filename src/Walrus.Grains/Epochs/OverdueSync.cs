@@ -23,8 +23,8 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
     private EpochSyncOverdue? _raised;
 
     /// <summary>
-    /// When the ledger should hear of it, or hear of it again: that is when more nodes have attested, or after a while. Null without a
-    /// sync.
+    /// When to report the sync to the ledger. It is reported again when more nodes have attested, or
+    /// after a while. Null if no sync is running.
     /// </summary>
     public DateTimeOffset? FindDue()
     {

@@ -8,8 +8,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Genesis is a compare-and-swap at journal position 0: the first writer wins, every other process verifies that it is the same
-/// network.
+/// Genesis is a compare-and-swap at journal position 0: the first writer wins, and the others check that theirs is the same.
 /// </summary>
 /// <param name="Genesis">The network this process belongs to.</param>
 /// <param name="Signatures">Checks the committee's signatures.</param>

@@ -58,8 +58,7 @@ public sealed class ClockDriver(
     }
 
     /// <summary>
-    /// Moves the clock up to the ledger's time: a clock that was wrong has written it, and epochs would stand still until the right one
-    /// gets there.
+    /// Advances the clock to the ledger's time. A wrong clock wrote that time, and epochs would stall until the correct one reached it.
     /// </summary>
     /// <returns>By how much; zero if the ledger is not ahead.</returns>
     public async Task<TimeSpan> CatchUpAsync(CancellationToken cancellation = default)

@@ -64,8 +64,7 @@ public sealed partial class ClockWatch(
     }
 
     /// <summary>
-    /// How far this machine's clock is ahead of those of most storage nodes of other processes; zero if it agrees with half of them, or
-    /// none answers.
+    /// How far this machine's clock is ahead of most nodes in other processes; zero if half of them agree with it, or none answers.
     /// </summary>
     private async Task<TimeSpan> CompareAsync(CancellationToken cancellationToken)
     {

@@ -1,9 +1,6 @@
 namespace Walrus.Grains.Time;
 
-/// <summary>
-/// A timer due when so much of the network's time has passed: it is set again whenever the offset grows. Leaps of wall time do not touch
-/// it.
-/// </summary>
+/// <summary>A timer that runs on the network's time. It is reset whenever the offset grows, and ignores leaps of the wall clock.</summary>
 internal sealed class NetworkTimer : ITimer
 {
     // System timers refuse spans beyond 49 days; an early wake-up only sets the timer again.

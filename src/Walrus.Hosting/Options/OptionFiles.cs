@@ -56,8 +56,7 @@ internal static class OptionFiles
     }
 
     /// <summary>Reads the token. White space around it does not count.</summary>
-    /// <exception cref="OptionException">The file cannot be read, or does not hold a valid token. The message never has the
-    /// token.</exception>
+    /// <exception cref="OptionException">The file is unreadable or has no valid token. The message never has the token.</exception>
     public static AdminToken ReadAdminToken(string file)
     {
         try

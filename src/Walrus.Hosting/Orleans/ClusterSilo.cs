@@ -13,8 +13,8 @@ using Walrus.Hosting.Process;
 namespace Walrus.Hosting;
 
 /// <summary>
-/// The silo of one process of a cluster: where it listens unless the configuration says so, and how soon a dead one is noticed
-/// (interfaces 7.4).
+/// The silo of one process of a cluster: where it listens unless the configuration says so, and how
+/// soon a dead one is noticed (interfaces 7.4).
 /// </summary>
 internal static class ClusterSilo
 {

@@ -66,8 +66,7 @@ public sealed record ChallengeSchedule(ChallengeSettings Settings, ulong EpochSt
     public ulong RevealMs(int round) => Later(PauseMs(round), 2 * Settings.SkewMs);
 
     /// <summary>
-    /// The time from which any account may open the last round without a preimage, so that the loss of the chain does not end the
-    /// challenges.
+    /// The time from which any account may open the last round without a preimage, so that challenges survive a lost chain.
     /// </summary>
     public ulong AnybodyMs => Later(RevealMs(MostRounds - 1), GatheringMs / 2);
 

@@ -7,8 +7,9 @@ namespace Walrus.Ledger.Challenges;
 /// <param name="FreezeWeight">Weight of acknowledgements before the seed may be published.</param>
 /// <param name="CertificateWeight">Weight of verdicts that proves a shard.</param>
 /// <param name="SymbolsToRebuild">Symbols from which a primary sliver that was thrown away can be rebuilt.</param>
-/// <param name="SymbolsInReach">Symbols that who cheats can get at most: of accomplices, and of correct nodes that have not stopped
-/// yet.</param>
+/// <param name="SymbolsInReach">
+/// The most symbols that a cheater can get from accomplices and from correct nodes that have not stopped yet.
+/// </param>
 public sealed record ChallengeStrength(int FreezeWeight, int CertificateWeight, int SymbolsToRebuild, int SymbolsInReach)
 {
     /// <summary>

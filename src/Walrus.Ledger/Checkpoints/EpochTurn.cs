@@ -4,8 +4,8 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Ledger.Checkpoints;
 
 /// <summary>
-/// A block that changed the epoch, with the committees before and after it. BCS: <c>header ‖ members of the outgoing committee ‖ members of
-/// the next</c>.
+/// A block that changed the epoch, with the committees before and after it.
+/// BCS: <c>header ‖ members of the outgoing committee ‖ members of the next</c>.
 /// </summary>
 /// <param name="Header">Its header, of the epoch that ended.</param>
 /// <param name="Outgoing">The committee that signs it.</param>

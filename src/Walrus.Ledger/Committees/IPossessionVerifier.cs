@@ -9,8 +9,7 @@ namespace Walrus.Ledger.Committees;
 public interface IPossessionVerifier
 {
     /// <summary>
-    /// Whether <paramref name="proof"/> (96 bytes) proves the claim in <paramref name="epoch"/>. Never throws for bytes that
-    /// are no signature.
+    /// Whether <paramref name="proof"/> (96 bytes) proves the claim in <paramref name="epoch"/>. Never throws for malformed bytes.
     /// </summary>
     bool IsProven(ProofOfPossession claim, Epoch epoch, ReadOnlySpan<byte> proof);
 }

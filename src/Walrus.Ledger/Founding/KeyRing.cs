@@ -95,8 +95,7 @@ public sealed class KeyRing
     }
 
     /// <summary>
-    /// The key of a node's TLS certificate; it is made when there is none. A lost one can be replaced: the node's account registers the new
-    /// one.
+    /// The key of a node's TLS certificate, created if missing. If it is lost, the node's account can register a new one.
     /// </summary>
     /// <exception cref="InvalidDataException">The file does not hold a network key.</exception>
     public NetworkKey Network(string node)

@@ -10,8 +10,7 @@ public static class JointVote
 {
     /// <summary>Proposes a change in the name of the first node; all of them vote for it. It takes effect two epochs later.</summary>
     /// <param name="nodes">Members of the current committee.</param>
-    /// <param name="change">What to change: <c>SetParameter(ChallengeRounds, 3)</c> brings storage challenges to a network founded before
-    /// them.</param>
+    /// <param name="change">What to change: <c>SetParameter(ChallengeRounds, 3)</c> enables storage challenges on an older network.</param>
     /// <param name="submit">Sends a command in the name of a node's account, and waits until it has succeeded.</param>
     public static async Task AdoptAsync(
         IReadOnlyList<ObjectId> nodes, GovernedChange change, Func<ObjectId, Command, Task<TransactionEffects>> submit)

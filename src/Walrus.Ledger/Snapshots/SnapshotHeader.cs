@@ -9,8 +9,9 @@ namespace Walrus.Ledger.Snapshots;
 /// <param name="JournalPosition">Entries of the journal that it covers; the last of them is the head.</param>
 /// <param name="ClockOffsetMs">How far the network's clock was ahead, in milliseconds.</param>
 /// <param name="Head">Header of the last block.</param>
-/// <param name="OpenTurns">Changes of epoch of which the hand-over was not kept yet: who starts from the snapshot does not execute
-/// them.</param>
+/// <param name="OpenTurns">
+/// Epoch changes whose hand-over is not stored yet. A process that starts from the snapshot does not execute them.
+/// </param>
 public sealed record SnapshotHeader(ulong JournalPosition, ulong ClockOffsetMs, BlockHeader Head, ImmutableArray<EpochTurn> OpenTurns)
     : IBcs<SnapshotHeader>
 {

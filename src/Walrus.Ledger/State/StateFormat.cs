@@ -39,8 +39,7 @@ internal static class StateFormat
     /// <summary>The bottom layer of a state that was written.</summary>
     /// <param name="source">Its values.</param>
     /// <param name="rules">The network's rules.</param>
-    /// <param name="hasChallenge">Whether a storage challenge stands behind the tables: the bytes of a state without one do not say
-    /// so.</param>
+    /// <param name="hasChallenge">Whether a storage challenge follows the tables. The bytes have no flag for it.</param>
     public static LedgerState Read(ValueSource source, NetworkRules rules, bool hasChallenge)
     {
         LedgerState state = new(rules, source.Next(SystemState.Read), source.Next(EpochState.Read), source.Next(MarketFormat.Read));

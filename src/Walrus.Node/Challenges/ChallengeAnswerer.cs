@@ -18,8 +18,7 @@ namespace Walrus.Grains.Challenges;
 /// <param name="store">The node's slivers.</param>
 /// <param name="parameters">The network's parameters.</param>
 /// <param name="work">Where the computing is done.</param>
-/// <param name="pace">How fast the store is read; by default 256 MiB a second, in which a machine with all of 1000 shards is in
-/// time.</param>
+/// <param name="pace">How fast the store is read. The default, 256 MiB a second, is enough for all of 1000 shards.</param>
 public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters parameters, BoundedWork work, ScrubOptions? pace = null)
 {
     private const int BlobsAtOnce = 16;
@@ -39,8 +38,9 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
     /// <summary>Answers for some shards; one that lacks a sliver is left out.</summary>
     /// <param name="question">What is asked.</param>
     /// <param name="shards">The node's shards.</param>
-    /// <param name="isExcused">Whether slivers of a blob that are not held count as zeros: it is on the node's certified deny list, or
-    /// cannot be recovered.</param>
+    /// <param name="isExcused">
+    /// Whether a blob's missing slivers count as zeros: it is on the node's certified deny list, or cannot be recovered.
+    /// </param>
     /// <param name="cancellation">Stops reading and computing.</param>
     public Task<NodeAnswers> AnswerAsync(
         ChallengeQuestion question, IReadOnlyList<ShardIndex> shards, Func<BlobId, bool> isExcused, CancellationToken cancellation) =>

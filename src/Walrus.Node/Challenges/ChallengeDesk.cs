@@ -25,8 +25,9 @@ public sealed class ChallengeDesk(
     }
 
     /// <summary>The values behind the answer for a pair of shards.</summary>
-    /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, IndexOutOfRange,
-    /// SliverNotFound.</exception>
+    /// <exception cref="StorageNodeRefusalException">
+    /// Unavailable, InvalidEpoch, ShardNotAssigned, IndexOutOfRange, SliverNotFound.
+    /// </exception>
     public async ValueTask<ReadOnlyMemory<byte>> ShowValuesAsync(
         Epoch epoch, ShardIndex shard, ShardIndex other, CancellationToken cancellation)
     {

@@ -14,8 +14,9 @@ internal interface IBundleNode : IStorageNode
     /// Verifies the entries that the node lacks, and stores them only if all are valid. Slivers that this process has encoded itself
     /// (<paramref name="isOwn"/>) are checked only for their shape.
     /// </summary>
-    /// <exception cref="StorageNodeRefusalException">As for metadata and single slivers; InvalidSliver when the body does not
-    /// decode.</exception>
+    /// <exception cref="StorageNodeRefusalException">
+    /// As for metadata and single slivers; InvalidSliver when the body does not decode.
+    /// </exception>
     ValueTask<StoreOutcome> PutBundleAsync(BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken);
 
     /// <summary>A bundle with those of the slivers that the node holds, in the order of the pairs.</summary>

@@ -15,8 +15,7 @@ public static class StorageNodeEndpoints
     private static readonly string[] Asking = [HttpMethods.Post];
 
     /// <summary>
-    /// Maps the API of one node; the names in the templates are what metrics call the routes. The clock comes from the services, or is the
-    /// system's.
+    /// Maps the API of one node; metrics name the routes by their templates. The clock comes from the services, or else from the system.
     /// </summary>
     /// <param name="routes">Where the routes go.</param>
     /// <param name="node">The node behind them.</param>

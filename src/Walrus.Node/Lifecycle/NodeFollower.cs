@@ -276,8 +276,8 @@ internal sealed class OwedBlobs(LocalNode node, LedgerReplica replica, Committee
     private readonly HashSet<BlobId> _blobs = [];
 
     /// <summary>
-    /// Event position up to which all blobs are owed, whenever they were certified: a node that lost its store has lost those of this
-    /// epoch, too.
+    /// Event position up to which all blobs are owed, whenever they were certified:
+    /// a node that lost its store has also lost those of this epoch.
     /// </summary>
     public ulong Until { get; set; }
 

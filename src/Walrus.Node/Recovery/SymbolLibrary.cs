@@ -17,8 +17,9 @@ namespace Walrus.Node.Recovery;
 internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansions, Func<ShardIndex, bool> owes)
 {
     /// <summary>Symbols with proofs.</summary>
-    /// <exception cref="StorageNodeRefusalException">InvalidFilter, NoSymbolsSpecified, RecoverySymbolOutOfRange, SymbolNotPresentAtShards,
-    /// SliverNotFound.</exception>
+    /// <exception cref="StorageNodeRefusalException">
+    /// InvalidFilter, NoSymbolsSpecified, RecoverySymbolOutOfRange, SymbolNotPresentAtShards, SliverNotFound.
+    /// </exception>
     public async ValueTask<IMemoryOwner<byte>> ProveAsync(
         VerifiedBlobMetadata metadata, SymbolFilter filter, CancellationToken cancellationToken)
     {
@@ -52,8 +53,9 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
     }
 
     /// <summary>Symbols without proofs, for systematic slivers: the receiver verifies the recovered sliver as a whole.</summary>
-    /// <exception cref="StorageNodeRefusalException">NoTargetSliversSpecified, RecoverySymbolOutOfRange, InvalidFilter,
-    /// SliverNotFound.</exception>
+    /// <exception cref="StorageNodeRefusalException">
+    /// NoTargetSliversSpecified, RecoverySymbolOutOfRange, InvalidFilter, SliverNotFound.
+    /// </exception>
     public async ValueTask<IMemoryOwner<byte>> ListAsync(
         VerifiedBlobMetadata metadata, Axis axis, IReadOnlyList<SliverIndex> targets, CancellationToken cancellationToken)
     {

@@ -193,10 +193,7 @@ internal sealed partial class ShardIntake(
 /// <summary>Which blobs go with a shard to its new owner.</summary>
 public static class MovingBlobs
 {
-    /// <summary>
-    /// Whether the blob is certified, and was so before this epoch. Later ones come to the new owners by the way of
-    /// every write.
-    /// </summary>
+    /// <summary>Whether the blob has been certified since before this epoch. Later blobs reach the new owners as ordinary writes.</summary>
     public static bool MovesWithShards(this LedgerMachine machine, BlobId blob)
     {
         ArgumentNullException.ThrowIfNull(machine);

@@ -26,8 +26,8 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
 
     /// <summary>The slivers that a signed request asks for.</summary>
     /// <exception cref="StorageNodeRefusalException">
-    /// SliverCountExceedsLimit, InvalidEpoch, RequestUnauthorized, MessageVerificationFailed; ShardNotAssigned when the node never had the
-    /// shard.
+    /// SliverCountExceedsLimit, InvalidEpoch, RequestUnauthorized, MessageVerificationFailed;
+    /// ShardNotAssigned when the node never had the shard.
     /// </exception>
     public async ValueTask<ShardAnswer> OpenAsync(SignedMessage signed, BlsPublicKey sender, CancellationToken cancellationToken)
     {
@@ -162,8 +162,9 @@ public sealed class ShardAnswer
     public long Length { get; }
 
     /// <summary>Writes the answer; one sliver at a time is in memory.</summary>
-    /// <exception cref="IOException">A sliver is gone since it was listed, deleted or damaged: the answer breaks off, and the next one is
-    /// without it.</exception>
+    /// <exception cref="IOException">
+    /// A sliver was deleted or damaged after it was listed. The answer breaks off, and the next one omits it.
+    /// </exception>
     public async Task CopyToAsync(Stream destination, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(destination);

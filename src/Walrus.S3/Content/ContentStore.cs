@@ -95,8 +95,8 @@ internal sealed class ContentStore(
     }
 
     /// <summary>
-    /// One body on its way. A full buffer is stored only when more bytes follow, so the last one, usually the only one, has been
-    /// verified by then.
+    /// One body that is being stored. A full buffer is stored only when more bytes follow, so the last one, usually
+    /// the only one, has been verified by then.
     /// </summary>
     internal sealed class Upload(
         ContentStore store, Target target, long blobBytes, StoreBudget.Admission admission, IDisposable slot,

@@ -5,8 +5,7 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.S3.Protocol;
 
 /// <summary>
-/// An operation, and the action that its caller must be allowed; without one it is open to all. All but a few need a catalog that has
-/// the newest names.
+/// An operation, and the action that its caller must be allowed; without one it is open to all. All but a few need an up-to-date catalog.
 /// </summary>
 internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request, Task> RunAsync, bool NeedsCatalog = true)
 {

@@ -22,8 +22,8 @@ public sealed record AzureJournalOptions
     public int BlockBytes { get; init; } = 1 << 20;
 
     /// <summary>
-    /// How soon a reader that is not the writer looks again whether the journal has grown. Each look costs a request, so that it doubles
-    /// while nothing comes.
+    /// How often a reader other than the writer polls the journal.
+    /// Each poll costs a request, so the interval doubles while the journal does not grow.
     /// </summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(200);
 

@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Names of the blobs of a store. Everything but the identity carries it, so that a store that was wiped can never show what another
-/// left behind.
+/// Names of the blobs of a store. All but the identity blob include the store's identity, so a wiped store
+/// never shows what an earlier one left behind.
 /// </summary>
 /// <param name="prefix">What all names begin with.</param>
 /// <param name="storeId">The store.</param>

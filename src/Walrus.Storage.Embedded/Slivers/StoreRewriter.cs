@@ -5,9 +5,9 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Frees what erasing cannot: blocks that hold a few live records among erased ones, and segments of which nothing is left but deletions.
-/// Live records are appended once more, like a put; the old ones are then garbage like any other, so that at every moment one of both is
-/// durable.
+/// Frees what erasing cannot: blocks that hold a few live records among erased ones, and segments of which nothing is
+/// left but deletions. Live records are appended once more, like a put; the old ones are then garbage like any other, so
+/// one of the two copies is always durable.
 /// </summary>
 internal sealed class StoreRewriter : IAsyncDisposable
 {
@@ -98,8 +98,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         }
         catch (Exception error) when (error is StorageException or IOException or ObjectDisposedException)
         {
-            // A disk that is full or fails says so to those who write; a store that was wiped has other segments. The next erasure tries
-            // again.
+            // Writers report a full or failing disk, and a wiped store has other segments. The next erasure tries again.
         }
     }
 
@@ -206,8 +205,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Removes segments that are only kept for their deletions. They may go once nothing that they delete can be read, not even after a
-    /// power failure.
+    /// Removes segments that are only kept for their deletions.
+    /// They may go once nothing that they delete can be read, not even after a power failure.
     /// </summary>
     private async Task ReleaseAsync(ReadPace pace, CancellationToken cancellationToken)
     {

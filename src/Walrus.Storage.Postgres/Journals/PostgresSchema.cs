@@ -97,9 +97,8 @@ internal sealed class PostgresSchema
         """;
 
     /// <summary>
-    /// Appends at $1 the chains $2 and bytes $3, all or nothing, and only when $1 is the head and the session that of process $4; sends the
-    /// notice
-    /// $5 to those who listen, and returns how many records it added.
+    /// Appends at $1 the chains $2 and bytes $3, all or nothing, and only when $1 is the head and the session that of process $4;
+    /// sends the notice $5 to those who listen, and returns how many records it added.
     /// </summary>
     public string Append => $"""
         WITH added AS (

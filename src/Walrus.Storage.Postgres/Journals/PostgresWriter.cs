@@ -162,8 +162,7 @@ internal sealed class PostgresWriter : IAsyncDisposable
 }
 
 /// <summary>
-/// A pooler before the database shares its sessions among clients, so that a lock or a setting may belong to another one at the next
-/// statement.
+/// A connection pooler shares sessions among clients, so by the next statement a lock or a setting may belong to another client.
 /// </summary>
 /// <param name="location">Which journal.</param>
 public sealed class SharedSessionException(string location)

@@ -40,8 +40,7 @@ public interface IStorageFile : IDisposable
     void Truncate(long length);
 
     /// <summary>
-    /// Gives a range back to the file system; it reads as zeros afterwards and the length stays. Nothing may be written beside it during
-    /// the call.
+    /// Frees a range, which then reads as zeros. The length stays the same. Do not write next to the range during the call.
     /// </summary>
     /// <returns>False when this device cannot; nothing has changed then.</returns>
     bool TryPunch(long offset, long length);

@@ -17,8 +17,7 @@ internal interface ISharedHeaders
 }
 
 /// <summary>
-/// Reads everything a store holds at a set rate, so that damage is found while there are peers to repair it from, and not when it is
-/// asked for.
+/// Reads the whole store at a set rate, to find damage while peers can still repair it, and before a reader needs the data.
 /// </summary>
 /// <param name="store">The store; others may use it concurrently.</param>
 /// <param name="options">How fast.</param>
@@ -29,8 +28,7 @@ public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null
 
     /// <summary>Walks once over everything that is held when its turn comes.</summary>
     /// <param name="onDamaged">
-    /// Told of each damaged entry, which the store holds no more, so that it is repaired; the walk waits for it. What it throws ends the
-    /// walk.
+    /// Called to repair each damaged entry, which the store has dropped. The scrub waits for it, and ends if it throws.
     /// </param>
     /// <param name="cancellationToken">Ends the walk early.</param>
     public async Task<ScrubReport> RunAsync(

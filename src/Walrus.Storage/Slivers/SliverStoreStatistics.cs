@@ -4,8 +4,7 @@ namespace Walrus.Storage.Slivers;
 /// <param name="Blobs">Blobs of which the metadata or a sliver is held.</param>
 /// <param name="Slivers">Slivers held, of both axes.</param>
 /// <param name="LiveBytes">Bytes of the metadata and slivers held, without overhead.</param>
-/// <param name="StoredBytes">Bytes used on the disk, in whole blocks, with headers and with what was deleted but is not yet
-/// reclaimed.</param>
+/// <param name="StoredBytes">Disk usage in whole blocks, including headers and deleted data that is not yet reclaimed.</param>
 /// <param name="Segments">Segment files.</param>
 /// <param name="DamagedRecords">
 /// Damaged places found since the store was opened, by the walk at start and by reads; more than 0 means that something this

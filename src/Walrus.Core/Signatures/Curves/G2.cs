@@ -17,8 +17,7 @@ internal readonly struct G2 : ICurve<Fp2>
     }
 
     /// <summary>
-    /// ψ: off the twist, p-th powers of the coordinates, and back. It multiplies points of G2 by p, which modulo r is
-    /// the parameter x.
+    /// ψ: off the twist, p-th powers of the coordinates, and back. It multiplies points of G2 by p, which modulo r is the parameter x.
     /// </summary>
     public static Point<Fp2, G2> Psi(in Point<Fp2, G2> point) =>
         new(point.X.Conjugate() * PsiX, point.Y.Conjugate() * PsiY, point.Z.Conjugate());

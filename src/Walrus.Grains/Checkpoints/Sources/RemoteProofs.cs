@@ -7,8 +7,8 @@ using Walrus.Ledger.Proofs;
 namespace Walrus.Grains.Checkpoints;
 
 /// <summary>
-/// Availability as of a block that the cluster which orders the ledger has had signed: only there a path and the signatures under the same
-/// block come together.
+/// Gets availability proofs from the cluster that orders the ledger.
+/// Only that cluster has both a path and the signatures for the same block.
 /// </summary>
 public sealed class RemoteProofs(LedgerClient ledger, CheckpointKeeper keeper)
 {

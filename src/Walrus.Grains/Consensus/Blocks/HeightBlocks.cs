@@ -11,9 +11,8 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// One height, as all nodes of this process share it: its context, and the blocks that are built and proposed for it. Blocks are executed
-/// on
-/// a layer above the replica's state, which is then dropped. Only the journal changes the replica.
+/// One height, as all nodes of this process share it: its context, and the blocks that are built and proposed for it.
+/// Blocks are executed on a layer above the replica's state, which is then dropped. Only the journal changes the replica.
 /// </summary>
 internal sealed class HeightBlocks(
     HeightContext context, CertifyingCommittee keys, bool duringChallenge, LedgerReplica replica, TransactionPool pool,
@@ -66,9 +65,8 @@ internal sealed class HeightBlocks(
     }
 
     /// <summary>
-    /// During a challenge, a block must not omit a member's step: that could cost the member its reward. The rule ends once an honest
-    /// member
-    /// must have had a round, so a member that shows each node another step cannot stall the ledger.
+    /// During a challenge, a block must not omit a member's step: that could cost the member its reward.
+    /// The rule ends once an honest member must have had a round, so a member that shows each node another step cannot stall the ledger.
     /// </summary>
     public bool IsFair(Candidate candidate)
     {

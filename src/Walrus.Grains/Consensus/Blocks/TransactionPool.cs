@@ -13,10 +13,8 @@ namespace Walrus.Grains.Consensus;
 
 /// <summary>
 /// The transactions that wait for the committee (consensus 12): this operator's own, whose senders wait for an answer, and those that
-/// others
-/// have forwarded. A refusal promises that a transaction is in no block, now or later. So once one has left this process, only the ledger
-/// can
-/// refuse it. Thread-safe; its lock is taken after the replica's.
+/// others have forwarded. A refusal promises that a transaction is in no block, now or later. So once one has left this process, only the
+/// ledger can refuse it. Thread-safe; its lock is taken after the replica's.
 /// </summary>
 internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding founding, NetworkClock clock, LedgerSequencerOptions options)
 {

@@ -6,8 +6,8 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>
-/// A <see cref="Validator"/> with its key, its record and the outputs that are yet to be carried out. Without a node, it only verifies
-/// decisions.
+/// A <see cref="Validator"/> with its key, its record and the outputs that are yet to be carried out.
+/// Without a node, it only verifies decisions.
 /// </summary>
 internal sealed class Voter(
     NodeId id, LocalNode? node, SigningRecordFile? record, Digest network, IAggregateVerifier signatures, long startedAtMs)

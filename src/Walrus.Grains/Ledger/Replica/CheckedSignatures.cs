@@ -4,8 +4,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// Blocks whose signatures this process has checked, until it reads their bytes from the journal: a signature is two thirds of what a
-/// transaction costs, and the same bytes are signed as well the second time. Bounded; a block that did not fit is checked again.
-/// Thread-safe.
+/// transaction costs, and the same bytes need no second check. Bounded; a block that did not fit is checked again. Thread-safe.
 /// </summary>
 internal sealed class CheckedSignatures
 {

@@ -48,8 +48,8 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
         return _current;
     }
 
-    // The committee before stays in sight for the whole epoch: after a forced end of sync, shards may still be on their way (control plane
-    // 5.1).
+    // The previous committee stays available for the whole epoch, because shards may still be moving after
+    // a forced end of sync (control plane 5.1).
     private static CommitteeSnapshot Snapshot(LedgerMachine machine)
     {
         RedStuffParameters parameters = new(machine.Genesis.Shards);

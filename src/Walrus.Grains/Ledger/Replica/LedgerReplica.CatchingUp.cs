@@ -49,8 +49,8 @@ public sealed partial class LedgerReplica
     public Task CatchUpAsync(CancellationToken cancellation = default) => TryCatchUpAsync(cancellation);
 
     /// <summary>
-    /// Call this before answering "not found". If it fails, the answer is "not known yet", which callers answer with 503 and
-    /// <c>Retry-After</c>.
+    /// Call this before answering "not found".
+    /// If it fails, the answer is "not known yet", which callers answer with 503 and <c>Retry-After</c>.
     /// </summary>
     /// <exception cref="LedgerBehindException">It has not caught up within a second.</exception>
     public async Task RequireCaughtUpAsync(CancellationToken cancellation = default)

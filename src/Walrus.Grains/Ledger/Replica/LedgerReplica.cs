@@ -140,8 +140,9 @@ public sealed partial class LedgerReplica : BackgroundService
     }
 
     /// <summary>Completes when <paramref name="position"/> entries are applied.</summary>
-    /// <exception cref="Exception">What stopped the replica: a corrupted journal, a block that does not follow, another
-    /// network.</exception>
+    /// <exception cref="Exception">
+    /// The replica has stopped: a corrupt journal, a block that does not follow, or another network.
+    /// </exception>
     public async Task WaitForPositionAsync(long position, CancellationToken cancellation = default)
     {
         while (true)

@@ -114,8 +114,7 @@ internal sealed class MemoryConnectionStream(PipeReader answers, LendingPipe req
 }
 
 /// <summary>
-/// Whether one end of a pipe is in use. It may be closed at any moment, but its memory goes back only when no call is copying from or to
-/// it.
+/// Whether one end of a pipe is in use. It may be closed at any moment, but its memory is released only when no call is copying it.
 /// </summary>
 internal struct PipeUse
 {

@@ -12,8 +12,7 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Protocol.Requests;
 
 /// <summary>
-/// A request with its bucket, key and query. They come from the raw target: the web server's path drops <c>a/../b</c> and keeps
-/// <c>%2F</c>.
+/// A request with its bucket, key and query. They come from the raw target: the web server's path drops <c>a/../b</c> and keeps <c>%2F</c>.
 /// </summary>
 internal sealed class S3Request
 {

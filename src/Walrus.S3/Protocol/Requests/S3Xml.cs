@@ -47,8 +47,8 @@ internal static class S3Xml
     public static Task AnswerAsync(this S3Request request, XElement root) => WriteAsync(request.Http, root);
 
     /// <summary>
-    /// Waits for long work. As on Amazon, the answer then starts early with 200 and continues with white space; its document may still
-    /// be an error.
+    /// Waits for long work. As on Amazon, the answer then starts early with 200 and continues with white
+    /// space; its document may still be an error.
     /// </summary>
     public static async Task<T> KeepAliveAsync<T>(this S3Request request, Task<T> work, TimeProvider time)
     {
