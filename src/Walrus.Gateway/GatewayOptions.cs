@@ -67,7 +67,7 @@ public sealed record GatewayLimits
     /// <summary>Bytes of uploads that may rest on disk.</summary>
     public long SpoolBytes { get; init; } = 64L << 30;
 
-    /// <summary>How long an upload may pause before it is given up.</summary>
+    /// <summary>How long an upload may pause before it is abandoned.</summary>
     public TimeSpan UploadSilence { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>How long a small file waits for others to share a quilt with, where its client wants that.</summary>

@@ -39,7 +39,7 @@ public sealed record ActorParts
     /// <summary>Where states of the ledger are kept, so that a start need not execute all history; null to keep none.</summary>
     public ILedgerSnapshots? Snapshots { get; init; }
 
-    /// <summary>Where events of any age are kept; the newest in memory unless something else is said. The caller closes it.</summary>
+    /// <summary>Where events of any age are kept; by default, only the newest are kept, in memory. The caller closes it.</summary>
     public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
 
     /// <summary>A gateway of the cluster that orders the ledger; null when this one does.</summary>
@@ -77,7 +77,7 @@ public sealed record ActorParts
 
     /// <summary>
     /// Whether nodes sign a block that this process's orderer made only after its bytes were executed once more, on a second ledger in
-    /// memory. Without it a checkpoint of such a block is the word of the execution that made it.
+    /// memory. Otherwise the checkpoint of such a block relies on the one execution that made it.
     /// </summary>
     public bool ReplayBeforeSigning { get; init; } = true;
 
@@ -267,11 +267,11 @@ public static class ActorExtensions
             throw new InvalidOperationException("A program that hosts storage nodes must reference Walrus.Node.");
     }
 
-    /// <summary>Orleans takes its time from here. The clocks of other machines are not a reason to give up those that join.</summary>
+    /// <summary>Orleans takes its time from here. Clock skew between machines must not evict a joining silo.</summary>
     private static void AddSteadyTime(this IServiceCollection services, TimeProvider machine)
     {
         services.AddSingleton<TimeProvider>(new SteadyClock(machine));
-        // Judged by the wall clocks of two machines. One that fell while it joined does not answer probes, and is given up for that.
+        // This check compares the wall clocks of two machines. A silo that crashes while joining fails its probes, and is evicted for that.
         services.Configure<ClusterMembershipOptions>(static membership => membership.EvictWhenMaxJoinAttemptTimeExceeded = false);
     }
 

@@ -6,7 +6,7 @@ namespace Walrus.Ledger.Generators;
 /// <summary>The generated part of one record, as far as the compiler's further steps need it. Equal values let them rest.</summary>
 /// <param name="Name">Name of the record.</param>
 /// <param name="Number">Its number in BCS, if it is of a family.</param>
-/// <param name="Place">Where its name stands.</param>
+/// <param name="Place">The location of its name.</param>
 /// <param name="Source">The source.</param>
 /// <param name="Problem">The first thing that is wrong with its fields.</param>
 internal sealed record RecordPart(string Name, int Number, Location Place, string Source, Diagnostic? Problem)

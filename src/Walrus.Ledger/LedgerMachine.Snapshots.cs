@@ -11,7 +11,7 @@ namespace Walrus.Ledger;
 /// <content>Snapshots: taken between two blocks, written while blocks are appended, and read back.</content>
 public sealed partial class LedgerMachine
 {
-    // While a snapshot is written, what it shows lies still, and changes go to a layer over it.
+    // While a snapshot is written, its state is frozen, and changes go to a layer over it.
     private LedgerState? _frozen;
 
     /// <summary>Whether a snapshot is being written.</summary>
@@ -31,7 +31,9 @@ public sealed partial class LedgerMachine
         return new LedgerSnapshot(Head, _frozen, RememberedEffects.Of(_recent));
     }
 
-    /// <summary>The open snapshot is written, or given up. Takes time in proportion to what changed since it was started.</summary>
+    /// <summary>
+    /// Ends the open snapshot, once it is written or abandoned. Takes time in proportion to what changed since it was started.
+    /// </summary>
     public void EndSnapshot()
     {
         if (_frozen is null)

@@ -6,7 +6,7 @@ namespace Walrus.Node;
 /// <summary>A storage node declines a request for a reason of the protocol.</summary>
 public sealed class StorageNodeRefusalException : Exception
 {
-    /// <summary>A refusal with a message for people.</summary>
+    /// <summary>Creates a refusal with a message.</summary>
     public StorageNodeRefusalException(StorageNodeReason reason, string message) : base(message) => Reason = reason;
 
     /// <summary>The machine-readable reason.</summary>

@@ -16,7 +16,7 @@ public sealed record S3Settings
     /// <summary>The region that buckets report. Signatures may name any.</summary>
     public string Region { get; init; } = "us-east-1";
 
-    /// <summary>Files up to this size rest in the database until they are packed into quilts.</summary>
+    /// <summary>Files up to this size stay in the database until they are packed into quilts.</summary>
     public long InlineBytes { get; init; } = 64 << 10;
 
     /// <summary>The length of a day in lifecycle rules. Tests shorten it.</summary>

@@ -6,7 +6,7 @@ using Walrus.Client.Ledger;
 
 namespace Walrus.Cli.Information;
 
-/// <summary><c>walrus info</c>: where a network stands, what it takes and what it costs.</summary>
+/// <summary><c>walrus info</c>: a network's state, limits and prices.</summary>
 internal static class InfoCommand
 {
     private const string All = "all";

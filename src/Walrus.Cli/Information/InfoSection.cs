@@ -10,7 +10,7 @@ namespace Walrus.Cli.Information;
 /// <summary>One part of what <c>walrus info</c> tells.</summary>
 /// <param name="Name">As users type it.</param>
 /// <param name="Key">Its name in JSON.</param>
-/// <param name="WriteText">Writes it for people.</param>
+/// <param name="WriteText">Writes it as text.</param>
 /// <param name="WriteJson">Writes its fields into the object that is open.</param>
 internal sealed record InfoSection(
     string Name, string Key, Action<TextWriter, NetworkDetails> WriteText, Action<Utf8JsonWriter, NetworkDetails> WriteJson)

@@ -19,7 +19,7 @@ internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeH
     /// <summary>Why the node's certificate was refused; null if it was not.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>One word or two for people.</summary>
+    /// <summary>The state in a word or two.</summary>
     public string Status => Health?.NodeStatus ?? (Refusal is null ? "does not answer" : "refused");
 
     public static async Task<NodeHealthReport> AskAsync(

@@ -10,7 +10,7 @@ namespace Walrus.Cli.Objects;
 /// <summary>Blob objects as commands show them.</summary>
 internal static class BlobObjects
 {
-    /// <summary>A table for people.</summary>
+    /// <summary>Prints a table.</summary>
     public static void WriteText(TextWriter output, IEnumerable<LedgerBlob> blobs, NetworkDetails network)
     {
         TextTable table = new("BLOB ID", "SIZE", "STORED UNTIL", "KIND", "OBJECT ID", "NAME");

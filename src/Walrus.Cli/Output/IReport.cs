@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Walrus.Cli.Output;
 
-/// <summary>The result of a command, for people and for programs.</summary>
+/// <summary>The result of a command, as text and as JSON.</summary>
 internal interface IReport
 {
     /// <summary>Writes what a person, or a pipe, wants to know.</summary>

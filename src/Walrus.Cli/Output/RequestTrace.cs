@@ -5,7 +5,7 @@ using Walrus.Client.Http;
 namespace Walrus.Cli.Output;
 
 /// <summary>
-/// Writes a line of JSON for each HTTP request of a command. The gateway hears of the trace, so that its own traces can be found by the id.
+/// Writes a line of JSON for each HTTP request of a command. The gateway receives the trace id, so its own traces can be found by it.
 /// </summary>
 internal sealed class RequestTrace : IDisposable
 {

@@ -4,7 +4,7 @@ using Walrus.Core.Quilts;
 
 namespace Walrus.Cli.Quilts;
 
-/// <summary>The files of a quilt as a table for people.</summary>
+/// <summary>The files of a quilt as a text table.</summary>
 internal static class QuiltTable
 {
     public static void Write(TextWriter output, QuiltIndex index, BlobId quilt)

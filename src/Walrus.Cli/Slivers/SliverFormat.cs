@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Slivers;
 
-/// <summary>The file of one sliver: its name, and what stands before and behind the data in its BCS form (data plane 7.3).</summary>
+/// <summary>The file of one sliver: its name, and the header and trailer around the data in its BCS form (data plane 7.3).</summary>
 internal static class SliverFormat
 {
     public const string MetadataName = "metadata.bcs";

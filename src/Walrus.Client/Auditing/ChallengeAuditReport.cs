@@ -28,7 +28,7 @@ public enum ShardOutcome
 /// <param name="Node">Who held it.</param>
 /// <param name="Outcome">What it proved.</param>
 /// <param name="IsPaid">Whether it was paid.</param>
-/// <param name="Reason">Why, for people.</param>
+/// <param name="Reason">A human-readable reason.</param>
 public sealed record ShardFinding(ShardIndex Shard, ObjectId Node, ShardOutcome Outcome, bool IsPaid, string Reason);
 
 /// <summary>The findings of an audit.</summary>

@@ -18,7 +18,7 @@ public sealed class CommitteeSnapshot
     private readonly Lazy<CommitteeSnapshot> _forOlderBlobs;
     private readonly CommitteeSnapshot? _fallback;
 
-    /// <summary>A committee whose members stand in certificate order and have each shard exactly once.</summary>
+    /// <summary>A committee whose members are in certificate order and have each shard exactly once.</summary>
     /// <exception cref="ArgumentException">A shard is out of range, assigned twice or not at all, or a node is listed twice.</exception>
     public CommitteeSnapshot(Epoch epoch, RedStuffParameters parameters, IEnumerable<CommitteeMember> members)
     {

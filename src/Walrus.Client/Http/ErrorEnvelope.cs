@@ -11,7 +11,7 @@ namespace Walrus.Client.Http;
 /// <param name="Status">Class of the error.</param>
 /// <param name="Reason">What clients switch on, such as <c>BLOB_NOT_FOUND</c>.</param>
 /// <param name="Domain">Who raised it, one of <see cref="ErrorDomains"/>.</param>
-/// <param name="Message">Free text for people.</param>
+/// <param name="Message">A human-readable message.</param>
 public sealed record ErrorEnvelope(ErrorStatus Status, string Reason, string Domain, string Message)
 {
     /// <summary>Reason of unexpected failures.</summary>

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>Where a network stands.</summary>
+/// <summary>The current state of a network.</summary>
 /// <param name="NetworkId">Its id.</param>
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="EpochState"><c>ChangeSync</c>, <c>ChangeDone</c> or <c>NextSelected</c>.</param>

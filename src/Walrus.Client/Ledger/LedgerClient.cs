@@ -27,7 +27,7 @@ public sealed class LedgerClient(HttpClient http)
     private const int MaxJsonBytes = 64 << 20;
     private const int MaxBcsBytes = 64 << 20;
 
-    /// <summary>Where the network stands.</summary>
+    /// <summary>Gets the network's current state.</summary>
     /// <exception cref="LedgerApiException">It cannot be reached, or refuses. So with every method here.</exception>
     public Task<LedgerInfo> GetInfoAsync(CancellationToken cancellation = default) =>
         GetJsonAsync(InfoPath, static json => ApiJson.Read<LedgerInfoBody>(json).ToInfo(), cancellation);

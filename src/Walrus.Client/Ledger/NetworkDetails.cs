@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>Where a network stands, with its times, prices and stakes.</summary>
+/// <summary>The current state of a network, with its times, prices and stakes.</summary>
 /// <param name="Info">The short form.</param>
 /// <param name="Time">Time of the last block.</param>
 /// <param name="EpochStart">When the epoch began; null while its nodes still take over their shards.</param>

@@ -5,7 +5,7 @@ namespace Walrus.Client.Ledger;
 /// <summary>Reads <see cref="NetworkDetails"/> from the ledger API.</summary>
 public static class NetworkDetailsReader
 {
-    /// <summary>Where the network stands, in detail.</summary>
+    /// <summary>Reads the network's current state in detail.</summary>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or refuses.</exception>
     public static Task<NetworkDetails> GetDetailsAsync(this LedgerClient ledger, CancellationToken cancellation = default)
     {

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Payments;
 
-/// <summary>Where a reader's channel stands, as its gateway sees it.</summary>
+/// <summary>The state of a reader's channel, as its gateway sees it.</summary>
 /// <param name="Channel">The channel.</param>
 /// <param name="Balance">FROST in it.</param>
 /// <param name="SettledBytes">Unencoded bytes paid for since it was opened.</param>

@@ -16,7 +16,7 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
 {
     private const int CopyBytes = 128 * 1024;
 
-    /// <summary>Is told how many bytes were copied, each time that some were.</summary>
+    /// <summary>Receives the number of bytes copied after each write.</summary>
     public Action<int>? Copied { get; init; }
 
     /// <summary>Unencoded bytes of a blob.</summary>

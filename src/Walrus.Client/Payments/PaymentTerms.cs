@@ -14,7 +14,7 @@ namespace Walrus.Client.Payments;
 /// <param name="Channel">The reader's channel; null when it has none, or did not say who it is.</param>
 public sealed record PaymentTerms(Address Gateway, ulong PricePerMib, Epoch LeastExpiry, ulong ReadBytes, ChannelTerms? Channel)
 {
-    /// <summary>The terms as they stand in the envelope.</summary>
+    /// <summary>The terms as they appear in the envelope.</summary>
     public ImmutableSortedDictionary<string, string> ToMetadata()
     {
         var metadata = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);

@@ -112,7 +112,7 @@ public sealed class ReadPayer
                 };
             if (attempt == Attempts || !IsToBeTriedAgain(refusal.Reason))
                 throw new VoucherRefusedException(refusal.Reason, refusal.Message);
-            // Another read of this account, or a price that changed: the gateway has told where the channel stands.
+            // Another read of this account, or a price that changed: the gateway has reported the channel's state.
             terms = TermsOf(refusal);
         }
     }

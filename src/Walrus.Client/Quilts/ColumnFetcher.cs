@@ -11,7 +11,7 @@ namespace Walrus.Client.Quilts;
 
 /// <summary>
 /// Gets columns of a quilt, which are secondary slivers of its blob. One that its node does not give in time is recovered from the symbols
-/// of others, so that a node that is away does not make a small file cost the whole quilt.
+/// of others, so that a node that is down does not make a small file cost the whole quilt.
 /// </summary>
 internal sealed class ColumnFetcher(
     VerifiedBlobMetadata metadata, CommitteeSnapshot committee, SliverFetcher fetcher, SliverRecoverer recoverer,

@@ -16,12 +16,12 @@ namespace Walrus.Client.Quilts;
 /// safe for concurrent use.
 /// </summary>
 /// <param name="clients">The nodes.</param>
-/// <param name="recoverer">Stands in for nodes that do not give their columns.</param>
+/// <param name="recoverer">Recovers the columns that their nodes do not deliver.</param>
 /// <param name="memory">What columns may take, over all reads.</param>
 /// <param name="work">Where slivers are verified.</param>
 /// <param name="time">The clock.</param>
 /// <param name="options">Limits.</param>
-/// <param name="observer">Is told of nodes that fail.</param>
+/// <param name="observer">Is notified when a node fails.</param>
 public sealed class QuiltFiles(
     StorageNodeClients clients, SliverRecoverer recoverer, MemoryBudget memory, BoundedWork work, TimeProvider time,
     BlobReaderOptions? options = null, INodeObserver? observer = null)

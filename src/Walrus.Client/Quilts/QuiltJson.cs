@@ -19,7 +19,7 @@ public static class QuiltJson
                 .ToArray());
     }
 
-    /// <summary>Writes the field <c>storedQuiltBlobs</c>: where each stored file lies.</summary>
+    /// <summary>Writes the field <c>storedQuiltBlobs</c>: the position of each stored file.</summary>
     public static void WriteStored(Utf8JsonWriter json, BlobId quilt, IEnumerable<QuiltPatch> files)
     {
         ArgumentNullException.ThrowIfNull(json);

@@ -31,7 +31,7 @@ public sealed class BlobReader
     /// <param name="work">Where slivers are verified and blobs decoded.</param>
     /// <param name="time">The clock.</param>
     /// <param name="options">Limits.</param>
-    /// <param name="observer">Is told of nodes that fail.</param>
+    /// <param name="observer">Is notified when a node fails.</param>
     public BlobReader(
         StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time,
         BlobReaderOptions? options = null, INodeObserver? observer = null)

@@ -27,7 +27,7 @@ public enum NodeObservationKind
 public sealed record NodeObservation(
     CommitteeMember Node, NodeObservationKind Kind, BlobId Blob, SliverPairIndex? Pair, Axis? Axis, StorageNodeException Cause);
 
-/// <summary>Is told how nodes behave towards readers, so that repairs can be queued. Called by any thread; must be quick.</summary>
+/// <summary>Observes how nodes answer readers, so that repairs can be queued. Any thread may call it, and it must return quickly.</summary>
 public interface INodeObserver
 {
     /// <summary>A node failed a reader.</summary>

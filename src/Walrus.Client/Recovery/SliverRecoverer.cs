@@ -25,7 +25,7 @@ public sealed class SliverRecoverer
     /// <param name="time">The clock.</param>
     /// <param name="tally">Counts what is read and recovered.</param>
     /// <param name="options">When an answer is slow, and for how long nodes that failed are asked last.</param>
-    /// <param name="observer">Is told of nodes that fail.</param>
+    /// <param name="observer">Is notified when a node fails.</param>
     public SliverRecoverer(
         StorageNodeClients clients, BoundedWork work, TimeProvider time, RecoveryTally tally,
         BlobReaderOptions? options = null, INodeObserver? observer = null)

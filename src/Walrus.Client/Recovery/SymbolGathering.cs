@@ -81,7 +81,7 @@ internal sealed class SymbolGathering(
         Ask(cancellationToken);
     }
 
-    /// <summary>A node that is away or lies is not asked for its other symbols either.</summary>
+    /// <summary>A node that is down or dishonest is not asked for its other symbols either.</summary>
     private void GiveUp(CommitteeMember node)
     {
         LinkedListNode<SymbolSource>? next;

@@ -38,7 +38,7 @@ public sealed class RelayClient(HttpClient http)
     /// <param name="blob">The blob.</param>
     /// <param name="id">Its id.</param>
     /// <param name="deletable">Its blob object, if that can be deleted; null for a permanent one.</param>
-    /// <param name="progress">Is told how many bytes were sent.</param>
+    /// <param name="progress">Receives the number of bytes sent.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StoreRefusedException">The relay refuses, or fails.</exception>
     /// <exception cref="StoreInterruptedException">The connection broke on the way.</exception>

@@ -20,7 +20,7 @@ namespace Walrus.Client.Transfer;
 /// <param name="clients">The nodes.</param>
 /// <param name="work">Where requests are signed and slivers verified.</param>
 /// <param name="tally">Counts what is read and kept.</param>
-/// <param name="observer">Is told of nodes that give something wrong.</param>
+/// <param name="observer">Is notified when a node sends invalid data.</param>
 public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, RecoveryTally tally, INodeObserver? observer = null)
 {
     /// <summary>Fetches one answer. Returns the last blob in it; null when the node has no more.</summary>
@@ -30,7 +30,7 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
     /// <param name="receiver">Owner of the shard in this epoch.</param>
     /// <param name="cancellation">Gives up; what is kept by then stays.</param>
     /// <exception cref="StorageNodeRefusedException">The node does not give the shard, or not now.</exception>
-    /// <exception cref="NodeUnreachableException">The node is away.</exception>
+    /// <exception cref="NodeUnreachableException">The node cannot be reached.</exception>
     /// <exception cref="InvalidNodeAnswerException">A sliver does not verify, or was not asked for: it must not be asked again.</exception>
     public async Task<BlobId?> FetchAsync(
         CommitteeMember source, ShardSlice slice, Epoch epoch, IShardReceiver receiver, CancellationToken cancellation)

@@ -21,7 +21,7 @@ public static class AnswerFormat
         return hasher.Finish();
     }
 
-    /// <summary>Writes what stands before the values.</summary>
+    /// <summary>Writes the header that precedes the values.</summary>
     internal static void WriteHeader(Bytes32 seed, ShardIndex one, ShardIndex other, Span<byte> header)
     {
         "wal-pos/2/answer"u8.CopyTo(header);

@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Challenges;
 
 /// <summary>
-/// Computes the answers of one shard from the challenged blocks of its slivers, blob by blob. The memory in use does not depend on how
-/// many blobs are challenged: some 6 MB with 1000 shards. One thread at a time.
+/// Computes the answers of one shard from the challenged blocks of its slivers, blob by blob.
+/// The memory in use does not depend on how many blobs are challenged: about 6 MB with 1000 shards. One thread at a time.
 /// </summary>
 public sealed unsafe class ShardAnswering : IDisposable
 {

@@ -20,6 +20,6 @@ public sealed record EncodingOptions
     /// <summary>Stops the work between two steps of a few milliseconds.</summary>
     public CancellationToken CancellationToken { get; init; }
 
-    /// <summary>Told of the unencoded bytes done so far, by the working threads.</summary>
+    /// <summary>Receives the number of unencoded bytes done so far. The worker threads call it.</summary>
     public IProgress<long>? Progress { get; init; }
 }

@@ -38,7 +38,7 @@ internal static unsafe class InnerBlock<TWord, TLanes>
         Compression<TWord, TLanes>.Compress(groups, work.State, work.Message, MessageSize, isLast: true);
     }
 
-    /// <summary>Remembers the children of the last lane; parents may soon stand in their memory.</summary>
+    /// <summary>Remembers the children of the last lane; their parents may soon overwrite them.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void KeepLast(in Workspace<TWord> work, int groups)
     {

@@ -4,8 +4,8 @@ using static Walrus.Core.Hashing.Blake2bConstants;
 namespace Walrus.Core.Hashing;
 
 /// <summary>
-/// The mixing functions G of one group where registers are too few for its working state: the words a, c and d stand in memory,
-/// and each is read once and written once a step. Vectors across two cache lines would cost a quarter of the speed.
+/// The mixing functions G of one group where registers are too few for its working state: the words a, c and d stay in memory, and each is
+/// read once and written once a step. Vectors across two cache lines would cost a quarter of the speed.
 /// </summary>
 internal static unsafe class MixingInMemory<TWord, TLanes>
     where TWord : unmanaged

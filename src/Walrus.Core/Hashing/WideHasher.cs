@@ -194,7 +194,7 @@ internal sealed unsafe class WideHasher<TWord, TLanes>(string name) : LaneHasher
     }
 }
 
-/// <summary>Reads the blocks of messages that have no prefix and stand in memory in whole blocks.</summary>
+/// <summary>Reads the blocks of messages that have no prefix and are stored in whole blocks.</summary>
 internal static unsafe class PlainBlocks<TWord, TLanes>
     where TWord : unmanaged
     where TLanes : struct, ILanes<TWord>

@@ -2,7 +2,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Messages;
 
-/// <summary>How many shards must stand behind a certificate.</summary>
+/// <summary>How many shards must sign a certificate.</summary>
 public enum CertificateStrength
 {
     /// <summary>Enough that every two such sets share a correct node.</summary>

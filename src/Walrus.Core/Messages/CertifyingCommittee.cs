@@ -11,7 +11,7 @@ public sealed class CertifyingCommittee
 {
     private readonly Lazy<Point<Fp, G1>> _sumOfKeys;
 
-    /// <summary>A committee whose members stand in the ledger's order.</summary>
+    /// <summary>A committee whose members are in the ledger's order.</summary>
     /// <exception cref="ArgumentException">There are no members or more than 65535, or they have more than 65535 shards in all.</exception>
     public CertifyingCommittee(Epoch epoch, IEnumerable<CertifyingMember> members)
     {

@@ -3,7 +3,7 @@ namespace Walrus.Core.Messages;
 /// <summary>A certificate proves nothing.</summary>
 public sealed class InvalidCertificateException : ProtocolException
 {
-    /// <summary>With one of <see cref="CertificateReasons"/> and a message for people.</summary>
+    /// <summary>Creates the exception with one of <see cref="CertificateReasons"/> and a message.</summary>
     public InvalidCertificateException(string reason, string message) : base(message) => Reason = reason;
 
     /// <summary>With one of <see cref="CertificateReasons"/>, because of another error.</summary>

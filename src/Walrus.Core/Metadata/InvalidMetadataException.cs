@@ -3,7 +3,7 @@ namespace Walrus.Core.Metadata;
 /// <summary>Metadata does not belong to its blob id, or not to a network of this many shards.</summary>
 public sealed class InvalidMetadataException : ProtocolException
 {
-    /// <summary>With the reason and a message for people.</summary>
+    /// <summary>Creates the exception with a reason and a message.</summary>
     public InvalidMetadataException(MetadataFault fault, string message) : base(message) => Fault = fault;
 
     /// <summary>The reason.</summary>

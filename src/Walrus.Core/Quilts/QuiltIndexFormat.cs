@@ -50,7 +50,7 @@ internal static class QuiltIndexFormat
     }
 
     /// <summary>The patches that a whole stream names.</summary>
-    /// <exception cref="InvalidQuiltException">The stream is damaged, or a patch lies where none can.</exception>
+    /// <exception cref="InvalidQuiltException">The stream is damaged, or a patch has an impossible position.</exception>
     public static ImmutableArray<QuiltPatch> Read(ReadOnlySpan<byte> stream, QuiltGeometry geometry)
     {
         (int End, string Identifier, QuiltTags Tags)[] entries = ReadEntries(stream[PrefixSize..]);

@@ -7,8 +7,8 @@ internal static class QuiltPacking
 {
     /// <summary>The smallest symbols, in bytes, with which everything fits.</summary>
     /// <param name="parameters">The network's parameters.</param>
-    /// <param name="indexSize">Bytes of the index with what stands before it.</param>
-    /// <param name="patchSizes">Bytes of every patch with what stands before its contents.</param>
+    /// <param name="indexSize">Bytes of the index, including its header.</param>
+    /// <param name="patchSizes">Bytes of each patch, including its header.</param>
     /// <exception cref="QuiltRefusedException">There are too many patches, or too many bytes.</exception>
     public static int SymbolSize(RedStuffParameters parameters, int indexSize, IReadOnlyList<long> patchSizes)
     {

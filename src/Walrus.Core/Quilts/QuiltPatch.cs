@@ -5,7 +5,7 @@ namespace Walrus.Core.Quilts;
 /// <summary>The index entry of one patch.</summary>
 /// <param name="Identifier">Its name in the quilt.</param>
 /// <param name="Tags">What else is said of it.</param>
-/// <param name="Columns">Where it lies.</param>
+/// <param name="Columns">Its position in the quilt.</param>
 public sealed record QuiltPatch(string Identifier, QuiltTags Tags, QuiltColumns Columns)
 {
     /// <summary>Its identifier within the network.</summary>

@@ -2,7 +2,7 @@ using Walrus.Core.Encoding;
 
 namespace Walrus.Core.Quilts;
 
-/// <summary>A patch as it lies in its columns.</summary>
+/// <summary>A patch as it is stored in its columns.</summary>
 /// <param name="Identifier">Its name in the quilt; any text, as not every packer keeps to the rules.</param>
 /// <param name="Tags">What else is said of it.</param>
 /// <param name="Contents">The bytes of the file, in the memory of the slivers that they were read from.</param>

@@ -66,7 +66,7 @@ internal static class QuiltPatchFormat
             end - position);
     }
 
-    /// <summary>Whether the beginning of a stream has everything that stands before the contents, if it holds a patch.</summary>
+    /// <summary>Whether the beginning of a stream contains the whole header, if the stream holds a patch.</summary>
     public static bool HasHead(IBlobSource beginning)
     {
         if (beginning.Length < HeaderSize)

@@ -53,7 +53,7 @@ public sealed class QuiltReader
     }
 
     /// <summary>Reads a patch.</summary>
-    /// <param name="columns">Where it lies.</param>
+    /// <param name="columns">Its position in the quilt.</param>
     /// <param name="slivers">The secondary slivers that hold these columns, in order.</param>
     /// <exception cref="ArgumentException">These are other slivers, or too few.</exception>
     /// <exception cref="InvalidQuiltException">There is no patch in these columns.</exception>
@@ -65,8 +65,8 @@ public sealed class QuiltReader
         return QuiltPatchFormat.Read(Join(slivers, columns.Start.Value));
     }
 
-    /// <summary>Reads what stands before the contents of a patch, from its first columns.</summary>
-    /// <param name="columns">Where the patch lies.</param>
+    /// <summary>Reads the header of a patch from its first columns.</summary>
+    /// <param name="columns">The patch's position in the quilt.</param>
     /// <param name="slivers">
     /// Secondary slivers from its first on, in order: all that hold these columns, or as many as <see cref="HasHead"/> finds enough.
     /// </param>
@@ -82,7 +82,7 @@ public sealed class QuiltReader
     }
 
     /// <summary>Whether these slivers contain a patch's whole header. <see cref="QuiltPatchHead.MaxBytes"/> are always enough.</summary>
-    /// <param name="columns">Where the patch lies.</param>
+    /// <param name="columns">The patch's position in the quilt.</param>
     /// <param name="slivers">Secondary slivers from its first on, in order.</param>
     /// <exception cref="ArgumentException">These are other slivers.</exception>
     public bool HasHead(QuiltColumns columns, IReadOnlyList<Sliver> slivers) =>

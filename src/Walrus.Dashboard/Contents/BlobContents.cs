@@ -13,8 +13,8 @@ using Walrus.Grains.Ledger;
 namespace Walrus.Dashboard.Contents;
 
 /// <summary>
-/// Reads blobs for people who look into them, verified as for any reader. Bounded: a page shows the beginning of a blob, and files of
-/// quilts that are not too large. If reads have a price it reads nothing, because viewers do not pay.
+/// Reads blobs for previews, verified as for any reader. Bounded: a page shows the beginning of a blob, and files of quilts that are not
+/// too large. If reads have a price it reads nothing, because viewers do not pay.
 /// </summary>
 public sealed class BlobContents(LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ReadPause pause)
 {

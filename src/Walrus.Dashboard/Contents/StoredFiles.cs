@@ -87,7 +87,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
         catch (Exception refusal)
             when (refusal is BlobUnavailableException or InconsistentBlobException or InvalidQuiltException or MemoryBudgetException)
         {
-            // The blob is listed without them; nodes that are away may be back the next time.
+            // The blob is listed without them; nodes that are down may be back the next time.
             return [];
         }
     }

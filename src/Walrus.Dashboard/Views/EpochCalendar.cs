@@ -2,7 +2,7 @@ using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>When epochs begin: as the ledger tells of past ones, and as planned of those to come.</summary>
+/// <summary>When epochs begin: past ones as the ledger records them, and future ones as planned.</summary>
 public sealed class EpochCalendar(NetworkMoment moment)
 {
     private static readonly TimeSpan UsualLife = TimeSpan.FromDays(7);

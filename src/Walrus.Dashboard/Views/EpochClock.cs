@@ -29,7 +29,7 @@ public enum StageKind
 /// <param name="Begins">When it begins.</param>
 public sealed record EpochStage(StageKind Kind, string Title, string Meaning, double From, double To, DateTimeOffset Begins);
 
-/// <summary>Where the epoch stands, and what comes next.</summary>
+/// <summary>The epoch's progress, and what comes next.</summary>
 /// <param name="Epoch">Its number.</param>
 /// <param name="Title">What happens now, in a few words.</param>
 /// <param name="Meaning">The same in a sentence.</param>

@@ -20,7 +20,7 @@ public sealed class NetworkView(NetworkMoment moment)
     /// <summary>The data that it is computed from.</summary>
     public NetworkMoment Moment => moment;
 
-    /// <summary>Where the epoch stands.</summary>
+    /// <summary>The epoch's progress.</summary>
     public EpochClock Clock => _clock.Value;
 
     /// <summary>When epochs begin.</summary>

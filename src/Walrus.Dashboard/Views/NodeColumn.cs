@@ -1,9 +1,9 @@
 namespace Walrus.Dashboard.Views;
 
-/// <summary>A column by which nodes are ordered; its name stands in the page's address.</summary>
+/// <summary>A column by which nodes are ordered; its name appears in the page's URL.</summary>
 /// <param name="Name">In the address.</param>
 /// <param name="Title">Above the column.</param>
-/// <param name="IsNumber">Whether it stands to the right, and begins with the most.</param>
+/// <param name="IsNumber">Whether it is right-aligned, and sorts the largest first.</param>
 public sealed record NodeColumn(string Name, string Title, bool IsNumber)
 {
     private Func<NodeView, IComparable> Key { get; init; } = static _ => 0;

@@ -37,7 +37,7 @@ public static class Notices
     /// <summary>Where a node's page is.</summary>
     public static string LinkOf(ObjectId node) => $"nodes/{node}";
 
-    /// <summary>Notices about one member: that it is away, repairs, or risks its rewards.</summary>
+    /// <summary>Notices about one member: that it is down, is repairing, or risks its rewards.</summary>
     public static IEnumerable<Notice> OfMember(NetworkMoment moment, CommitteeMember member)
     {
         ArgumentNullException.ThrowIfNull(moment);

@@ -4,7 +4,7 @@ using Walrus.Ledger.Events;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>Turns the ledger's events, in their order, into what the dashboard tells of the past. Knows neither files nor time.</summary>
+/// <summary>Turns the ledger's events, in their order, into the dashboard's history. It uses neither files nor a clock.</summary>
 internal sealed class HistoryWriter
 {
     private const int EpochsKept = 50;

@@ -24,7 +24,7 @@ public sealed record LedgerFacts
     /// <summary>The last block.</summary>
     public required LedgerHead Head { get; init; }
 
-    /// <summary>Where the epoch stands.</summary>
+    /// <summary>The epoch's status.</summary>
     public required EpochStatus Status { get; init; }
 
     /// <summary>When a sync that takes too long may be forced, in milliseconds; null unless shards are being moved.</summary>

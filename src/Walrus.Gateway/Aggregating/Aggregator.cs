@@ -81,7 +81,7 @@ internal sealed class Aggregator(
         return await AskAsync(metadata.BlobId, nodes => quilts.ReadIndexAsync(metadata, nodes, cancellationToken));
     }
 
-    /// <summary>Where the file of this name lies in a quilt; null if there is none.</summary>
+    /// <summary>The position of the named file in a quilt; null if there is none.</summary>
     /// <exception cref="InvalidQuiltException">The blob is not a quilt.</exception>
     /// <exception cref="ReadsPausedException">A storage challenge keeps it from being read for more than ten seconds.</exception>
     public async Task<QuiltPatch?> FindFileAsync(VerifiedBlobMetadata metadata, string identifier, CancellationToken cancellationToken)

@@ -73,7 +73,7 @@ internal sealed class UploadBatches(Publisher publisher, TimeSpan wait, TimeProv
 
 /// <summary>The result of a batch.</summary>
 /// <param name="Outcome">The outcome for its quilt.</param>
-/// <param name="Index">Where each file lies.</param>
+/// <param name="Index">The position of each file.</param>
 internal sealed record StoredBatch(PublishOutcome Outcome, QuiltIndex Index);
 
 /// <summary>Small files of several clients on their way into one quilt.</summary>

@@ -45,7 +45,7 @@ internal static class Refusals
     public static Task RefuseAsync(this HttpContext http, RefusalException refusal) =>
         refusal.Envelope is { } envelope ? http.ErrorAsync(envelope) : http.RefuseAsync(refusal.StatusCode, refusal.Message);
 
-    /// <summary>Sends one line for people. Programs that ask for JSON get the envelope, if it has a class for the code.</summary>
+    /// <summary>Sends one line of plain text. Programs that ask for JSON get the envelope, if it has a class for the code.</summary>
     public static Task RefuseAsync(this HttpContext http, int code, string message) => ClassOf(code) is { } known && WantsJson(http.Request)
         ? http.ErrorAsync(known.Status, known.Reason, message.TrimEnd())
         : http.TextAsync(code, message);

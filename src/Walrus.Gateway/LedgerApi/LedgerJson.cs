@@ -83,7 +83,7 @@ internal static class LedgerJson
         block.Header.Height, Hex(block.Header.ComputeHash()), Of(block.Header),
         [.. block.Transactions.Zip(effects, Of)], events?.Select(Of).ToArray());
 
-    /// <summary>The proof and, for people, what it says; verifiers read only <paramref name="bcs"/>.</summary>
+    /// <summary>The proof with a readable copy of its statement; verifiers read only <paramref name="bcs"/>.</summary>
     public static ProofBody Of(AvailabilityProof proof, byte[] bcs)
     {
         AvailabilityStatement statement = proof.Statement;

@@ -143,7 +143,7 @@ internal sealed class ReadPayments(
         replica.Read(static (LedgerMachine machine) => (machine.Network, machine.Epoch, machine.Prices.Read));
 }
 
-/// <summary>Reasons of refused reads, in sentences for people.</summary>
+/// <summary>Human-readable reasons for refused reads.</summary>
 internal static class PaymentMessages
 {
     public static string Of(string reason) => reason switch

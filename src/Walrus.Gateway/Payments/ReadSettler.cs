@@ -23,7 +23,7 @@ internal sealed partial class ReadSettler(
     /// <summary>The latest failure since a settlement succeeded; null if there is none.</summary>
     internal string? Failure { get; private set; }
 
-    /// <summary>A read was let in: settles soon if enough stands unpaid.</summary>
+    /// <summary>Called when a read is admitted. Settles soon if enough is unpaid.</summary>
     public void Notice()
     {
         if (accounts.Unpaid.IsHalfFull || accounts.Unpaid.Readers >= options.BatchVouchers)

@@ -28,7 +28,7 @@ internal sealed class UnpaidTotal(ulong batchBytes)
         }
     }
 
-    /// <summary>So much stands unpaid that settling should begin, so that reads need not wait for it.</summary>
+    /// <summary>Whether enough is unpaid to start settling, so that reads need not wait for it.</summary>
     public bool IsHalfFull => Bytes >= batchBytes / 2;
 
     /// <summary>Changes one reader's part.</summary>

@@ -5,7 +5,7 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Gateway.Publishing;
 
-/// <summary>Answer to the store of a quilt: the outcome for its blob, and where each file lies (HTTP API 5.2).</summary>
+/// <summary>Answer to the store of a quilt: the outcome for its blob, and the position of each file (HTTP API 5.2).</summary>
 internal static class QuiltAnswer
 {
     /// <summary>The attributes that mark a blob object as a quilt (data plane 13).</summary>

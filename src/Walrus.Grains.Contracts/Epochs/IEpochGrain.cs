@@ -13,7 +13,7 @@ public interface IEpochGrain : IGrainWithIntegerKey
 }
 
 /// <summary>The state of an epoch after its grain's last step.</summary>
-/// <param name="Stage">Where its epoch stands.</param>
+/// <param name="Stage">The stage of its epoch.</param>
 /// <param name="Due">When its next step is due on the network's clock, or null if it has none.</param>
 [GenerateSerializer, Immutable, Alias("walrus.epoch-report")]
 public sealed record EpochReport([property: Id(0)] EpochStage Stage, [property: Id(1)] DateTimeOffset? Due);

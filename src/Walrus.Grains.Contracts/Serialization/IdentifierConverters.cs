@@ -29,7 +29,7 @@ public struct Bytes32Surrogate
     }
 }
 
-/// <summary>Lets a <see cref="BlobId"/> stand in grain messages.</summary>
+/// <summary>Serializes a <see cref="BlobId"/> in grain messages.</summary>
 [RegisterConverter]
 public sealed class BlobIdConverter : IConverter<BlobId, Bytes32Surrogate>
 {
@@ -40,7 +40,7 @@ public sealed class BlobIdConverter : IConverter<BlobId, Bytes32Surrogate>
     public Bytes32Surrogate ConvertToSurrogate(in BlobId value) => Bytes32Surrogate.Of(value.Bytes);
 }
 
-/// <summary>Lets an <see cref="ObjectId"/> stand in grain messages.</summary>
+/// <summary>Serializes an <see cref="ObjectId"/> in grain messages.</summary>
 [RegisterConverter]
 public sealed class ObjectIdConverter : IConverter<ObjectId, Bytes32Surrogate>
 {
@@ -59,7 +59,7 @@ public struct NumberSurrogate
     [Id(0)] public uint Value { get; set; }
 }
 
-/// <summary>Lets an <see cref="Epoch"/> stand in grain messages.</summary>
+/// <summary>Serializes an <see cref="Epoch"/> in grain messages.</summary>
 [RegisterConverter]
 public sealed class EpochConverter : IConverter<Epoch, NumberSurrogate>
 {
@@ -70,7 +70,7 @@ public sealed class EpochConverter : IConverter<Epoch, NumberSurrogate>
     public NumberSurrogate ConvertToSurrogate(in Epoch value) => new() { Value = value.Value };
 }
 
-/// <summary>Lets a <see cref="ShardIndex"/> stand in grain messages.</summary>
+/// <summary>Serializes a <see cref="ShardIndex"/> in grain messages.</summary>
 [RegisterConverter]
 public sealed class ShardIndexConverter : IConverter<ShardIndex, NumberSurrogate>
 {

@@ -45,7 +45,7 @@ public enum SliverAdmission
     NotAssigned,
 }
 
-/// <summary>Where a shard stands.</summary>
+/// <summary>The state of a shard.</summary>
 public enum ShardStatus
 {
     /// <summary>Not known to the node.</summary>
@@ -63,7 +63,7 @@ public enum ShardStatus
 
 /// <summary>State of one shard at one node.</summary>
 /// <param name="Shard">Which shard.</param>
-/// <param name="Status">Where it stands.</param>
+/// <param name="Status">Its status.</param>
 /// <param name="Missing">Certified blobs whose pair is not held.</param>
 [GenerateSerializer, Immutable, Alias("walrus.shard-report")]
 public sealed record ShardReport([property: Id(0)] ShardIndex Shard, [property: Id(1)] ShardStatus Status, [property: Id(2)] int Missing);

@@ -50,12 +50,12 @@ public sealed class ChallengePace(
         }
         catch (Exception gone) when (gone is NodeUnavailableException || LostActor.IsLost(gone))
         {
-            // A node that is away has no part in the challenge.
+            // A node that is down takes no part in the challenge.
             return false;
         }
     }
 
-    /// <summary>A round that has its nonces is opened in a moment, unless the process that can do it is away.</summary>
+    /// <summary>A round that has its nonces is opened in a moment, unless the process that can open it is down.</summary>
     private Task WaitForOpeningAsync(CancellationToken cancellationToken) => WaitWhileAsync(HasNonces, cancellationToken);
 
     /// <summary>The nodes of other operators cannot be asked whether they are done, but the ledger shows it.</summary>

@@ -58,7 +58,7 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
         }
         catch (StorageNodeException)
         {
-            // Saying nothing is what the transcript shows then.
+            // The transcript then records that the node did not answer.
             return null;
         }
     }

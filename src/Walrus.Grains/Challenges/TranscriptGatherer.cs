@@ -144,7 +144,7 @@ public sealed class TranscriptGatherer(
         }
         catch (StorageNodeException)
         {
-            // The transcript says then that it showed nothing.
+            // The transcript then records that the node showed nothing.
             return null;
         }
     }

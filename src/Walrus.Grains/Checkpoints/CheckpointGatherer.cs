@@ -87,7 +87,7 @@ public sealed partial class CheckpointGatherer(
         }
         catch (Exception failure)
         {
-            // A node that is away, or answers nonsense, counts as one that did not sign.
+            // A node that is down, or sends an invalid answer, counts as one that did not sign.
             Log.NotSigned(logger, signers.Nodes[member]?.Url, height, failure);
             return new Answer((ushort)member, null);
         }

@@ -36,7 +36,7 @@ public sealed class CheckpointSigner(
 
     /// <summary>
     /// A block that changed the epoch before this process was started: with the hand-over that it keeps, it once verified that the block is
-    /// the one that it executed. Who lost that hand-over may ask for it again.
+    /// the one that it executed. A process that lost that hand-over may ask for it again.
     /// </summary>
     private async Task<BlockHeader?> FindHandedOverAsync(ulong height)
     {

@@ -8,7 +8,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Grains.Nodes;
 
-/// <summary>A storage node that this process hosts: its identity and its disk. Everything else about it stands on the ledger.</summary>
+/// <summary>A storage node that this process hosts: its identity and its disk. Everything else about it is on the ledger.</summary>
 public sealed class LocalNode
 {
     private volatile bool _stopped;

@@ -6,7 +6,7 @@ namespace Walrus.Grains.Placement;
 /// <summary>Calls of an actor whose process may end under them. The next call finds the actor in another process.</summary>
 public static class LostActor
 {
-    // A machine that falls silent is given up after the probes that it misses, and then a call is still to be made.
+    // Covers the missed probes after which a silent machine is declared dead, and one more call.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 

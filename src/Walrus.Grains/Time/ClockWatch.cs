@@ -9,8 +9,8 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Grains.Time;
 
 /// <summary>
-/// Decides when a machine's clock that has leapt counts: when it has held for a minute, and most storage nodes on other machines do not
-/// contradict it. Says what is wrong with the time.
+/// Decides when a machine's clock that has leapt counts:
+/// when it has held for a minute, and most storage nodes on other machines do not contradict it. It also reports problems with the time.
 /// </summary>
 public sealed partial class ClockWatch(
     NetworkClock clock, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own,

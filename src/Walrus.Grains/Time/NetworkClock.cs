@@ -3,10 +3,9 @@ using Walrus.Grains.Ledger;
 namespace Walrus.Grains.Time;
 
 /// <summary>
-/// The network's time: the machine's clock plus an offset that only grows. It is a provider of its own, apart from the one
-/// Orleans runs on, so that moving it moves epochs and nothing else. Every process of a network holds one; the
-/// offset stands in the ledger's journal. At a start the time resumes from the ledger's last block, until a clock that is ahead of it has
-/// held for a minute.
+/// The network's time: the machine's clock plus an offset that only grows. It is a provider of its own, apart from the one Orleans runs on,
+/// so that moving it moves epochs and nothing else. Every process of a network holds one; the offset is recorded in the ledger's journal.
+/// At a start the time resumes from the ledger's last block, until a clock that is ahead of it has held for a minute.
 /// </summary>
 public sealed class NetworkClock : TimeProvider
 {
@@ -30,7 +29,7 @@ public sealed class NetworkClock : TimeProvider
         (_machine, _confirmed, _started) = (new GuardedClock(inner), new GuardedClock(inner), inner.GetTimestamp());
 
     /// <summary>
-    /// A clock that stands at <paramref name="frozenAt"/> and moves only by its offset: for tests, which say when time passes.
+    /// A clock that is frozen at <paramref name="frozenAt"/> and moves only by its offset: for tests, which say when time passes.
     /// </summary>
     public NetworkClock(TimeProvider inner, DateTimeOffset frozenAt) : this(inner) => _frozenAt = frozenAt;
 

@@ -64,7 +64,7 @@ internal sealed class NodeLiveness(
 
     private async Task AskAllAsync()
     {
-        // A trace of it would say nothing.
+        // Probes are not worth tracing.
         using IDisposable quiet = SuppressInstrumentationScope.Begin();
         using CancellationTokenSource limit = new(ProbeTimeout, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stopping.Token);

@@ -17,7 +17,7 @@ internal sealed class GrainStateFile(string path)
     public string ConnectionString { get; } = new SqliteConnectionStringBuilder { DataSource = path }.ConnectionString;
 
     /// <summary>Gets the file ready, or makes one.</summary>
-    /// <param name="warn">Hears of a file that was put aside, and of a disk that takes none.</param>
+    /// <param name="warn">Receives a warning when a file is set aside, or the disk cannot be written.</param>
     /// <returns>False when there can be no file: state is kept in memory then.</returns>
     public bool TryPrepare(Action<string> warn)
     {

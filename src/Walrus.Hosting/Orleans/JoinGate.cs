@@ -71,7 +71,7 @@ internal sealed class JoinGate(
 
     private static string Describe(MembershipEntry member) => $"{member.HostName} ({member.SiloAddress.Endpoint})";
 
-    /// <summary>No network lies between the processes of one machine: one that does not answer there has exited.</summary>
+    /// <summary>There is no network between processes on one machine, so one that does not answer has exited.</summary>
     private bool IsRunningElsewhere(MembershipEntry member)
     {
         IPAddress address = member.SiloAddress.Endpoint.Address;

@@ -43,7 +43,7 @@ public static class OrleansDefaults
     /// <summary>As the other overload.</summary>
     /// <param name="configuration">The host's configuration. A section that has anything in it is left as it is.</param>
     /// <param name="dataFolder">Folder for the file; null keeps everything in memory.</param>
-    /// <param name="warn">Hears of a file that was damaged and replaced, or that cannot be written.</param>
+    /// <param name="warn">Receives a warning when a damaged file is replaced, or a file cannot be written.</param>
     public static void Apply(IConfigurationManager configuration, string? dataFolder, Action<string> warn)
     {
         ArgumentNullException.ThrowIfNull(configuration);

@@ -62,14 +62,14 @@ internal sealed class LedgerTraces(ServerOptions options)
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
             {
-                // The disk of one node. It is not opened either, and ServerProcess says so.
+                // One node's disk is unreadable. That node will not open either, which ServerProcess reports.
             }
         }
 
         return traces;
     }
 
-    /// <summary>A container may serve many nodes: those of this process are looked at.</summary>
+    /// <summary>A container may serve many nodes. This checks only those of this process.</summary>
     private async Task<List<LedgerTrace>> OfAzureAsync(CancellationToken cancellationToken)
     {
         List<LedgerTrace> traces = [];

@@ -230,5 +230,5 @@ public sealed class ServerProcess : IAsyncDisposable
 
 /// <summary>The funded account of a development network, as the start announces it.</summary>
 /// <param name="Address">The account.</param>
-/// <param name="KeyFile">Where its key lies; null when keys are not kept.</param>
+/// <param name="KeyFile">The path of its key; null when keys are not kept.</param>
 public sealed record DevelopmentAccountNote(Walrus.Core.Identifiers.Address Address, string? KeyFile);

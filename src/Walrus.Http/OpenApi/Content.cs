@@ -7,7 +7,7 @@ namespace Walrus.OpenApi;
 /// <param name="Schema">The form.</param>
 public sealed record Content(string MediaType, Schema Schema)
 {
-    /// <summary>Plain text for people.</summary>
+    /// <summary>Human-readable plain text.</summary>
     public static Content Text { get; } = new("text/plain", Schema.Text);
 
     /// <summary>Bytes as they are.</summary>

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Walrus.OpenApi;
 
 /// <summary>A part of a path, a query or the headers.</summary>
-/// <param name="Place">Where it stands: <c>path</c>, <c>query</c> or <c>header</c>.</param>
+/// <param name="Place">Its location: <c>path</c>, <c>query</c> or <c>header</c>.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Description">What it means.</param>
 /// <param name="Schema">Its form.</param>

@@ -5,13 +5,13 @@ using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Challenges;
 
-/// <summary>Where an epoch's challenge stands at a time of the network (proof of storage 1).</summary>
+/// <summary>The state of an epoch's challenge at a given network time (proof of storage 1).</summary>
 internal static class ChallengeProgress
 {
-    // A member that hears of the opening late still reveals its nonce, and is then waited for.
+    // A member that sees the opening late still reveals its nonce, and is then waited for.
     private const ulong MinAnswerMs = 1000;
 
-    // How often the nodes are told where a round stands.
+    // How often the nodes are told a round's state.
     private const ulong BlockEveryMs = 1000;
 
     /// <summary>The times of the current epoch's challenge; null while shards are moved, and in an epoch without one.</summary>
@@ -36,7 +36,7 @@ internal static class ChallengeProgress
         return runs ? round : null;
     }
 
-    /// <summary>When a ledger without transactions makes its next block for the challenge, so that all nodes see where it stands.</summary>
+    /// <summary>When a ledger without transactions makes its next block for the challenge, so that all nodes see its state.</summary>
     /// <param name="state">The head's state.</param>
     /// <param name="headMs">Time of the last block.</param>
     public static ulong? NextBlockMs(LedgerState state, ulong headMs)

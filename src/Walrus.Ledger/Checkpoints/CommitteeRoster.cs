@@ -28,7 +28,7 @@ public sealed class CommitteeRoster : IBcs<CommitteeRoster>
 
     /// <summary>A roster for <paramref name="epoch"/>.</summary>
     /// <exception cref="ArgumentException">
-    /// There are no members, they do not stand in ascending order of ids, one has no shards, or all have more than 65535.
+    /// There are no members, they are not in ascending order of ids, one has no shards, or all have more than 65535.
     /// </exception>
     public CommitteeRoster(Epoch epoch, ImmutableArray<RosterMember> members)
     {

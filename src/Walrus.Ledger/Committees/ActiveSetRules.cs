@@ -12,7 +12,7 @@ internal static class ActiveSetRules
     /// <summary>Takes up a node's stake after anything that may have changed it.</summary>
     public static void Update(LedgerState state, ObjectId node)
     {
-        // Who failed two storage challenges in a row is passed over once.
+        // A node that failed two storage challenges in a row is skipped once.
         ulong stake = state.Challenge.Value.Suspended.Contains(node) ? 0 : state.Pools.Find(node)!.BalanceAt(Horizon(state));
         state.ActiveSet.Value = state.ActiveSet.Value.With(node, stake);
     }

@@ -21,7 +21,7 @@ public static class ReadingRules
     /// </summary>
     /// <param name="firstCertified">The epoch in which the blob was first certified.</param>
     /// <param name="current">The current epoch, as the reader knows it.</param>
-    /// <param name="phase">Where that epoch stands.</param>
+    /// <param name="phase">The phase of that epoch.</param>
     /// <returns>Null if the blob is of a later epoch: the reader lags, and has to refresh its committees first.</returns>
     public static ReadingCommittee? CommitteeFor(Epoch firstCertified, Epoch current, EpochPhaseKind phase)
     {

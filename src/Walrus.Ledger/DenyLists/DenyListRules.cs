@@ -31,7 +31,7 @@ internal static class DenyListRules
         LedgerException.Require(list.Sequence > said.DenyListSequence, Reason.EIncorrectDenyListSequence);
         context.State.Markets.Capabilities.Set(
             node.Id, said with { DenyListRoot = list.Root, DenyListSequence = list.Sequence, DenyListSize = list.Size });
-        // Rewards are divided by what stands with the node.
+        // Rewards are divided by what is recorded for the node.
         context.State.Nodes.Set(node.Id, node with { DenyListSize = list.Size });
         context.Emit(new DenyListUpdate(context.Now, list.Root, list.Sequence, node.Id));
     }

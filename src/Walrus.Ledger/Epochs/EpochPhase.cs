@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>Where an epoch stands; the names are those of the interfaces.</summary>
+/// <summary>The phase of an epoch; the names are those of the interfaces.</summary>
 public enum EpochPhaseKind : byte
 {
     /// <summary>Shards are being moved.</summary>
@@ -15,7 +15,7 @@ public enum EpochPhaseKind : byte
     NextSelected = 2,
 }
 
-/// <summary>Where an epoch stands, with what it waits for.</summary>
+/// <summary>The phase of an epoch, with what it waits for.</summary>
 /// <param name="Kind">The phase.</param>
 /// <param name="SyncedWeight">Shards of the members that attested so far; counts in <see cref="EpochPhaseKind.ChangeSync"/> only.</param>
 /// <param name="DoneMs">When the quorum was reached, in milliseconds; counts in the other phases only.</param>

@@ -4,7 +4,7 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Ledger.Epochs;
 
 /// <summary>Committees and the phase of the current epoch (control plane 4.1).</summary>
-/// <param name="Phase">Where the epoch stands.</param>
+/// <param name="Phase">The epoch's phase.</param>
 /// <param name="Previous">Committee of the epoch before, if there was one.</param>
 /// <param name="Current">Committee of this epoch, which gives the epoch its number.</param>
 /// <param name="Next">Committee of the coming epoch, once it is chosen.</param>

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Epochs;
 
-/// <summary>Where the current epoch stands. Times are network time in milliseconds since 1970.</summary>
+/// <summary>The status of the current epoch. Times are network time in milliseconds since 1970.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Phase">Its phase.</param>
 /// <param name="StartMs">When the sync quorum was reached; null before.</param>

@@ -8,7 +8,7 @@ public sealed class LedgerException : ProtocolException
     /// <summary>With one of the names in <see cref="Errors.Reason"/>.</summary>
     public LedgerException(string reason) : base(reason) => Reason = reason;
 
-    /// <summary>With one of the names in <see cref="Errors.Reason"/> and a sentence for people.</summary>
+    /// <summary>Creates the exception with one of the names in <see cref="Errors.Reason"/> and a message.</summary>
     public LedgerException(string reason, string details) : base($"{reason}: {details}") => Reason = reason;
 
     /// <summary>The reason name of the specification, such as <c>EStorageExceeded</c>.</summary>

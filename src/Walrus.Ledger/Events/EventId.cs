@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Events;
 [BcsRecord]
 public readonly partial record struct EventId(TransactionDigest TransactionDigest, uint EventIndex) : IBcs<EventId>;
 
-/// <summary>Where an event stands: by transaction, and in the whole stream.</summary>
+/// <summary>The position of an event: by transaction, and in the whole stream.</summary>
 /// <param name="Id">Transaction and index.</param>
 /// <param name="Position">Position in the stream, from 0.</param>
 internal readonly record struct EventPlace(EventId Id, ulong Position);

@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 
 namespace Walrus.Ledger.Events;
 
-/// <summary>An event and where it stands (ledger format).</summary>
+/// <summary>An event and its position (ledger format).</summary>
 /// <param name="Position">Position in the stream of the whole network, from 0, without gaps.</param>
 /// <param name="Height">Block that holds it.</param>
 /// <param name="TransactionIndex">Transaction of that block, or <see cref="NoTransaction"/>.</param>

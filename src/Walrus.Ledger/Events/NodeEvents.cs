@@ -45,7 +45,7 @@ public sealed partial record CommissionReceiverSet(Epoch Epoch, ObjectId Node, A
 /// <summary>Another authority votes for a node.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
 /// <param name="Node">The node.</param>
-/// <param name="Authority">Who.</param>
+/// <param name="Authority">The new authority.</param>
 [Event(84)]
 public sealed partial record GovernanceAuthoritySet(Epoch Epoch, ObjectId Node, Authority Authority) : EventBody;
 

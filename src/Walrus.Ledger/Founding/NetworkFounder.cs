@@ -19,7 +19,7 @@ public static class NetworkFounder
     /// <summary>Name of the account that holds what is neither staked nor given to others.</summary>
     internal const string TreasuryAccount = "treasury";
 
-    // Pays for some 600 terabyte-years at the default price, and is a thirtieth of one shard's stake in a network of 1000 shards.
+    // Pays for about 600 terabyte-years at the default price, and is a thirtieth of one shard's stake in a network of 1000 shards.
     private const ulong S3Balance = 100_000_000_000_000;
     private const ulong GatewayBalance = 1_000_000_000_000_000_000;
     private const ulong SkewOfOneProcessMs = 10;

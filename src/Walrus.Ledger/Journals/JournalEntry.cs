@@ -22,7 +22,7 @@ public abstract record JournalEntry : IBcs<JournalEntry>
         internal ReadOnlyMemory<byte> Seal { get; init; }
     }
 
-    /// <summary>The network's clock stands this far ahead of real time from here on.</summary>
+    /// <summary>The network's clock is this far ahead of real time from here on.</summary>
     public sealed record ClockMoved(TimeSpan Offset) : JournalEntry;
 
     /// <inheritdoc/>

@@ -15,7 +15,7 @@ public sealed record Genesis : IBcs<Genesis>
     /// <summary>All WAL there is, in FROST.</summary>
     public const ulong Supply = 5_000_000_000_000_000_000;
 
-    /// <summary>Name for people.</summary>
+    /// <summary>The display name.</summary>
     public required string Name { get; init; }
 
     /// <summary>n, the number of shards.</summary>

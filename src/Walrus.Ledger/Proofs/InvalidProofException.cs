@@ -33,7 +33,7 @@ public enum ProofFault
 /// <summary>A proof is forged, damaged or incomplete: it says nothing of the blob.</summary>
 public sealed class InvalidProofException : ProtocolException
 {
-    /// <summary>With a fault and a sentence for people.</summary>
+    /// <summary>Creates the exception with a fault and a message.</summary>
     public InvalidProofException(ProofFault fault, string message) : base(message) => Fault = fault;
 
     /// <summary>With a fault, because of another error.</summary>

@@ -5,8 +5,8 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Reads;
 
 /// <summary>
-/// A gateway's view of one channel while it serves: it accepts vouchers by the ledger's own rules and says how much
-/// may still be delivered, so that never more than one batch stands unpaid. Not thread-safe.
+/// A gateway's view of one channel while it serves: it accepts vouchers by the ledger's own rules and says how much may still be delivered,
+/// so that at most one batch is ever unpaid. Not thread-safe.
 /// </summary>
 public sealed class ReadMeter
 {

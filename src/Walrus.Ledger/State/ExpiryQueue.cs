@@ -4,7 +4,7 @@ namespace Walrus.Ledger.State;
 
 /// <summary>
 /// Which blobs may have objects that end with an epoch, so that the change of epochs finds them without a scan.
-/// An entry is a hint: a blob that was extended or deleted since is looked at and left alone, as is one that stands there twice.
+/// An entry is a hint: a blob that was extended or deleted since is looked at and left alone, as is one that is listed twice.
 /// </summary>
 internal sealed class ExpiryQueue(ExpiryQueue? parent = null) : ILayer
 {

@@ -15,7 +15,7 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
     private const int SignatureLength = 64;
     private const int PublicKeyLength = 32;
 
-    // Scheme, signature and public key, as they stand behind the transaction.
+    // Scheme, signature and public key, as they follow the transaction.
     private readonly byte[] _proof;
     private volatile Check _check;
 
@@ -67,7 +67,7 @@ public sealed class SignedTransaction : IBcs<SignedTransaction>
 
     /// <summary>
     /// Takes over that the signature of <paramref name="same"/> was checked and is good, if it is this transaction with this signature and
-    /// key: who reads back what it checked before need not check it again.
+    /// key: a caller that reads back what it has already checked need not check it again.
     /// </summary>
     public void TakeSignatureCheck(SignedTransaction same)
     {

@@ -110,7 +110,7 @@ public sealed class AnswerComparison(
         }
         catch (StorageNodeException)
         {
-            // It may be back before it counts as wrong.
+            // The node may come back before it counts as wrong.
             return null;
         }
     }

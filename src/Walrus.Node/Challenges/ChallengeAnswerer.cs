@@ -12,8 +12,8 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Grains.Challenges;
 
 /// <summary>
-/// Computes what the shards of a node answer to a challenge, from the slivers in its store. Takes some 8 MB for each
-/// shard at work, however many blobs are challenged.
+/// Computes what the shards of a node answer to a challenge, from the slivers in its store.
+/// Takes about 8 MB for each shard at work, however many blobs are challenged.
 /// </summary>
 /// <param name="store">The node's slivers.</param>
 /// <param name="parameters">The network's parameters.</param>

@@ -28,7 +28,7 @@ public sealed class ChallengeValues(
         Lazy<Task<SafeFileHandle?>> file = _files.GetOrAdd(own, shard => new Lazy<Task<SafeFileHandle?>>(() => WriteAsync(shard)));
         try
         {
-            // Others may wait for the same file: it is written on when this request is given up.
+            // Others may wait for the same file: writing continues if this request is cancelled.
             if (await file.Value.WaitAsync(cancellation) is { } handle)
                 return await ReadAsync(handle, other, cancellation);
         }

@@ -60,7 +60,7 @@ public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNo
         }
         catch (StorageNodeException)
         {
-            // It answers, and shows nothing that holds.
+            // The node answers, but with nothing valid.
             return PairVerdict.Dispute;
         }
     }

@@ -23,7 +23,7 @@ public sealed class NodeHealers(
 
 /// <summary>
 /// Schedules the recoveries that a node's shards ask for. It works blob by blob, outside the actors' turns, because one read of a blob can
-/// serve all of the node's shards. A blob that cannot be rebuilt while too many peers are away is retried with growing pauses.
+/// serve all of the node's shards. A blob that cannot be rebuilt while too many peers are down is retried with growing pauses.
 /// </summary>
 public sealed partial class NodeHealer(
     LocalNode node, IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees,
@@ -186,7 +186,7 @@ public sealed partial class NodeHealer(
         }
         finally
         {
-            // Shards hear of the outcome only where the table and the store disagree.
+            // Shards are notified of the outcome only if the table and the store disagree.
             ShardIndex[] listed = node.Shards.Lacking(blob);
             ShardIndex[] lacking = replica.Read(machine => machine.IsCertified(blob))
                 ? node.Store.WithoutPair(blob, committees.ShardsOf(node.Name))

@@ -44,7 +44,7 @@ internal sealed partial class NodeFollower(
     private ulong? _releaseAt;
     private ulong _signedHeight;
 
-    /// <summary>Where the node stands, in the words of HTTP API 7.7.</summary>
+    /// <summary>The node's status, as named in HTTP API 7.7.</summary>
     public string Status => _standing.Text;
 
     /// <summary>Certified blobs that it lacks something of.</summary>

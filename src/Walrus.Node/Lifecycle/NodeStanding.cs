@@ -6,11 +6,11 @@ using Walrus.Ledger.Nodes;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>
-/// Moves a node through its statuses (control plane 5.5); where it stands is in the node's memory, which is there once the grain is active.
+/// Moves a node through its statuses (control plane 5.5); the status is in the node's memory, which exists once the grain is active.
 /// </summary>
 internal sealed class NodeStanding(Func<NodeMemory> memory)
 {
-    /// <summary>Where it stands.</summary>
+    /// <summary>The current status.</summary>
     public NodeStatus Status => Enum.Parse<NodeStatusKind>(memory().Status) switch
     {
         NodeStatusKind.Active => NodeStatus.Active,

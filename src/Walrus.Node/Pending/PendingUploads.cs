@@ -6,7 +6,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Pending;
 
 /// <summary>
-/// Verified metadata and slivers in memory, until their blobs are registered or given up (HTTP API 7.2). Safe for concurrent use.
+/// Verified metadata and slivers in memory, until their blobs are registered or abandoned (HTTP API 7.2). Safe for concurrent use.
 /// </summary>
 /// <param name="options">How much is kept, and for how long.</param>
 /// <param name="store">Brings a registered blob to the store.</param>
@@ -72,9 +72,7 @@ internal sealed class PendingUploads(PendingUploadOptions options, Func<PendingB
                 $"a sliver of {sliver} bytes is not kept before the registration: at most {options.LongestSliver} are");
     }
 
-    /// <summary>
-    /// Has a blob stored, once for all who ask for it, and forgets it. After a failure it can be tried again until the blob is given up.
-    /// </summary>
+    /// <summary>Stores a blob once for all callers, then forgets it. A failure can be retried until the blob is abandoned.</summary>
     public Task StoreAsync(BlobId blob)
     {
         lock (_gate)

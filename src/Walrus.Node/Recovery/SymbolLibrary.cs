@@ -146,7 +146,7 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
                 $"this node does not have the slivers of blob {metadata.BlobId} that provide these symbols")
             : Refuse(StorageNodeReason.SymbolNotPresentAtShards, $"no shard of this node provides these symbols of blob {metadata.BlobId}");
 
-    /// <summary>Symbols of systematic slivers stand in the source's own data: nothing has to be expanded.</summary>
+    /// <summary>Symbols of systematic slivers are part of the source's own data: nothing has to be expanded.</summary>
     private async ValueTask AddSymbolsAsync(
         SliverKey key, int symbolSize, Dictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> listing,
         CancellationToken cancellationToken)

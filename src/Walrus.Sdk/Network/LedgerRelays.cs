@@ -18,7 +18,7 @@ internal sealed class LedgerRelays(GatewayConnection gateway, IStorageNodeConnec
     /// <summary>Remembers the addresses of the current committee.</summary>
     public void Learn(IEnumerable<(Uri Url, ReadOnlyMemory<byte> Key)> nodes) => _committee = [.. nodes];
 
-    /// <summary>Asks the gateway. If it is away or silent, the first valid answer of a node counts, or else its failure.</summary>
+    /// <summary>Asks the gateway. If it is down or does not answer, the first valid answer of a node counts, or else its failure.</summary>
     public async Task<T> AskAsync<T>(Func<GatewayConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -34,7 +34,7 @@ internal sealed class AzureJournalWalk : IDisposable
     /// <summary>Hash over what was walked of it.</summary>
     public IncrementalHash? Hash { get; }
 
-    /// <summary>Where the walk stands.</summary>
+    /// <summary>The walk's current position.</summary>
     public JournalPoint Point => _walk.Point;
 
     /// <summary>Why the walk stopped before the end of the segment, or null.</summary>
@@ -63,7 +63,7 @@ internal sealed class AzureJournalWalk : IDisposable
         return true;
     }
 
-    /// <summary>Whether something stands behind the flaw that was appended after the broken record had been durable.</summary>
+    /// <summary>Whether the flaw is followed by data that was appended after the broken record became durable.</summary>
     public ValueTask<bool> FindLaterAppendAsync(CancellationToken cancellationToken) => _walk.FindLaterAppendAsync(cancellationToken);
 
     public void Dispose()

@@ -293,8 +293,8 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
     }
 
     /// <summary>
-    /// A writer that has fallen silent is replaced. Who never was the writer waits for no other; who was one may find its own lost session
-    /// still alive at the server.
+    /// A writer that has stopped responding is replaced. A process that was never the writer does not wait for another.
+    /// A former writer may find its own lost session still alive at the server.
     /// </summary>
     private async Task LockAsync(NpgsqlConnection session, CancellationToken cancellationToken)
     {

@@ -3,8 +3,8 @@ using Npgsql;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// A session that the database tells of every append, from the first time that a reader waits for one. While it is broken, or a
-/// notice is lost with it, those who wait look by themselves now and then. It owns its source of sessions.
+/// A session that is notified of every append, from the first time that a reader waits for one.
+/// While it is broken, or a notice is lost with it, those who wait look by themselves now and then. It owns its source of sessions.
 /// </summary>
 internal sealed class PostgresNotices : IAsyncDisposable
 {

@@ -77,7 +77,7 @@ internal sealed class PostgresSchema
     /// </summary>
     public string Confirm => $"UPDATE \"{Name}\".format SET version = version RETURNING version";
 
-    /// <summary>Whether the session of process $1 works on a statement, or was heard of a moment ago.</summary>
+    /// <summary>Whether the session of process $1 is running a statement, or was active a moment ago.</summary>
     public const string IsAtWork =
         "SELECT state = 'active' OR state_change > clock_timestamp() - interval '1 minute' FROM pg_stat_activity WHERE pid = $1";
 
@@ -108,13 +108,13 @@ internal sealed class PostgresSchema
         SELECT count(*), pg_notify('{Channel}', CASE WHEN count(*) > 0 THEN $5 ELSE '' END) FROM added
         """;
 
-    /// <summary>From now on the session hears of appends.</summary>
+    /// <summary>Subscribes the session to notifications of appends.</summary>
     public string Listen => $"LISTEN \"{Channel}\"";
 
     /// <summary>Whether the session of process $1 has logged in with the same role as this one.</summary>
     public const string HasOwnRole = "SELECT usename = session_user FROM pg_stat_activity WHERE pid = $1";
 
-    /// <summary>Where this is, for people; without the password.</summary>
+    /// <summary>The journal's location for messages, without the password.</summary>
     public string Describe(string connectionString)
     {
         var builder = new NpgsqlConnectionStringBuilder(connectionString);

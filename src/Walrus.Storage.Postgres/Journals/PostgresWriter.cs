@@ -4,8 +4,8 @@ using Npgsql;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// The session that holds the journal's lock and appends. No clock of this side cuts its statements short: a database whose standby is away
-/// answers a commit that is cancelled with success and a warning, although the standby does not have it.
+/// The session that holds the journal's lock and appends. Its statements have no client-side timeout:
+/// a database whose standby is down answers a commit that is cancelled with success and a warning, although the standby does not have it.
 /// </summary>
 internal sealed class PostgresWriter : IAsyncDisposable
 {

@@ -44,7 +44,7 @@ public sealed record LockHolder(int Process, bool IsFrozen)
         }
     }
 
-    /// <summary>The state stands behind the program's name, which is in brackets and may hold any character.</summary>
+    /// <summary>The state follows the program's name, which is in brackets and may hold any character.</summary>
     private static bool IsStopped(string folder)
     {
         try

@@ -326,7 +326,7 @@ internal sealed class EventWalk(IStorageFile file, uint seed, EventPoint start) 
 {
     private readonly FileWindow _window = new(file);
 
-    /// <summary>Where it stands: before the run that is read next.</summary>
+    /// <summary>The current position, just before the next run.</summary>
     public EventPoint Point { get; private set; } = start;
 
     /// <summary>The run read last; its bytes are of use until the next is read.</summary>

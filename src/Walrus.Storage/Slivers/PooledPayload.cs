@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>A buffer from the shared pool that shows exactly the bytes asked for, behind room for what stands before them.</summary>
+/// <summary>A buffer from the shared pool that shows exactly the bytes asked for, after room for a header.</summary>
 internal sealed class PooledPayload(int before, int length) : IMemoryOwner<byte>
 {
     private byte[]? _array = ArrayPool<byte>.Shared.Rent(before + length);

@@ -10,7 +10,7 @@ namespace Walrus.Grains.Consensus;
 /// <summary>The consensus routes of this process's nodes, apart from HTTP: who may send, and how much.</summary>
 internal sealed class ConsensusInbox(ConsensusLoop loop, TransactionPool pool, DecisionSync decisions, LedgerReplica replica)
 {
-    // An honest peer has four requests in flight, and a few more that it has given up.
+    // An honest peer has four requests in flight, and a few more that it has abandoned.
     private const int MaxRequestsPerPeer = 8;
 
     private readonly ConcurrentDictionary<(ObjectId From, string To), int> _requests = [];

@@ -9,7 +9,7 @@ namespace Walrus.Grains.Ledger;
 /// <summary>Copies blocks from an untrusted member: only those that lead to a checkpoint of the current committee.</summary>
 internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding founding, BlockWriter writer)
 {
-    /// <summary>Returns whether the ledger grew. A member that is away, behind or lying is of no use, and the next one is asked.</summary>
+    /// <summary>Returns whether the ledger grew. If a member is down, behind or dishonest, the next one is asked.</summary>
     public async Task<bool> TryCopyAsync(LedgerSource member, TimeSpan wait, CancellationToken cancellationToken)
     {
         (LedgerHead head, CommitteeRoster committee) =

@@ -19,7 +19,7 @@ namespace Walrus.Grains.Ledger;
 /// <param name="headers">Knows the changes of epoch that are open.</param>
 /// <param name="events">Makes the events durable that a snapshot skips; null when none are kept.</param>
 /// <param name="state">The lock.</param>
-/// <param name="logger">Hears of what could not be written.</param>
+/// <param name="logger">Logs failed writes.</param>
 internal sealed partial class SnapshotKeeper(
     ILedgerSnapshots store, LedgerSnapshotOptions options, NetworkClock clock,
     ExecutedHeaders headers, EventKeeper? events, Lock state, ILogger logger)

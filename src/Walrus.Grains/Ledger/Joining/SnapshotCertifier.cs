@@ -103,7 +103,7 @@ internal sealed class SnapshotCertifier : BackgroundService
             }
             catch (LedgerApiException)
             {
-                // It is away, or has not written the snapshot yet.
+                // The node is down, or has not written the snapshot yet.
                 return null;
             }
         }));

@@ -28,7 +28,7 @@ internal sealed class SnapshotJoin(
     /// <summary>Whether a snapshot of any date will do.</summary>
     public bool FollowsAnyClock { get; init; }
 
-    /// <summary>Is told why an offered snapshot was not taken.</summary>
+    /// <summary>Receives the reason why an offered snapshot was rejected.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
 
     /// <summary>Tries each contact and some members that it names. Returns the snapshot's block, or null if none offers one.</summary>
@@ -44,7 +44,7 @@ internal sealed class SnapshotJoin(
             }
             catch (LedgerApiException failure)
             {
-                // The copier reports a contact that is away.
+                // The copier reports an unreachable contact.
                 if (failure.Code is null)
                     continue;
             }

@@ -80,7 +80,7 @@ public sealed class RemoteOrderer(LedgerClient ledger) : ILedgerOrderer
         try
         {
             TransactionEffects effects = await ledger.SubmitAsync(SignedTransaction.FromBytes(submission.SignedTransaction));
-            // The gateway had the block before it answered: up to where it stands now the block is there.
+            // The gateway had the block before it answered: the block is at or before its current position.
             ulong head = (await ledger.GetInfoAsync()).HeadHeight;
             return new SubmissionReply(null, BcsFormat.ToBytes(effects), RemoteLedgerJournal.PositionAfter(head));
         }

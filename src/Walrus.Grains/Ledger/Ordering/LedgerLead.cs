@@ -4,9 +4,9 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// The replica in the hands of this process's orderer: it stops following the journal, and takes up the blocks that were made
-/// on it and are durable, so that nothing is executed twice and no block is visible before it is in the journal. Given back,
-/// it follows the journal again from where it stands.
+/// The replica in the hands of this process's orderer: it stops following the journal, and takes up the blocks that were made on it and
+/// are durable, so that nothing is executed twice and no block is visible before it is in the journal. Given back, it follows the
+/// journal again from its current position.
 /// </summary>
 /// <param name="replica">The replica.</param>
 /// <param name="ending">Set when the process stops: the holder gives the replica back as soon as it can.</param>

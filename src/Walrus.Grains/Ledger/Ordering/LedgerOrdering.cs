@@ -144,9 +144,7 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
         return true;
     }
 
-    /// <summary>
-    /// One append of unknown outcome is looked after without a word: the database has ended the session, or was restarted.
-    /// </summary>
+    /// <summary>One append with an unknown outcome is recovered silently: the database ended the session, or was restarted.</summary>
     private bool IsRepeated()
     {
         long? last = _unknownSince;

@@ -8,7 +8,7 @@ using Walrus.Ledger.Epochs;
 
 namespace Walrus.Grains.Ledger;
 
-/// <summary>Where the ledger stands as this process knows it. The gauges read the replica only when they are collected.</summary>
+/// <summary>The ledger's state as this process knows it. The gauges read the replica only when they are collected.</summary>
 internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, NetworkClock clock) : IHostedService
 {
     private readonly CapacityForecast _forecast = new(clock);

@@ -82,7 +82,7 @@ public sealed partial class LedgerReplica
             }
             catch (IOException)
             {
-                // The loop that follows the journal says so.
+                // The loop that follows the journal reports this.
                 await Task.Delay(PauseWhenUnreachable, _time, cancellation);
             }
         }

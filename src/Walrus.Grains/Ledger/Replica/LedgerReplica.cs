@@ -52,7 +52,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <param name="checkpoints">Hand-overs that are kept: a snapshot must not skip what others take; null when none matter.</param>
     /// <param name="replay">Executes the blocks that this process's orderer makes once more; null when nothing is signed here.</param>
     /// <param name="events">Where events go that are not remembered any more; null to keep none.</param>
-    /// <param name="logger">Hears of snapshots and events that cannot be used or written.</param>
+    /// <param name="logger">Logs snapshots and events that cannot be used or written.</param>
     /// <param name="meters">Makes the meter for the time that blocks take; null to measure nothing.</param>
     public LedgerReplica(
         ILedgerJournal journal, LedgerFounding founding, NetworkClock clock,
@@ -290,7 +290,7 @@ public sealed partial class LedgerReplica : BackgroundService
                 }
                 catch (IOException unreachable)
                 {
-                    // A database that is away comes back; what is there then is checked as ever.
+                    // An unreachable database will come back, and its contents are then checked as usual.
                     Following.Fail(unreachable);
                     await Task.Delay(PauseWhenUnreachable, _time, stoppingToken);
                 }

@@ -33,7 +33,7 @@ internal sealed class IndexFiles(string? folder)
         }
         catch (IndexFailedException)
         {
-            // A full or read-only disk: what is held can still be found, and is looked for again at the next start.
+            // A full or read-only disk: stored slivers can still be found, and the next start indexes them again.
             return CreateInMemory(storeId);
         }
     }

@@ -26,7 +26,7 @@ internal sealed class LogRecovery(SliverBooks books, uint seed, IReadOnlyList<Lo
     /// <summary>Bytes behind the durable point that were not written whole.</summary>
     public long CutBytes { get; private set; }
 
-    /// <summary>Records that were not written whole, but stand before others that were: they have to be erased.</summary>
+    /// <summary>Records that were not written whole, but precede others that were: they have to be erased.</summary>
     public List<LogLocation> Torn { get; } = [];
 
     /// <summary>Walks the segments, in order; the last one's end is set to where the next record goes.</summary>
