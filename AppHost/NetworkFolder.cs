@@ -50,7 +50,7 @@ internal static class NetworkFolder
             new KeyRing(network.KeysFolder, seed: null));
         if (network.Topology == Topology.Operators)
             OperatorTopology.HandOutKeys(network);
-        // Whole or not at all: every process believes what is there.
+        // The write is atomic, because every process trusts the file.
         string unfinished = network.GenesisFile + ".new";
         File.WriteAllBytes(unfinished, BcsFormat.ToBytes(genesis));
         File.Move(unfinished, network.GenesisFile, overwrite: true);

@@ -82,7 +82,7 @@ internal sealed record NetworkSettings
     public (int Gateway, int Dashboard) PortsOfGateway(int index) =>
         (GatewayPort + PortsPerOperator * index, DashboardPort + PortsPerOperator * index);
 
-    /// <summary>Reads the settings. What is published runs on many machines, in folders of their own.</summary>
+    /// <summary>Reads the settings. A published deployment runs on many machines, in folders of their own.</summary>
     /// <exception cref="SettingException">A value cannot be used.</exception>
     public static NetworkSettings Read(IDistributedApplicationBuilder builder)
     {

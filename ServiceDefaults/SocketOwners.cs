@@ -44,7 +44,7 @@ internal static class SocketOwners
         return $"{string.Concat(MemoryMarshal.Cast<byte, uint>(address).ToArray().Select(static word => $"{word:X8}"))}:{end.Port:X4}";
     }
 
-    // The system hands the lists out in pieces, and while others come and go a line may be in none: it is there the second time.
+    // The system returns the lists in pieces, so a line can be missed while other sockets open and close. A second read finds it.
     private static uint? Find(IPEndPoint local, IPEndPoint remote) => FindOnce(local, remote) ?? FindOnce(local, remote);
 
     // A client may reach an IPv4 address through a socket of IPv6, as Java does.

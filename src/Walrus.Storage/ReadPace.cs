@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>
-/// Keeps who reads much to a rate, so that the disk is there for others too. Safe for concurrent use: all its users share the rate.
+/// Limits the rate of bulk reads, so that others can use the disk too. Safe for concurrent use: all its users share the rate.
 /// </summary>
 public sealed class ReadPace(ScrubOptions options)
 {

@@ -22,7 +22,7 @@ internal sealed class BlobFile : IDisposable
     public IBlobSource Source { get; }
 
     /// <summary>
-    /// Opens a file, or standard input for the name <c>-</c>. What cannot be read by position is copied to a temporary file first.
+    /// Opens a file, or standard input for the name <c>-</c>. Input that cannot seek is copied to a temporary file first.
     /// </summary>
     /// <exception cref="CommandFailedException">There is no such file.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>

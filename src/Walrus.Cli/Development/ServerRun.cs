@@ -12,7 +12,7 @@ internal sealed partial class ServerRun : IDisposable
 
     private readonly Process _process;
 
-    /// <summary>Starts the server. What it writes to standard error goes where that of this command goes.</summary>
+    /// <summary>Starts the server. It shares this command's standard error.</summary>
     public ServerRun(string server, IEnumerable<string> arguments)
     {
         bool isLibrary = Path.GetExtension(server) == ".dll";

@@ -18,7 +18,7 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account)
     /// <summary>The objects that the account owns.</summary>
     public OwnedObjects Owned { get; } = new(gateway.Ledger, account.Address);
 
-    /// <summary>Has the ledger carry out commands: all of them, or none.</summary>
+    /// <summary>Executes commands on the ledger, either all of them or none.</summary>
     public Task<TransactionEffects> SubmitAsync(IEnumerable<Command> commands, CancellationToken cancellationToken)
     {
         TransactionBuilder transaction = new();

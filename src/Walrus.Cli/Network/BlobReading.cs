@@ -11,7 +11,7 @@ internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConso
     /// <exception cref="CommandFailedException">It has ended.</exception>
     public async Task<ReadReceipt> ReadAsync(BlobId blob, Stream destination, CancellationToken cancellationToken)
     {
-        // What a terminal shows of the blob must not mix with progress.
+        // A blob that is printed to a terminal must not mix with the progress line.
         using Line? line = console.OutputIsTerminal && destination == console.Bytes ? null : new Line(console);
         try
         {

@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Auditing;
 
 /// <summary>
-/// Recomputes the challenge of an epoch from its transcript, and says for each shard why it was paid or not. Knows
-/// neither files nor HTTP, and trusts only that the committee and the chain are the network's.
+/// Recomputes the challenge of an epoch from its transcript, and says for each shard why it was paid or not.
+/// It uses neither files nor HTTP, and trusts only that the committee and the chain are the network's.
 /// </summary>
 public sealed class ChallengeAudit
 {

@@ -32,8 +32,9 @@ public sealed record LedgerAuditReport(
     ulong Turns, ulong Handovers, ulong? CheckpointHeight, Bytes32 StateHash);
 
 /// <summary>
-/// Executes a whole ledger again, block by block, and holds it against the signatures of its committees. Everything that a header commits
-/// to, every transaction's signature and every certificate is checked on the way, the invariants at the end. Knows neither files nor HTTP.
+/// Executes a whole ledger again, block by block, and holds it against the signatures of its committees. Everything
+/// that a header commits to, every transaction's signature and every certificate is checked on the way, the invariants
+/// at the end. It uses neither files nor HTTP.
 /// </summary>
 public sealed class LedgerAudit
 {

@@ -26,7 +26,7 @@ internal sealed class ColumnFetcher(
     /// <summary>The bytes that each node has served so far.</summary>
     public ServedTally Served => fetcher.Served;
 
-    /// <summary>So many columns from <paramref name="first"/> on.</summary>
+    /// <summary>A run of columns that starts at <paramref name="first"/>.</summary>
     /// <exception cref="BlobUnavailableException">Too few nodes answer.</exception>
     /// <exception cref="MemoryBudgetException">Memory for them did not come free in time, or they need more than there is.</exception>
     public async Task<ColumnBatch> FetchAsync(SliverIndex first, int count, CancellationToken cancellationToken)

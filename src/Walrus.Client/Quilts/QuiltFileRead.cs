@@ -6,8 +6,8 @@ using Walrus.Core.Quilts;
 namespace Walrus.Client.Quilts;
 
 /// <summary>
-/// A read of one file of a quilt that has started. Its bytes are copied out once, in order, each verified before; a failure on the way
-/// throws and leaves a prefix. To be disposed.
+/// A read of one file of a quilt that has started. Its bytes are copied out once, in order, after verification.
+/// A failure midway throws and leaves a prefix. The caller disposes it.
 /// </summary>
 public sealed class QuiltFileRead : IDisposable
 {

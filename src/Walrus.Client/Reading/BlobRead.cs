@@ -10,8 +10,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// A read that has started. Its bytes are copied out once, in order, each verified before; a failure on the way throws
-/// and leaves a prefix. To be disposed.
+/// A read that has started. Its bytes are copied out once, in order, after verification.
+/// A failure midway throws and leaves a prefix. The caller disposes it.
 /// </summary>
 public sealed class BlobRead : IAsyncDisposable
 {

@@ -56,7 +56,7 @@ internal sealed class SliverWindow : IAsyncDisposable
         cancellationToken.ThrowIfCancellationRequested();
         if (!head.Sliver.IsCompleted)
             await WaitAsync(head.Sliver, _fetcher.SlowAfter(head.Index, Axis.Primary), cancellationToken).ConfigureAwait(false);
-        // Others on the way may come yet, and serve as well in rebuilding the blob.
+        // Other slivers in flight may still arrive, and are just as useful for rebuilding the blob.
         if (head.Sliver.IsCompleted && !head.Sliver.IsCompletedSuccessfully)
             await SettleAsync(cancellationToken).ConfigureAwait(false);
         if (!head.Sliver.IsCompletedSuccessfully)

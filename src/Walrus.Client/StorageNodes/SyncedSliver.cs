@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.StorageNodes;
 
-/// <summary>A sliver out of an answer of shard synchronisation, not verified. To be disposed.</summary>
+/// <summary>A sliver out of an answer of shard synchronisation, not verified. The caller disposes it.</summary>
 /// <param name="Blob">The blob it is said to belong to.</param>
 /// <param name="Axis">Primary or secondary.</param>
 /// <param name="Body">BCS of SliverData, as stores keep it.</param>

@@ -14,7 +14,7 @@ internal static class BlobRequest
 {
     /// <summary>Sends a request of a store, and reads the answer.</summary>
     /// <exception cref="StoreRefusedException">The answer is too long. Others are judged by <paramref name="read"/>.</exception>
-    /// <exception cref="StoreInterruptedException">The connection broke on the way: the blob may be stored or not.</exception>
+    /// <exception cref="StoreInterruptedException">The connection broke midway, so the blob may or may not be stored.</exception>
     /// <exception cref="GatewayUnreachableException">The other side cannot be reached.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
     public static async Task<T> SendAsync<T>(

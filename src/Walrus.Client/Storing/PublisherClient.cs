@@ -30,7 +30,7 @@ public sealed class PublisherClient(HttpClient http)
 
     /// <summary>Stores a blob.</summary>
     /// <exception cref="StoreRefusedException">The gateway refuses, or fails.</exception>
-    /// <exception cref="StoreInterruptedException">The connection broke on the way: the blob may be stored or not.</exception>
+    /// <exception cref="StoreInterruptedException">The connection broke midway, so the blob may or may not be stored.</exception>
     /// <exception cref="GatewayUnreachableException">The gateway cannot be reached. Nothing was stored.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
     public async Task<StoreReceipt> StoreAsync(

@@ -10,7 +10,7 @@ using Walrus.Core.Messages;
 
 namespace Walrus.Client.Storing;
 
-/// <summary>Has an upload relay encode blobs and bring them to the storage nodes. Their owner registers and certifies them.</summary>
+/// <summary>Asks an upload relay to encode blobs and send them to the storage nodes. Their owner registers and certifies them.</summary>
 /// <param name="http">Reaches the relay; its base address is the relay's. It must not limit the time of an upload. Not disposed.</param>
 public sealed class RelayClient(HttpClient http)
 {
@@ -41,7 +41,7 @@ public sealed class RelayClient(HttpClient http)
     /// <param name="progress">Receives the number of bytes sent.</param>
     /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="StoreRefusedException">The relay refuses, or fails.</exception>
-    /// <exception cref="StoreInterruptedException">The connection broke on the way.</exception>
+    /// <exception cref="StoreInterruptedException">The connection broke midway.</exception>
     /// <exception cref="GatewayUnreachableException">The relay cannot be reached.</exception>
     /// <exception cref="IOException">The blob cannot be read.</exception>
     public async Task<ConfirmationCertificate> UploadAsync(

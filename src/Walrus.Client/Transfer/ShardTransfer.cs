@@ -79,7 +79,7 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
     private async Task TakeAsync(
         CommitteeMember source, ShardSlice slice, SyncedSliver sliver, IShardReceiver receiver, CancellationToken cancellationToken)
     {
-        // What is not certified any more in this node's sight may have been when the other one looked.
+        // A blob that this node no longer sees as certified may still have been certified when the other node checked.
         if (await receiver.FindMetadataAsync(sliver.Blob, cancellationToken).ConfigureAwait(false) is not { } metadata)
             return;
         try

@@ -22,8 +22,8 @@ public sealed record BlobUploaderOptions
     public TimeSpan RegistrationWait { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Time that nodes still at work get after a quorum, at least; otherwise half the time that the quorum took. What a
-    /// node does not get now, it has to recover at many times the cost.
+    /// The minimum time that unfinished nodes get after a quorum; otherwise half the time that the quorum took.
+    /// What a node does not get now, it has to recover at many times the cost.
     /// </summary>
     public TimeSpan MinGrace { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -41,7 +41,7 @@ internal sealed class SliverConsumer(IReadOnlyCollection<SliverPairIndex> pairs)
     /// <summary>There are no more batches, because of <paramref name="failure"/> if given.</summary>
     public void Complete(Exception? failure) => _batches.Writer.TryComplete(failure);
 
-    /// <summary>Takes no more; what was not read is given back.</summary>
+    /// <summary>Stops accepting batches, and releases the unread ones.</summary>
     public void Leave()
     {
         HasLeft = true;

@@ -141,7 +141,7 @@ internal sealed class UploadQuorum : IDisposable
     private int Weight(Func<Entry, bool> counts) =>
         _committee.Members.Where((_, i) => counts(_entries[i])).Sum(member => member.Weight);
 
-    // The default entry is a node at work.
+    // The default entry is a node that has not finished.
     private readonly record struct Entry(NodeUploadState? State, Exception? Failure, bool MayRecover, int Failures)
     {
         public bool MayConfirm => State != NodeUploadState.Failed || MayRecover;

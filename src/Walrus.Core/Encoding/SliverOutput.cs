@@ -6,7 +6,7 @@ namespace Walrus.Core.Encoding;
 /// <summary>The wanted slivers of a blob on their way to the sink, addressed by their place on their axis.</summary>
 internal sealed class SliverOutput
 {
-    // Of fewer bytes, the second-level cache would keep a good part for the next reader of the slivers.
+    // Below this size, the second-level cache would keep much of the data for the next reader of the slivers.
     private const long MinStreamed = 4 << 20;
 
     private readonly RedStuffParameters _parameters;

@@ -34,7 +34,9 @@ internal static unsafe class StreamingCopy
         source[end..].CopyTo(target[end..]);
     }
 
-    /// <summary>To be called once a thread has copied, before it lets others know: such writes are not ordered with later ones.</summary>
+    /// <summary>
+    /// A thread calls this after copying and before signalling others, because such writes are not ordered with later ones.
+    /// </summary>
     public static void Complete() => Interlocked.MemoryBarrier();
 
     private static void CopyLines(byte* source, byte* target, int length)

@@ -5,7 +5,7 @@ namespace Walrus.Core.Recovery;
 /// </summary>
 public sealed class InconsistentSliverException : ProtocolException
 {
-    /// <summary>With the proof.</summary>
+    /// <summary>Creates the exception with its proof.</summary>
     public InconsistentSliverException(InconsistencyProof proof)
         : base(
             $"The blob is inconsistent: {proof.Axis} sliver {proof.Target} decodes to other data than its metadata says.") => Proof = proof;

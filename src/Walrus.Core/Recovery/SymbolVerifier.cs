@@ -42,7 +42,7 @@ public static class SymbolVerifier
 /// <summary>A recovery symbol does not belong to its blob, or not to the sliver to recover.</summary>
 public sealed class InvalidSymbolException : ProtocolException
 {
-    /// <summary>With the symbol and the reason.</summary>
+    /// <summary>Creates the exception with the symbol and the reason.</summary>
     public InvalidSymbolException(SymbolFault fault, SymbolId symbol)
         : base($"Symbol {symbol} is invalid: {Explain(fault)}.") => Fault = fault;
 

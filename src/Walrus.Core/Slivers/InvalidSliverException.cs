@@ -5,7 +5,7 @@ namespace Walrus.Core.Slivers;
 /// <summary>A sliver does not belong to its blob.</summary>
 public sealed class InvalidSliverException : ProtocolException
 {
-    /// <summary>With the sliver and the reason.</summary>
+    /// <summary>Creates the exception with the sliver and the reason.</summary>
     public InvalidSliverException(SliverFault fault, Axis axis, SliverIndex index, BlobId blob)
         : base($"{axis} sliver {index} is not of blob {blob}: {Explain(fault)}.") => Fault = fault;
 

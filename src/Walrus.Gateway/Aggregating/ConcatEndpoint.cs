@@ -38,7 +38,7 @@ internal sealed class ConcatEndpoint(Aggregator aggregator, ReadPayments payment
             (BlobId blob, BlobObject? named) = await ResolveAsync(item, http.RequestAborted);
             if (blobs.Count == 0)
                 attributes = named?.Attributes?.Pairs ?? [];
-            // What is missing is found out before the answer begins: after that only a broken connection could tell.
+            // Check for missing data before the answer starts. After that, the only way to report it is to break the connection.
             blobs.Add(await aggregator.FindAsync(blob, http.RequestAborted));
         }
 

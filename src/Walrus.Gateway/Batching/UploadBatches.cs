@@ -120,7 +120,7 @@ internal sealed class UploadBatch(int maxFiles, Task before)
         await Task.WhenAny(Task.Delay(wait, time), _full.Task);
     }
 
-    /// <summary>Takes no more files.</summary>
+    /// <summary>Stops accepting files.</summary>
     public IReadOnlyList<QuiltInput> Close()
     {
         lock (_files)

@@ -9,8 +9,8 @@ namespace Walrus.Gateway.Payments;
 public static class ReadPaymentServices
 {
     /// <summary>
-    /// Adds payments for reads by the gateway's account (<see cref="GatewayOptions"/>). To be called before the gateway's listener is
-    /// added, so that reads have ended when the last batch is settled.
+    /// Adds payments for reads by the gateway's account (<see cref="GatewayOptions"/>).
+    /// Call it before the gateway's listener is added, so that reads have ended when the last batch is settled.
     /// </summary>
     public static IServiceCollection AddReadPayments(this IServiceCollection services, IVoucherStore vouchers, SettlementOptions options)
     {

@@ -32,7 +32,7 @@ internal sealed class ReaderAccount : IDisposable
             ? new ReadMeter(network, channel, options.BatchBytes)
             : new ReadMeter(network, channel, options.BatchBytes, stored.Latest, stored.DeliveredBytes);
         _latest = stored?.Latest;
-        // What was settled before the process could keep that it was is not claimed twice.
+        // An amount is not claimed twice if the process stopped between settling it and recording that.
         if (stored is not null && _meter.Unsettled is not null)
         {
             foreach (ServedBytes served in stored.Served)

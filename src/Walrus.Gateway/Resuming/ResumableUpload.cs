@@ -131,7 +131,7 @@ internal sealed record UploadRecord
 }
 
 /// <summary>
-/// One request at work on an upload: it appends bytes, or reads all of them. To be disposed, so that the next gets its turn.
+/// One request's access to an upload: it appends bytes, or reads all of them. Dispose it, so that the next gets its turn.
 /// </summary>
 /// <param name="upload">The upload.</param>
 /// <param name="body">Its bytes.</param>

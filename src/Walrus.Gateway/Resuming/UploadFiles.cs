@@ -12,7 +12,7 @@ internal sealed class UploadFiles(string folder)
     private const string BodyExtension = ".body";
     private const string NewExtension = ".new";
 
-    /// <summary>The uploads that an earlier process left. What has no record that can be read is removed.</summary>
+    /// <summary>The uploads that an earlier process left. Those without a readable record are removed.</summary>
     public IEnumerable<(string Id, UploadRecord Record)> Load()
     {
         if (!Directory.Exists(folder))

@@ -25,7 +25,7 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
 
     private readonly HttpMessageInvoker _http = new(CreateHandler(trust));
 
-    /// <summary>Has the gateway that has the upload answer; false when no other can have it.</summary>
+    /// <summary>Lets the gateway that holds the upload answer. Returns false if no other gateway can hold it.</summary>
     public async Task<bool> TryAnswerAsync(HttpContext http, string upload, UploadBody body)
     {
         if (upload.Length != GatewayName.Length + ResumableUploads.IdLength
@@ -42,7 +42,7 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, http.RequestAborted)
             && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
-            // It has just gone, or its connection broke in the middle of the part: the client asks how much is there.
+            // That gateway has just stopped, or its connection broke in the middle of the part. The client will ask how much has arrived.
         }
 
         await http.ErrorAsync(

@@ -38,7 +38,7 @@ public sealed record LedgerSubmission([property: Id(0)] byte[] SignedTransaction
 }
 
 /// <summary>
-/// Has a payment for a blob refused if the sender has made another fenced payment for that blob since this one was planned.
+/// Makes the ledger refuse a payment for a blob if the sender has made another fenced payment for that blob since this one was planned.
 /// </summary>
 /// <param name="Blob">The blob.</param>
 /// <param name="PlannedAt">Journal entries that the sender had applied when it decided to pay.</param>

@@ -32,7 +32,7 @@ internal sealed class LedgerGrain(
     private readonly string _host = $"{self.DnsHostName} ({self.SiloAddress.Endpoint})";
     private LedgerOrdering _ordering = null!;
 
-    /// <summary>The actor is there at once: an activation has a time limit, and catching up with a long journal has none.</summary>
+    /// <summary>Activation returns at once, because it has a time limit and catching up with a long journal can take any time.</summary>
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _ordering = LedgerOrdering.Start(journal, founding, replica, clock, options, logger, probe);

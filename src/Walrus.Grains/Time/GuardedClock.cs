@@ -46,7 +46,7 @@ public sealed class GuardedClock(TimeProvider machine) : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         machine.CreateTimer(callback, state, dueTime, period);
 
-    /// <summary>Compares the clocks. To be called every second or so, by one caller.</summary>
+    /// <summary>Compares the clocks. One caller calls this about once a second.</summary>
     /// <returns>Whether the machine's clock has leapt and held since for as long as it must.</returns>
     public bool Check()
     {

@@ -111,7 +111,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     }
 }
 
-/// <summary>Sends browsers that open the gateway's address to the dashboard. Programs find nothing there, as ever.</summary>
+/// <summary>Sends browsers that open the gateway's address to the dashboard. Other clients still find nothing there.</summary>
 internal static class DashboardLink
 {
     public static void Map(IEndpointRouteBuilder gateway, DashboardHost dashboard) =>

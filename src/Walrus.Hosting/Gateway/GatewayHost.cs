@@ -30,7 +30,7 @@ public interface IGatewayListener
 /// <summary>The gateway on a socket.</summary>
 public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListener
 {
-    // What the ledger API takes is far shorter; uploads have a limit of their own.
+    // Requests to the ledger API are far shorter; uploads have a limit of their own.
     private const long OtherBodies = 1 << 20;
 
     // Headers are a few hundred bytes and sent at once.

@@ -47,7 +47,7 @@ public enum StorageKind
     Azure,
 }
 
-/// <summary>The server's options, checked. What is network-wide (shards, epoch) is fixed by the first start on a data folder.</summary>
+/// <summary>The server's options, checked. Network-wide settings (shards, epoch) are fixed by the first start on a data folder.</summary>
 public sealed record ServerOptions
 {
     /// <summary>Port of the dashboard, unless asked for otherwise.</summary>

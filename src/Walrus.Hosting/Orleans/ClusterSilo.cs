@@ -21,7 +21,7 @@ internal static class ClusterSilo
     private const string Endpoints = "Orleans:Endpoints";
     private const string DefaultId = "walrus";
 
-    // For machines that fall silent. A process that ends is noticed by others that connect in vain (DeadSilos), so a probe can be
+    // For machines that fall silent. A process that ends is noticed by others whose connections are refused (DeadSilos), so a probe can be
     // patient: on a machine with more to do than it can, an answer takes seconds, and who does not answer is not dead.
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
     private const int MissedProbes = 3;

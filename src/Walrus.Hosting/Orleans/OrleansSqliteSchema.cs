@@ -29,7 +29,7 @@ public static class OrleansSqliteSchema
         ArgumentException.ThrowIfNullOrEmpty(connectionString);
         using SqliteConnection connection = new(connectionString);
         connection.Open();
-        // Of one moment, for another process may be creating the tables; and before the file is changed in any way.
+        // Read one consistent state, because another process may be creating the tables, and do so before changing the file.
         using (connection.BeginTransaction(deferred: true))
         {
             // A start that finds everything in place writes nothing: it must succeed on a full disk.

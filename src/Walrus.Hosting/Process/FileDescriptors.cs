@@ -27,7 +27,7 @@ internal static class FileDescriptors
     /// <summary>How many it has open.</summary>
     public static int Count() => Directory.Exists(Descriptors) ? Directory.EnumerateFileSystemEntries(Descriptors).Count() : 0;
 
-    /// <summary>Says before the start that they do not suffice, or that they are few.</summary>
+    /// <summary>Reports before the start if there are too few descriptors, or barely enough.</summary>
     /// <exception cref="OptionException">The server cannot run with so few.</exception>
     public static void Require(long limit, int nodes, Action<string> warn)
     {

@@ -25,8 +25,8 @@ public sealed record ChallengeStrength(int FreezeWeight, int CertificateWeight, 
     }
 
     /// <summary>
-    /// Logarithm to the base of ten of the probability that a node passes which holds only some of its blobs: about
-    /// <c>e^(−K(1−q))</c>. To be shown, not to decide anything.
+    /// Logarithm to the base of ten of the probability that a node passes which holds only some of its blobs:
+    /// about <c>e^(−K(1−q))</c>. It is for display only.
     /// </summary>
     /// <param name="heldFraction">q, from 0 to 1.</param>
     /// <param name="windows">K.</param>

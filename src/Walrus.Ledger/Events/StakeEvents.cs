@@ -40,6 +40,6 @@ public sealed partial record StakeSplit(Epoch Epoch, ObjectId ObjectId, ObjectId
 /// <summary>Two stakes were joined.</summary>
 /// <param name="Epoch">The epoch it happened in.</param>
 /// <param name="ObjectId">The stake.</param>
-/// <param name="ConsumedObjectId">The other, which is no more.</param>
+/// <param name="ConsumedObjectId">The other, which no longer exists.</param>
 [Event(92)]
 public sealed partial record StakeJoined(Epoch Epoch, ObjectId ObjectId, ObjectId ConsumedObjectId) : EventBody;

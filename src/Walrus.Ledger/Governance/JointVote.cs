@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 
 namespace Walrus.Ledger.Governance;
 
-/// <summary>Has nodes propose a change and vote for it: for a development server, which has the accounts of all nodes.</summary>
+/// <summary>Makes nodes propose a change and vote for it: for a development server, which has the accounts of all nodes.</summary>
 public static class JointVote
 {
     /// <summary>Proposes a change in the name of the first node; all of them vote for it. It takes effect two epochs later.</summary>

@@ -21,7 +21,7 @@ internal static class SlashingRules
         CommitteeMember member = state.Epochs.Value.Current.Find(voter.Id) ?? throw new LedgerException(Reason.ENotInCommittee);
         ObjectId candidate = NodeRules.Find(context, command.Candidate).Id;
         SlashingProposal? open = state.Slashings.Find(candidate);
-        // Votes of an earlier epoch count no more.
+        // Votes of an earlier epoch no longer count.
         SlashingProposal proposal = open?.Epoch == context.Now ? open : new SlashingProposal(candidate, context.Now, 0, []);
         proposal = proposal.With(voter.Id, member.Weight);
         state.Slashings.Set(candidate, proposal);

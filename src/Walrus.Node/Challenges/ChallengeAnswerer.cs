@@ -13,7 +13,7 @@ namespace Walrus.Grains.Challenges;
 
 /// <summary>
 /// Computes what the shards of a node answer to a challenge, from the slivers in its store.
-/// Takes about 8 MB for each shard at work, however many blobs are challenged.
+/// Takes about 8 MB for each shard in progress, however many blobs are challenged.
 /// </summary>
 /// <param name="store">The node's slivers.</param>
 /// <param name="parameters">The network's parameters.</param>
@@ -63,7 +63,7 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
             [.. lacking.OrderBy(static key => key.Shard).ThenBy(static key => key.Blob).ThenBy(static key => key.Axis)]);
     }
 
-    /// <summary>Has the values of one shard with all shards written to <paramref name="sink"/>; null if it lacks a sliver.</summary>
+    /// <summary>Writes the values of one shard with all shards to <paramref name="sink"/>; null if it lacks a sliver.</summary>
     internal Task<ShardAnswers?> WriteValuesAsync(
         ChallengeQuestion question, ShardIndex shard, Func<BlobId, bool> isExcused,
         IPairValuesSink sink, CancellationToken cancellationToken) =>

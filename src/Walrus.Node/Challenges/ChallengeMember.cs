@@ -35,7 +35,7 @@ public sealed partial class ChallengeMember(
     /// <summary>Its answers in this epoch.</summary>
     public EpochAnswers Answers => answers;
 
-    /// <summary>Has the node look at what is due. Returns at once.</summary>
+    /// <summary>Makes the node check what is due. Returns at once.</summary>
     public void Wake()
     {
         if (Interlocked.Exchange(ref _state, State.Woken) == State.Idle)
@@ -43,7 +43,7 @@ public sealed partial class ChallengeMember(
     }
 
     /// <summary>
-    /// Has the node do what is due, and completes when only time or the ledger can bring more. Returns whether it waits for time.
+    /// Makes the node do what is due, and completes when only time or the ledger can bring more. Returns whether it waits for time.
     /// </summary>
     public async Task<bool> SettleAsync()
     {

@@ -17,8 +17,8 @@ public sealed class InconsistencyNotCertifiedException(BlobId blob, int weight, 
     : Exception($"Nodes with {weight} of {shards} shards confirm that blob {blob} is inconsistent; that is too few.");
 
 /// <summary>
-/// Has a blob declared invalid: shows the proof to the other nodes, collects their word until a correct one must be among them, and
-/// submits the certificate.
+/// Gets a blob declared invalid: shows the proof to the other nodes, collects their attestations until a correct one must be
+/// among them, and submits the certificate.
 /// </summary>
 public sealed partial class InconsistencyReporter(
     StorageNodeClients clients, CommitteeDirectory committees, AccountSubmitters submitters, LedgerReplica replica, BoundedWork work,

@@ -32,7 +32,7 @@ internal sealed partial class NodeScrub(
     /// <summary>How far it is.</summary>
     public ScrubState State { get; private set; } = new(IsRunning: false, Ended: null, Entries: 0, Damaged: 0);
 
-    /// <summary>Has the next walk begin at once, or as soon as the present one is done.</summary>
+    /// <summary>Starts the next walk now, or as soon as the current one is done.</summary>
     public void Request() => _request.Writer.TryWrite(true);
 
     /// <summary>Runs until it is cancelled.</summary>

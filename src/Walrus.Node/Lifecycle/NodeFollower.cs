@@ -294,7 +294,7 @@ internal sealed class OwedBlobs(LocalNode node, LedgerReplica replica, Committee
     }
 }
 
-/// <summary>Says on the ledger, once in an epoch, that a node holds its shards (control plane 5.4).</summary>
+/// <summary>Attests on the ledger, once an epoch, that a node holds its shards (control plane 5.4).</summary>
 internal sealed partial class NodeAttester(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, ILogger logger)
 {
@@ -315,7 +315,7 @@ internal sealed partial class NodeAttester(
         }
     }
 
-    // Also when a quorum has attested already: the owners before may let go of a shard only when its new one has it (control plane 5.3).
+    // Also when a quorum has attested already: a previous owner may release a shard only when its new one has it (control plane 5.3).
     private bool IsDue(CommitteeMember me, Epoch epoch) =>
         replica.Read(machine => machine.Epoch == epoch && machine.FindNode(me.NodeId)?.LastSyncDone < epoch);
 

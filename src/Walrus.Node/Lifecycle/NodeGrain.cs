@@ -175,7 +175,7 @@ internal sealed partial class NodeDriver(
         await Task.WhenAll(nodes.All.Select(node => FollowAsync(node, stoppingToken)));
     }
 
-    /// <summary>Has the node follow the ledger. A failure goes to the health board, and is returned as false.</summary>
+    /// <summary>Makes the node follow the ledger. A failure goes to the health board, and is returned as false.</summary>
     public static Task<bool> TryWakeAsync(IGrainFactory grains, LocalNode node, ILogger logger) =>
         TryWakeAsync(() => grains.GetGrain<INodeGrain>(node.Name), node, logger);
 

@@ -30,7 +30,7 @@ internal static class LockTable
         UNION ALL SELECT id, bucket FROM version_lock WHERE pending IS NULL AND locked_until <= $2
         """;
 
-    /// <summary>Until then, the request that locked a version is still at work on it.</summary>
+    /// <summary>Until then, the request that locked a version is still working on it.</summary>
     public static readonly TimeSpan RequestTime = TimeSpan.FromMinutes(1);
 
     /// <summary>Marks a version as pending if it is in compliance mode and no record has its date.</summary>

@@ -16,7 +16,7 @@ internal sealed class VersionLocker(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms, RecordWriter records,
     BlobMaintenance blobs, ObjectMaintenance objects, ContentReader reader, NetworkClock clock)
 {
-    /// <summary>So many locks at a time fill their quilts.</summary>
+    /// <summary>A batch of this size fills the quilts of its locks.</summary>
     public const int LocksAtOnce = 200;
 
     // Encrypting, moving and recording are one step each. More are needed only if others change the version at the same time.
@@ -51,7 +51,7 @@ internal sealed class VersionLocker(
         throw S3Exception.SlowDown("The version's bytes kept moving while it was being locked.");
     }
 
-    /// <summary>Secures locks that were left pending, and lets go of the records of those that have ended. Returns how many.</summary>
+    /// <summary>Secures locks that were left pending, and releases the records of those that have ended. Returns how many.</summary>
     public async Task<int> SecureDueAsync(long bucket, CancellationToken cancellationToken)
     {
         List<long> due = await catalog.QueryAsync(db => db.FindDueLocksAsync(bucket, Now, LocksAtOnce));

@@ -21,7 +21,7 @@ internal sealed record LifecycleRule(string Id, bool IsEnabled, LifecycleFilter 
 
     public int? NoncurrentDays { get; init; }
 
-    /// <summary>So many old versions stay, whatever their age.</summary>
+    /// <summary>The number of old versions to keep, whatever their age.</summary>
     public int? NewerNoncurrentVersions { get; init; }
 
     public int? UploadDays { get; init; }

@@ -142,7 +142,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     public async ValueTask<JournalRecord?> FindAsync(long position, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(position);
-        // What was there once needs no look at the head.
+        // A record that is known to exist needs no request for the head.
         if (position >= Volatile.Read(ref _seen) && position >= await GetHeadAsync(cancellationToken))
             return null;
         using AzureJournalWalk walk = await BeginAsync(position, cancellationToken);
@@ -184,7 +184,7 @@ public sealed class AzureLedgerJournal : ILedgerJournal
     private async Task<long> CommitAsync(AzureTail tail, IReadOnlyList<ReadOnlyMemory<byte>> records)
     {
         long head = tail.End.Position;
-        // Until all of it has succeeded: whatever is thrown on the way leaves the outcome unknown.
+        // Any exception before the last step has succeeded leaves the outcome unknown.
         _isOutcomeUnknown = true;
         try
         {

@@ -86,7 +86,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
     private async Task<ETag> UploadAsync(
         EntryKey key, ReadOnlyMemory<byte> bytes, BlobRequestConditions conditions, CancellationToken cancellationToken)
     {
-        // In one request: it is there as a whole or not at all.
+        // One request, so the write is atomic.
         var options = new BlobUploadOptions
         {
             Conditions = conditions,

@@ -259,7 +259,7 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot
     private static ParallelOptions Parallelism(CancellationToken cancellationToken) =>
         new() { MaxDegreeOfParallelism = DeletesAtOnce, CancellationToken = cancellationToken };
 
-    /// <summary>Says in the store's terms that the service refuses or does not answer.</summary>
+    /// <summary>Translates the service's refusals and outages into the store's errors.</summary>
     private async ValueTask<T> GuardAsync<T>(Func<Task<T>> write)
     {
         try

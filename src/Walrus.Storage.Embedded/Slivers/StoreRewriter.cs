@@ -73,7 +73,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
 
     private async Task RewriteWhenErasedAsync()
     {
-        // What another process left, or a program that did not rewrite, is looked at without being asked.
+        // Also check what an earlier process left behind, or a release that did not rewrite.
         _erased.Writer.TryWrite(true);
         try
         {
@@ -86,7 +86,7 @@ internal sealed class StoreRewriter : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The store is being closed. What was copied is garbage at one of both places.
+            // The store is being closed. One of the two copies of each copied record is garbage.
         }
     }
 

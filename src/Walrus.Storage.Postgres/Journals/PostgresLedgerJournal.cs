@@ -238,7 +238,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         }
         catch (PostgresException full) when (full is { SqlState: PostgresErrorCodes.DiskFull, InvariantSeverity: "ERROR" })
         {
-            // The statement failed, and the session lives: nothing of it is there.
+            // The statement failed, but the session is alive, so nothing was written.
             _isOutcomeUnknown = false;
             throw new JournalFullException(_location, full);
         }

@@ -174,7 +174,7 @@ public enum DeviceFaultKind
     /// <summary>Not at all.</summary>
     None,
 
-    /// <summary>The medium fails (EIO). Of a write nothing arrives; after a failed sync it is unknown what is durable.</summary>
+    /// <summary>The medium fails (EIO). A failed write stores nothing; after a failed sync it is unknown what is durable.</summary>
     Error,
 
     /// <summary>The disk is full (ENOSPC), after <see cref="DeviceFault.Argument"/> bytes of a write.</summary>

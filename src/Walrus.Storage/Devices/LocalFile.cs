@@ -10,7 +10,7 @@ internal sealed class LocalFile(string name, SafeFileHandle handle) : IStorageFi
     // Below this a read from the page cache is cheaper than a hop to another thread.
     private const int ReadInPlaceBytes = 256 << 10;
 
-    // Of nearly all file systems; on one with larger blocks fewer come free.
+    // The block size of nearly all file systems. With larger blocks, less space is freed.
     private const int BlockLength = 4 << 10;
 
     public string Name { get; } = name;

@@ -71,7 +71,7 @@ internal static partial class SystemCalls
             _ = Advise(handle, offset, length, NotNeeded);
     }
 
-    /// <summary>Has the system begin to write a range back, and waits for nothing. It may refuse, and nothing depends on it.</summary>
+    /// <summary>Asks the system to start writing a range back, without waiting. It may refuse, and nothing depends on it.</summary>
     public static void BeginWriteBack(SafeFileHandle handle, long offset, long length)
     {
         // It leaves errors of the medium for the sync to find.

@@ -19,8 +19,8 @@ public interface ILedgerJournal : IAsyncDisposable
     ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Appends no more, so that another process can become the writer; this journal follows what it writes. A local journal
-    /// that is not shared stays this process's until it is closed. Nothing happens to who is not the writer.
+    /// Stops appending, so that another process can become the writer; this journal follows what it writes.
+    /// A local journal that is not shared stays this process's until it is closed. Nothing happens to who is not the writer.
     /// </summary>
     ValueTask ReleaseWriterAsync();
 

@@ -217,7 +217,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
 
     private async Task<long> CommitAsync(long head, IReadOnlyList<ReadOnlyMemory<byte>> records)
     {
-        // Until all of it has succeeded: whatever is thrown on the way leaves the outcome unknown.
+        // Any exception before the last step has succeeded leaves the outcome unknown.
         _isOutcomeUnknown = true;
         try
         {

@@ -7,7 +7,7 @@ internal static class SpoolDisk
     private const long Reserve = 256L << 20;
     private const int ReserveShare = 20;
 
-    // What the system answers when a disk, or the user's share of it, is full.
+    // The system's error codes for a full disk or an exceeded quota.
     private const int NoSpaceLeft = 28;
     private const int QuotaExceeded = 122;
 

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Signatures.Fields;
 
 /// <summary>
-/// Square roots, for reading compressed points and for mapping to the curve. What they are taken of is public: they branch.
+/// Square roots, for reading compressed points and for mapping to the curve. Their inputs are public, so they may branch.
 /// </summary>
 internal static class SquareRoot
 {

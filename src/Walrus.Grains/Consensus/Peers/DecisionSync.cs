@@ -80,7 +80,7 @@ internal sealed class DecisionSync(PeerLinks links, ILedgerJournal journal, Ledg
         bool isBehind = false;
         try
         {
-            // Of several peers that have the same blocks, only the fastest brings news, so only that one is asked again.
+            // Of several peers that have the same blocks, only the fastest delivers anything new, so only that one is asked again.
             for (int applied = 1, fetched = BatchSize; applied > 0 && (follows || fetched > 1);)
             {
                 List<Decision> decisions = await links.FetchDecisionsAsync(peer, Head + 1, follows, stopping);

@@ -10,8 +10,8 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Has a snapshot written now and then, on another thread, without stopping blocks: the machine is only touched between two blocks, by
-/// its writer, under the lock of its queries.
+/// Writes a snapshot periodically, on another thread, without stopping blocks:
+/// the machine is only touched between two blocks, by its writer, under the lock of its queries.
 /// </summary>
 /// <param name="store">Where they go.</param>
 /// <param name="options">When one is due.</param>

@@ -28,7 +28,7 @@ internal sealed class DecisionWriter(ILedgerJournal journal, long head, ulong he
     public Task<long> ConsentAsync(TimeSpan offset) =>
         AppendAsync(BcsFormat.ToBytes<JournalEntry>(new JournalEntry.ClockMoved(offset)), decided: null);
 
-    /// <summary>Takes no more entries.</summary>
+    /// <summary>Stops accepting entries.</summary>
     public void Dispose() => _failed.TrySetCanceled();
 
     private async Task<long> AppendAsync(byte[] entry, ulong? decided)

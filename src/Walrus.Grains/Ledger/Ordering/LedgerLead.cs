@@ -37,7 +37,7 @@ internal sealed class LedgerLead(LedgerReplica replica, CancellationToken ending
     /// <summary>Appends a block that is durable, together with the entries before it, up to <paramref name="position"/>.</summary>
     public ValueTask CommitAsync(PreparedBlock block, long position, long bytes) => Replica.CommitAsync(block, position, bytes);
 
-    /// <summary>Has the replica follow the journal again, while this process remains the journal's writer.</summary>
+    /// <summary>Makes the replica follow the journal again, while this process remains the journal's writer.</summary>
     public void LetFollow()
     {
         _isFollowing = true;

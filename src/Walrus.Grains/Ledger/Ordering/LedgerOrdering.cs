@@ -6,7 +6,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Keeps this process's orderer at work: has it catch up with the journal, however long that takes, and begins again after a failure of the
+/// Keeps this process's orderer running: lets it catch up with the journal, however long that takes, and restarts it after a failure of the
 /// journal, with everything that was reached before. Ends when another process orders, or may be able to while this one is not.
 /// </summary>
 internal sealed partial class LedgerOrdering : IAsyncDisposable
@@ -144,7 +144,10 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
         return true;
     }
 
-    /// <summary>One append with an unknown outcome is recovered silently: the database ended the session, or was restarted.</summary>
+    /// <summary>
+    /// Whether another append recently had an unknown outcome.
+    /// A single one is recovered silently: it only means that the database ended the session, or was restarted.
+    /// </summary>
     private bool IsRepeated()
     {
         long? last = _unknownSince;

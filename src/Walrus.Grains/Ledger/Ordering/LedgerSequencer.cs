@@ -168,7 +168,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         }
         catch (JournalFullException full)
         {
-            // Nothing of it is there, and the next block finds out whether there is room again.
+            // None of it was written, and the next block finds out whether there is room again.
             _lead.Condition.Fail(full);
             batch.Refuse(SubmissionRefusals.JournalFull, Head, full);
             return;

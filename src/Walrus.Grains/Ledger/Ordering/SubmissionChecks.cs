@@ -31,7 +31,7 @@ internal sealed class SubmissionChecks
     /// <summary>How many wait to be checked.</summary>
     public int Waiting => _arrived.Reader.Count;
 
-    /// <summary>Takes no more, and returns when all that were taken are checked.</summary>
+    /// <summary>Stops accepting submissions, and returns when all accepted ones are checked.</summary>
     public Task CompleteAsync()
     {
         _arrived.Writer.TryComplete();

@@ -69,7 +69,7 @@ internal sealed class SubmissionIntake
     }
 
     /// <summary>
-    /// Puts what is there into a batch, as far as a block holds it, and refuses what waited too long for an earlier nonce.
+    /// Batches as many waiting submissions as fit in a block, and refuses those that waited too long for an earlier nonce.
     /// </summary>
     /// <param name="machine">The ledger at the head.</param>
     /// <param name="batch">An empty batch.</param>

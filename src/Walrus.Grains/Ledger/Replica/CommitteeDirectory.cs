@@ -20,7 +20,7 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
     /// <summary>The committee of the current epoch, with the URLs and network keys that its members have now.</summary>
     public CommitteeSnapshot Current => replica.Read(Follow);
 
-    /// <summary>Has the next look make a new snapshot. Changes on the ledger do so by themselves.</summary>
+    /// <summary>Makes the next read take a new snapshot. Changes on the ledger do so by themselves.</summary>
     public void Renew() => replica.Read(_ => _current = null);
 
     /// <summary>The current committee's member of this name, or null.</summary>

@@ -59,7 +59,7 @@ internal sealed partial class TroubleLog(ILogger logger)
         Log.Begins(logger, trouble);
     }
 
-    /// <summary>A part waits no more, because the trouble is over or because it has nothing to do.</summary>
+    /// <summary>A part has stopped waiting, because the trouble is over or because it has nothing to do.</summary>
     public void End(string part, bool isOver)
     {
         lock (_lock)

@@ -106,7 +106,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <summary>Headers of the blocks that this process executed.</summary>
     public ExecutedHeaders Headers { get; } = new();
 
-    /// <summary>Whether the journal could not be followed any further; the process is of no use then.</summary>
+    /// <summary>Whether the journal could not be followed any further; the process can then no longer serve.</summary>
     public bool HasFailed => _failure is not null;
 
     /// <summary>Whether this process orders the ledger.</summary>
@@ -180,7 +180,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// Hands the replica to the orderer of this process, as the journal's writer, with everything applied that is durable now. A journal
     /// that is empty is founded.
     /// </summary>
-    /// <exception cref="OperationCanceledException">The replica has stopped, and can be led no more.</exception>
+    /// <exception cref="OperationCanceledException">The replica has stopped, and can no longer be led.</exception>
     /// <exception cref="JournalLockedException">The orderer is in another process.</exception>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
     /// <exception cref="Exception">What keeps the replica from following the journal.</exception>

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>
-/// Has a process execute the ledger before it takes actors in. Others see a silo as one of them as soon as it is active, and place actors
-/// on it, which would wait, and callers with them, for a replica that is still executing what it missed.
+/// Makes a process execute the ledger before it hosts actors. Others see a silo as one of them as soon as it is active, and place actors on
+/// it, which would wait, and callers with them, for a replica that is still executing what it missed.
 /// </summary>
 internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger<ReplicaBeforeActors> logger, LedgerCopier? copier = null)
     : ILifecycleParticipant<ISiloLifecycle>

@@ -5,9 +5,9 @@ using System.Net.Sockets;
 namespace Walrus.Hosting.Transport.Memory;
 
 /// <summary>
-/// One direction of a connection. A large write is not copied: the reader sees it where it lies, in the
-/// writer's memory, and the write ends when the reader has let go of it. What is small is copied, and its write ends at once.
-/// One writer and one reader at a time; the end of either ends the other's calls.
+/// One direction of a connection. A large write is not copied: the reader sees it where it lies, in the writer's memory, and the
+/// write ends when the reader has let go of it. A small write is copied, and ends at once. One writer and one reader at a time;
+/// the end of either ends the other's calls.
 /// </summary>
 internal sealed class LendingPipe : PipeReader
 {
@@ -52,7 +52,9 @@ internal sealed class LendingPipe : PipeReader
         }
     }
 
-    /// <summary>The writer sends no more. The reader still gets what has been copied, then the end; a reason it gets at once.</summary>
+    /// <summary>
+    /// Ends writing. The reader still gets the bytes that were copied, then the end. If there is a reason, the reader gets it at once.
+    /// </summary>
     public void End(Exception? reason)
     {
         lock (_gate)

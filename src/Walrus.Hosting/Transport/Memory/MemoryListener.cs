@@ -7,7 +7,7 @@ namespace Walrus.Hosting.Transport.Memory;
 
 /// <summary>Hands the web server the connections that clients of the same process make.</summary>
 /// <param name="place">Where it listens.</param>
-/// <param name="closing">It listens no more.</param>
+/// <param name="closing">Called when it stops listening.</param>
 internal sealed class MemoryListener(MemoryEndPoint place, Action<MemoryListener> closing) : IConnectionListener
 {
     private const int MaxWaiting = 128;

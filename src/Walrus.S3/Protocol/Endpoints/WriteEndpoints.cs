@@ -70,7 +70,7 @@ internal sealed class WriteEndpoints(
             metadata);
     }
 
-    /// <summary>Checks conditions and quota: before the body, so that nothing is stored in vain, and again at the commit.</summary>
+    /// <summary>Checks conditions and quota: before the body, so that a refused upload stores nothing, and again at the commit.</summary>
     private static void RequireReplaceable(S3Request request, Bucket bucket, StoredObject? latest, long size)
     {
         ObjectSummary? current = latest is { Summary.IsMarker: false } ? latest.Summary : null;

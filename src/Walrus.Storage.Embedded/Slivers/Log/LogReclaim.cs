@@ -27,7 +27,7 @@ internal sealed class LogReclaim(SliverLog log, SliverBooks books)
         return hasErased;
     }
 
-    /// <summary>Has records read as zeros and their blocks free, neighbours together.</summary>
+    /// <summary>Zeroes records and frees their blocks, merging adjacent ranges.</summary>
     public void Erase(IEnumerable<LogRange> records) => LogRange.Merge(records).ForEach(range => Erase(range.Start, range.Length));
 
     /// <summary>Removes segments in which nothing lives.</summary>

@@ -169,7 +169,7 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         Publish(segment, length: 0);
     }
 
-    /// <summary>Has records that were not written whole read as zeros, as if they had never been written. Durable after a sync.</summary>
+    /// <summary>Zeroes records that were only partly written, as if they had never been written. Durable after a sync.</summary>
     /// <exception cref="StoreUnwritableException">The device refused.</exception>
     public async ValueTask EraseAsync(List<LogLocation> records)
     {

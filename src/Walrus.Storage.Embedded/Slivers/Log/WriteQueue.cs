@@ -58,7 +58,7 @@ internal sealed class WriteQueue : IAsyncDisposable
         await request.Task;
     }
 
-    /// <summary>Takes no more requests and waits for those that are in.</summary>
+    /// <summary>Stops accepting requests, and waits for the accepted ones.</summary>
     public async ValueTask DisposeAsync()
     {
         _requests.Writer.TryComplete();

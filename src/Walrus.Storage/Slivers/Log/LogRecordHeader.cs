@@ -72,7 +72,7 @@ internal enum LogRecordKind : byte
     /// <summary>An entry is held; its bytes follow the header.</summary>
     Put = 1,
 
-    /// <summary>One entry is held no more.</summary>
+    /// <summary>One entry is no longer held.</summary>
     DeleteEntry = 2,
 
     /// <summary>Nothing of a blob is held any more.</summary>
