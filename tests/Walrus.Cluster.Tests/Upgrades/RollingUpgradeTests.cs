@@ -13,7 +13,8 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
 {
     private const string FirstRelease = "bfb3fe5";
     private const string SecondRelease = "ced25bd";
-    private const string LastRelease = "3e60afb";
+    private const string ThirdRelease = "3e60afb";
+    private const string LastRelease = "cdbf60f0";
 
     private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
 
@@ -28,16 +29,23 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     public Task From_the_second_release(Membership membership, bool gatewaysFirst) =>
         UpgradeAsync(SecondRelease, membership, gatewaysFirst);
 
+    [Theory]
+    [InlineData(Membership.Postgres, false)]
+    [InlineData(Membership.Redis, true)]
+    public Task From_the_third_release(Membership membership, bool gatewaysFirst) => UpgradeAsync(ThirdRelease, membership, gatewaysFirst);
+
     [Fact]
     public Task From_the_last_release_nodes_first() => UpgradeAsync(LastRelease, Membership.Postgres, gatewaysFirst: false);
 
     [Fact]
     public Task From_the_last_release_gateways_first() => UpgradeAsync(LastRelease, Membership.Redis, gatewaysFirst: true);
 
-    [Fact]
-    public async Task From_the_last_release_and_then_to_TLS()
+    [Theory]
+    [InlineData(ThirdRelease)]
+    [InlineData(LastRelease)]
+    public async Task From_an_earlier_release_and_then_to_TLS(string release)
     {
-        await using ServerCluster cluster = await StartAsync(LastRelease, Membership.Postgres, sharesAccount: false);
+        await using ServerCluster cluster = await StartAsync(release, Membership.Postgres, sharesAccount: false);
         RollingRestart restart = new(cluster, output);
         await restart.ReplaceNodesAsync();
         await restart.ReplaceGatewaysAsync();
