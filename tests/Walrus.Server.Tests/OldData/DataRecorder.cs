@@ -1,14 +1,10 @@
 using System.Net;
 using Walrus.Client.Founding;
-using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
-using Walrus.Ledger.Commands;
-using Walrus.Ledger.Transactions;
 using Walrus.Servers;
 using Walrus.Storage.Journals;
-using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
@@ -22,16 +18,14 @@ internal sealed class DataRecorder(string server, string output)
     /// <summary>First argument of the program that asks for this.</summary>
     public const string Verb = "record";
 
-    // A hundred years: nothing ends because a test runs long after this was written.
-    private const string Epoch = "730d";
-    private const uint Long = 50;
     private const ulong ReadPrice = 1000;
     private const int SmallSegment = 8 << 10;
     // A storage challenge has ended by then, and the next epoch has not begun.
     private const long AfterChallenge = 730 * 24 * 3600 * 97L / 100;
     private const string ChallengePath = "/v1/challenges/3";
     private const int SentBytes = 200_000;
-    private static readonly string[] SmallNetwork = ["--nodes", "4", "--shards", "10", "--epoch", Epoch];
+
+    private readonly ReleasedPrograms _release = new(server);
 
     public async Task<int> RunAsync()
     {
@@ -40,17 +34,17 @@ internal sealed class DataRecorder(string server, string output)
         await RecordKilledAsync();
         await RecordPostgresAsync();
         await RecordAzureAsync();
-        await RecordBucketsAsync();
-        await RecordBucketsInPostgresAsync();
+        await new BucketRecorder(_release, output).RunAsync();
+        await new CommitteeRecorder(_release, output).RunAsync();
         return 0;
     }
 
     private async Task RecordStoppedAsync()
     {
         using OldNetwork network = OldNetwork.Create(OldNetwork.Stopped);
-        await using (ServerProcessHandle process = await StartAsync(network, SmallNetwork))
+        await using (ServerProcessHandle process = await _release.StartAsync(network, OldNetwork.Founding))
         {
-            await StoreAsync(network, process);
+            await OldBlobs.FillAsync(network, process.Gateway);
             await HoldChallengeAsync(process);
             await BeginUploadAsync(network, process);
             Assert.Equal(0, await process.TerminateAsync());
@@ -63,9 +57,9 @@ internal sealed class DataRecorder(string server, string output)
     private async Task RecordKilledAsync()
     {
         using OldNetwork network = OldNetwork.Create(OldNetwork.Killed);
-        await using (ServerProcessHandle process = await StartAsync(network, SmallNetwork))
+        await using (ServerProcessHandle process = await _release.StartAsync(network, OldNetwork.Founding))
         {
-            await StoreAsync(network, process);
+            await OldBlobs.FillAsync(network, process.Gateway);
             await DevelopmentControls.SetReadPriceAsync(process.Gateway, network.OpenKeys(), ReadPrice);
             using Ed25519Account reader = network.OpenKeys().Account(NetworkFounder.DevelopmentAccount);
             BlobId blob = BlobId.Parse(Path.GetFileName(Directory.EnumerateFiles(network.Stored).First()));
@@ -83,17 +77,16 @@ internal sealed class DataRecorder(string server, string output)
         await using PostgresServer postgres = new();
         string[] urls =
             [.. Enumerable.Range(network.NodePort, 4).SelectMany(static port => new[] { "--node-url", $"http://127.0.0.1:{port}" })];
-        CommandRun founded = await CommandRun.OfAsync(
+        await _release.RunAsync(
             [
                 "genesis", "--out", network.GenesisFile, "--keys", network.Keys, "--n-shards", "10",
-                "--epoch", Epoch, "--capacity", "1GB", "--development", .. urls,
+                "--epoch", OldNetwork.Epoch, "--capacity", "1GB", "--development", .. urls,
             ]);
-        Assert.True(founded.ExitCode == 0, founded.Error);
         Dictionary<string, string> environment = new() { ["ConnectionStrings__walrusdb"] = await postgres.GetConnectionStringAsync() };
         await using (ServerProcessHandle process =
-            await StartAsync(network, ["--genesis", network.GenesisFile, "--journal", "postgres"], environment))
+            await _release.StartAsync(network, ["--genesis", network.GenesisFile, "--journal", "postgres"], environment))
         {
-            await StoreAsync(network, process);
+            await OldBlobs.FillAsync(network, process.Gateway);
             Assert.Equal(0, await process.TerminateAsync());
         }
 
@@ -108,68 +101,14 @@ internal sealed class DataRecorder(string server, string output)
         string connection = await azure.GetConnectionStringAsync();
         Dictionary<string, string> environment = new() { ["ConnectionStrings__blobs"] = connection };
         await using (ServerProcessHandle process =
-            await StartAsync(network, [.. SmallNetwork, "--journal", "azure", "--slivers", "azure"], environment))
+            await _release.StartAsync(network, [.. OldNetwork.Founding, "--journal", "azure", "--slivers", "azure"], environment))
         {
-            await StoreAsync(network, process);
+            await OldBlobs.FillAsync(network, process.Gateway);
             Assert.Equal(0, await process.TerminateAsync());
         }
 
         await CloudCopy.SaveAsync(connection, network.Cloud);
         await network.PackAsync(output);
-    }
-
-    private async Task RecordBucketsAsync()
-    {
-        using OldNetwork network = OldNetwork.Create(OldNetwork.Buckets);
-        await using (ServerProcessHandle process = await StartAsync(network, [.. SmallNetwork, .. OldBucketTests.ServerOptions()]))
-        {
-            await OldBucketTests.FillAsync(network, process);
-            Assert.Equal(0, await process.TerminateAsync());
-        }
-
-        await network.PackAsync(output);
-    }
-
-    private async Task RecordBucketsInPostgresAsync()
-    {
-        using OldNetwork network = OldNetwork.Create(OldNetwork.BucketsInPostgres);
-        await using PostgresServer postgres = new();
-        Dictionary<string, string> environment = new() { ["ConnectionStrings__walrusdb"] = await postgres.GetConnectionStringAsync() };
-        string[] options = [.. SmallNetwork, .. OldBucketTests.ServerOptions(), "--journal", "postgres"];
-        await using (ServerProcessHandle process = await StartAsync(network, options, environment))
-        {
-            await OldBucketTests.FillAsync(network, process);
-            Assert.Equal(0, await process.TerminateAsync());
-        }
-
-        await File.WriteAllTextAsync(network.Dump, await postgres.DumpAsync("walrus_ledger") + await postgres.DumpAsync("walrus_s3"));
-        await network.PackAsync(output);
-    }
-
-    /// <summary>Blobs of all kinds: permanent and deletable, empty, small and larger, ended and deleted; and some epochs.</summary>
-    private static async Task StoreAsync(OldNetwork network, ServerProcessHandle process)
-    {
-        WalrusTestClient client = new(process.Gateway);
-        using Ed25519Account owner = network.OpenKeys().Account(NetworkFounder.DevelopmentAccount);
-        await KeepAsync(Bytes(0, 1), permanent: false);
-        await KeepAsync(Bytes(1, 700), permanent: true);
-        await KeepAsync(Bytes(2, 15_000), permanent: false);
-        await KeepAsync(Repeated(3, 1_500_000), permanent: true);
-        byte[] ended = Bytes(4, 900), deleted = Bytes(5, 5_000);
-        StoredBlob short1 = await client.StoreAsync(ended, epochs: 1);
-        await File.WriteAllBytesAsync(Path.Combine(network.Ended, short1.BlobId.ToString()), ended);
-        StoredBlob owned = await client.StoreAsync(deleted, Long, owner: owner.Address);
-        await File.WriteAllBytesAsync(Path.Combine(network.Ended, owned.BlobId.ToString()), deleted);
-        await new AccountClient(new LedgerClient(process.Gateway), owner)
-            .SubmitAsync(new TransactionBuilder().Add(new DeleteBlob(owned.Object!.Value)));
-        await DevelopmentControls.AdvanceAsync(process.Gateway, epochs: 2);
-        await KeepAsync(Bytes(6, 1_200), permanent: false);
-
-        async Task KeepAsync(byte[] bytes, bool permanent)
-        {
-            BlobId blob = (await client.StoreAsync(bytes, Long, permanent)).BlobId;
-            await File.WriteAllBytesAsync(Path.Combine(network.Stored, blob.ToString()), bytes);
-        }
     }
 
     /// <summary>The storage challenge of this epoch, until its transcript is there.</summary>
@@ -184,8 +123,8 @@ internal sealed class DataRecorder(string server, string output)
     /// <summary>An upload that its client has not finished.</summary>
     private static async Task BeginUploadAsync(OldNetwork network, ServerProcessHandle process)
     {
-        byte[] bytes = Repeated(7, 2 * SentBytes);
-        using HttpRequestMessage begin = new(HttpMethod.Put, $"/v1/blobs?epochs={Long}")
+        byte[] bytes = OldBlobs.Repeated(7, 2 * SentBytes);
+        using HttpRequestMessage begin = new(HttpMethod.Put, $"/v1/blobs?epochs={OldBlobs.Epochs}")
         {
             Content = new ByteArrayContent(bytes, 0, SentBytes),
             Headers = { { "Upload-Complete", "?0" } },
@@ -210,15 +149,14 @@ internal sealed class DataRecorder(string server, string output)
                 head = await to.AppendAsync(head, [record.Bytes]);
         }
 
-        await using ServerProcessHandle process = await StartAsync(source, []);
+        await using ServerProcessHandle process = await _release.StartAsync(source, []);
         string blob = Path.GetFileName(Directory.EnumerateFiles(source.Stored).First());
         await KeepAsync($"/v1/ledger/proofs/blobs/{blob}", "proof.json");
         await KeepAsync("/v1/ledger/genesis", "genesis.json");
         await KeepAsync(ChallengePath, "challenge.json");
         File.Copy(Path.Combine(source.Stored, blob), Path.Combine(files.Stored, blob));
-        CommandRun encoded = await CommandRun.OfAsync(
+        await _release.RunAsync(
             "encode", Path.Combine(files.Stored, blob), "--n-shards", "10", "--out", Path.Combine(files.Root, "encoded"));
-        Assert.True(encoded.ExitCode == 0, encoded.Error);
         await files.PackAsync(output);
 
         // The committee signs checkpoints when the server has been ready for a moment: until then there is no proof.
@@ -235,26 +173,5 @@ internal sealed class DataRecorder(string server, string output)
         while ((answer = await process.Gateway.GetAsync(new Uri(path, UriKind.Relative), limit.Token)).StatusCode == notYet)
             await look.WaitForNextTickAsync(limit.Token);
         return await answer.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(limit.Token);
-    }
-
-    private Task<ServerProcessHandle> StartAsync(OldNetwork network, string[] options, Dictionary<string, string>? environment = null)
-    {
-        ServerPorts ports = ServerPorts.Find() with { NodeBase = network.NodePort };
-        return ServerProcessHandle.StartAsync(
-            ServerProcessHandle.Arguments(ports, network.Data, options), environment, ports.Gateway, server);
-    }
-
-    private static byte[] Bytes(int seed, int length)
-    {
-        byte[] bytes = new byte[length];
-        new Random(seed).NextBytes(bytes);
-        return bytes;
-    }
-
-    /// <summary>Bytes that a code makes longer and an archive short again.</summary>
-    private static byte[] Repeated(int seed, int length)
-    {
-        byte[] pattern = Bytes(seed, 1000);
-        return [.. Enumerable.Range(0, length).Select(i => pattern[i % pattern.Length])];
     }
 }

@@ -27,6 +27,8 @@ public sealed class OldFormatTests
     [InlineData("v2", OldNetwork.Killed)]
     [InlineData("v3", OldNetwork.Stopped)]
     [InlineData("v3", OldNetwork.Killed)]
+    [InlineData("v4", OldNetwork.Stopped)]
+    [InlineData("v4", OldNetwork.Killed)]
     public async Task Slivers_are_found_by_the_old_index_and_fit_their_blobs(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -49,6 +51,7 @@ public sealed class OldFormatTests
     [InlineData("v1")]
     [InlineData("v2")]
     [InlineData("v3")]
+    [InlineData("v4")]
     public async Task Keys_are_those_of_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -65,6 +68,7 @@ public sealed class OldFormatTests
     [InlineData("v1")]
     [InlineData("v2")]
     [InlineData("v3")]
+    [InlineData("v4")]
     public async Task A_voucher_that_was_not_settled_is_read(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
@@ -85,6 +89,8 @@ public sealed class OldFormatTests
     [InlineData("v2", OldNetwork.Killed)]
     [InlineData("v3", OldNetwork.Stopped)]
     [InlineData("v3", OldNetwork.Killed)]
+    [InlineData("v4", OldNetwork.Stopped)]
+    [InlineData("v4", OldNetwork.Killed)]
     public async Task Grain_state_is_of_types_that_are_still_there(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -111,6 +117,7 @@ public sealed class OldFormatTests
     [InlineData("v1")]
     [InlineData("v2")]
     [InlineData("v3")]
+    [InlineData("v4")]
     public async Task A_proof_and_a_folder_of_slivers_that_people_kept_are_good(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
@@ -127,6 +134,7 @@ public sealed class OldFormatTests
     [Theory]
     [InlineData("v2")]
     [InlineData("v3")]
+    [InlineData("v4")]
     public async Task A_transcript_of_a_challenge_that_people_kept_is_good(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);

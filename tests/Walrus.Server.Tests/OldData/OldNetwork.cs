@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Walrus.Client.Founding;
 
 namespace Walrus.Server.Tests;
@@ -27,8 +26,20 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>The same buckets, with the journal and the names in a dump of PostgreSQL.</summary>
     public const string BucketsInPostgres = "buckets-postgres";
 
+    /// <summary>A backup of a network with blobs and the same buckets. Of its data folder, only the slivers are left.</summary>
+    public const string BackedUp = "backup";
+
+    /// <summary>Independent operators, each with a folder of its own, whose committee orders the ledger.</summary>
+    public const string Committee = "committee";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
+
+    /// <summary>So long that nothing ends because a test runs decades after its data was written.</summary>
+    public const string Epoch = "730d";
+
+    /// <summary>The options with which a single server founds a network to be recorded.</summary>
+    public static readonly string[] Founding = ["--nodes", "4", "--shards", "10", "--epoch", Epoch];
 
     // The ledger names the nodes by their ports. These are behind those that ServerPorts comes to, and below those that the system hands
     // out.
@@ -55,6 +66,8 @@ internal sealed class OldNetwork : IDisposable
 
     public string Dump => Path.Combine(Root, "ledger.sql");
 
+    public string Backup => Path.Combine(Root, "backup.zip");
+
     public string Cloud => Path.Combine(Root, "cloud");
 
     /// <summary>URL of an upload that was under way when the network stopped; version 1 had none.</summary>
@@ -63,8 +76,11 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>All bytes of that upload, those included that had not been sent.</summary>
     public string UploadBody => Path.Combine(Root, "upload.body");
 
-    /// <summary>Where the first storage node listens, the others behind it.</summary>
-    public int NodePort => FirstPort + NodesAtMost * Array.IndexOf([Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres], Name);
+    /// <summary>
+    /// Where the first storage node listened, the others behind it. Only operators that must find each other need these ports again.
+    /// </summary>
+    public int NodePort =>
+        FirstPort + NodesAtMost * Array.IndexOf([Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee], Name);
 
     public KeyRing OpenKeys() => new(Keys, seed: null);
 
@@ -82,22 +98,13 @@ internal sealed class OldNetwork : IDisposable
     {
         OldNetwork network = new(name);
         // The program keeps modes and holes, which the classes of .NET do not.
-        await TarAsync(
-            "-xzpf", Path.Combine(AppContext.BaseDirectory, "data", version, name + ".tar.gz"), "-C", network.Root, "--no-same-owner");
+        string archive = Path.Combine(AppContext.BaseDirectory, "data", version, name + ".tar.gz");
+        await Tool.RunAsync("tar", "-xzpf", archive, "-C", network.Root, "--no-same-owner");
         return network;
     }
 
-    public Task PackAsync(string folder) =>
-        TarAsync(
-            "-czSf", Path.Combine(folder, Name + ".tar.gz"), "-C", Root, "--sort=name", "--owner=0", "--group=0", "--numeric-owner", ".");
+    public Task PackAsync(string folder) => Tool.RunAsync(
+        "tar", "-czSf", Path.Combine(folder, Name + ".tar.gz"), "-C", Root, "--sort=name", "--owner=0", "--group=0", "--numeric-owner", ".");
 
     public void Dispose() => _folder.Dispose();
-
-    private static async Task TarAsync(params string[] arguments)
-    {
-        using Process tar = Process.Start(new ProcessStartInfo("tar", arguments) { RedirectStandardError = true })!;
-        string error = await tar.StandardError.ReadToEndAsync();
-        await tar.WaitForExitAsync();
-        Assert.True(tar.ExitCode == 0, error);
-    }
 }

@@ -1,0 +1,52 @@
+using System.Text.Json;
+using Walrus.Client.Json;
+using Walrus.Client.Ledger;
+using Walrus.Server.Tests.Following;
+
+namespace Walrus.Server.Tests;
+
+/// <summary>The same promise for independent operators whose committee orders the ledger.</summary>
+public sealed class OldCommitteeTests
+{
+    /// <summary>These servers are not in development, so a node that could not read its signing record would not vote.</summary>
+    [Theory]
+    [InlineData("v4")]
+    public async Task The_committee_of_an_earlier_version_serves_its_blobs_and_decides_a_new_store(string version)
+    {
+        using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Committee);
+        OldOperator[] operators = OldOperator.AllOf(network);
+        Task<HostedServer>[] starts = [.. operators.Select(static each => HostedServer.StartAsync(each.Arguments, environment: null))];
+        try
+        {
+            HostedServer[] servers = await Task.WhenAll(starts);
+            await OldBlobs.AssertReadsAsync(network, servers[0].Gateway);
+            await AssertDecidesAsync(network, servers[1], servers[2]);
+            await Task.WhenAll(servers.Select(static server => server.StopAsync()));
+        }
+        finally
+        {
+            foreach (Task<HostedServer> start in starts.Where(static start => start.IsCompletedSuccessfully))
+                await (await start).DisposeAsync();
+        }
+
+        CommandRun verified = await CommandRun.OfAsync("verify", "ledger", operators[1].Data);
+        Assert.True(verified.ExitCode == 0, verified.Error);
+    }
+
+    private static async Task AssertDecidesAsync(OldNetwork network, HostedServer writer, HostedServer reader)
+    {
+        ulong before = await HeightAsync(writer);
+        await OldBlobs.KeepAsync(network, writer.Gateway, [.. "stored by a later version"u8]);
+        ulong after = await HeightAsync(writer);
+        await TwoOperators.UntilAsync(async () => await HeightAsync(reader) >= after);
+        await OldBlobs.AssertReadsAsync(network, reader.Gateway);
+
+        string json = await writer.Gateway.GetStringAsync(new Uri("/v1/ledger/consensus", UriKind.Relative));
+        ConsensusBody consensus = ApiJson.Read<ConsensusBody>(JsonElement.Parse(json));
+        Assert.Equal(["alice", "bob", "carol", "dave"], consensus.Members.Select(static member => member.Name).Order());
+        Assert.Contains(consensus.RecentBlocks, block => block.Height > before && block.Voters.Length >= 3);
+        Assert.Empty(consensus.DoubleVotes);
+    }
+
+    private static async Task<ulong> HeightAsync(HostedServer server) => (await new LedgerClient(server.Gateway).GetInfoAsync()).HeadHeight;
+}

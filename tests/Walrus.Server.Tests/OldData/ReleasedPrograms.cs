@@ -1,0 +1,31 @@
+namespace Walrus.Server.Tests;
+
+/// <summary>The server and the command of the release whose data is recorded.</summary>
+/// <param name="server">Its <c>Walrus.Server.dll</c>, in a published folder or in a built clone.</param>
+internal sealed class ReleasedPrograms(string server)
+{
+    private string Command
+    {
+        get
+        {
+            string folder = Path.GetDirectoryName(server)!, published = Path.Combine(folder, "walrus.dll");
+            string output = Path.GetRelativePath(Path.Combine(folder, "..", "..", ".."), published);
+            return File.Exists(published) ? published : Path.Combine(folder, "..", "..", "..", "..", "Walrus.Cli", output);
+        }
+    }
+
+    public Task<ServerProcessHandle> StartAsync(OldNetwork network, string[] options, Dictionary<string, string>? environment = null)
+    {
+        ServerPorts ports = ServerPorts.Find() with { NodeBase = network.NodePort };
+        return StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), ports.Gateway, environment);
+    }
+
+    public Task<ServerProcessHandle> StartAsync(
+        IEnumerable<string> arguments, int gatewayPort, Dictionary<string, string>? environment = null) =>
+        ServerProcessHandle.StartAsync(arguments, environment, gatewayPort, server);
+
+    /// <summary>Runs <c>walrus</c>, which must succeed.</summary>
+    public Task RunAsync(params string[] arguments) => Tool.RunAsync("dotnet", [Command, .. arguments]);
+
+    public Task BackUpAsync(OldNetwork network) => Tool.RunAsync("dotnet", server, "backup", network.Backup, "--data", network.Data);
+}

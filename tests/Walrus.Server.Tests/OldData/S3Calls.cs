@@ -1,0 +1,62 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using System.Xml.Linq;
+using Walrus.Client.S3;
+
+namespace Walrus.Server.Tests;
+
+/// <summary>S3 requests in one line, such as <c>GET /bucket/key?tagging</c>, and the values in their answers.</summary>
+internal static class S3Calls
+{
+    public static Task<string> CallAsync(
+        this S3Probe s3, string line, string? body = null, Dictionary<string, string>? headers = null,
+        HttpStatusCode expected = HttpStatusCode.OK)
+    {
+        string[] words = line.Split([' ', '?'], 3);
+        Dictionary<string, string> query = words.Skip(2).SelectMany(static text => text.Split('&')).Select(static pair => pair.Split('='))
+            .ToDictionary(static pair => pair[0], static pair => pair.ElementAtOrDefault(1) ?? "");
+        byte[]? bytes = body is null ? null : Encoding.UTF8.GetBytes(body);
+        return s3.SendAsync(new HttpMethod(words[0]), words[1], bytes, expected, query, headers);
+    }
+
+    public static Task DeleteAsync(this S3Probe s3, string target, Dictionary<string, string>? headers = null) =>
+        s3.CallAsync($"DELETE {target}", headers: headers, expected: HttpStatusCode.NoContent);
+
+    /// <summary>Returns the reason that the refusal gives.</summary>
+    public static async Task<string> AssertDeniedAsync(
+        this S3Probe s3, string line, string? body = null, Dictionary<string, string>? headers = null)
+    {
+        string error = await s3.CallAsync(line, body, headers, HttpStatusCode.Forbidden);
+        Assert.Equal("AccessDenied", error.ValueOf("Code"));
+        return error.ValueOf("Message");
+    }
+
+    /// <summary>Creates an access key, and keeps it in a file of the archive.</summary>
+    public static async Task CreateKeyAsync(this OldNetwork network, string file, string query) => await File.WriteAllTextAsync(
+        Path.Combine(network.Root, file), await new S3Probe(network.Data).CallAsync($"POST /_walrus/keys?{query}"));
+
+    /// <summary>The caller who has the access key in this file.</summary>
+    public static async Task<S3Probe> SignInAsync(this OldNetwork network, string file)
+    {
+        string json = await File.ReadAllTextAsync(Path.Combine(network.Root, file));
+        S3KeyBody key = JsonSerializer.Deserialize(json, S3Json.Default.S3KeyBody)!;
+        S3Probe caller = new(network.Data);
+        (caller.Variables["AWS_ACCESS_KEY_ID"], caller.Variables["AWS_SECRET_ACCESS_KEY"]) = (key.AccessKey, key.SecretKey!);
+        return caller;
+    }
+
+    public static string ValueOf(this string xml, string name) => Assert.Single(xml.ValuesOf(name));
+
+    /// <summary>The values of the elements with these names, in the order of the document.</summary>
+    public static string[] ValuesOf(this string xml, params string[] names) =>
+        [.. XElement.Parse(xml).Descendants().Where(found => names.Contains(found.Name.LocalName)).Select(static found => found.Value)];
+
+    /// <summary>Everything that a document says, as <c>Outer/Inner=value</c>.</summary>
+    public static string[] Fields(this string xml) =>
+    [
+        .. from leaf in XElement.Parse(xml).Descendants()
+           where !leaf.HasElements
+           select $"{string.Join('/', leaf.AncestorsAndSelf().Reverse().Select(static outer => outer.Name.LocalName))}={leaf.Value}",
+    ];
+}
