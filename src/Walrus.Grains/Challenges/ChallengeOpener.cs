@@ -17,7 +17,7 @@ namespace Walrus.Grains.Challenges;
 /// only the one whose account founded the network can make the hash chain. The last round may be opened by all of them.
 /// </summary>
 internal sealed partial class ChallengeOpener(
-    LedgerReplica replica, ProcessAccount process, AccountSubmitters submitters,
+    LedgerReplica replica, ProcessAccount process, AccountSubmitters submitters, ChallengePace pace,
     NetworkClock clock, ILogger<ChallengeOpener> logger) : BackgroundService
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(200);
@@ -28,6 +28,7 @@ internal sealed partial class ChallengeOpener(
     {
         await replica.WaitForPositionAsync(1, stoppingToken);
         _chain = FindChain(replica.Read(static machine => machine.Genesis));
+        pace.OpensHere = _chain is not null;
         while (!stoppingToken.IsCancellationRequested)
         {
             Task moved = replica.NextMove();
@@ -53,7 +54,9 @@ internal sealed partial class ChallengeOpener(
         if (replica.Read(FindUnopened) is not { } round)
             return null;
         ulong now = clock.GetUnixMilliseconds();
-        if (FindPreimage(round, now) is not { } preimage)
+        Bytes32? found = FindPreimage(round, now);
+        pace.OpensHere = found is not null;
+        if (found is not { } preimage)
             return round.WithoutChainMs > now ? TimeSpan.FromMilliseconds(round.WithoutChainMs - now) : null;
         try
         {

@@ -12,9 +12,14 @@ public sealed class ChallengePace(
     LedgerReplica replica, CommitteeDirectory committees, ClusterNodes nodes, IGrainFactory grains, NetworkClock clock)
 {
     private const ulong SecondMs = 1000;
-    private static readonly TimeSpan OpeningLimit = TimeSpan.FromSeconds(5);
+
+    // Another process may be down, and then the clock must go on without it. This one can only be slow.
+    private static readonly TimeSpan LimitForOthers = TimeSpan.FromSeconds(15), LimitForThisProcess = TimeSpan.FromMinutes(2);
 
     private bool _isWaiting;
+
+    /// <summary>Whether this process can open rounds.</summary>
+    internal bool OpensHere { get; set; }
 
     /// <summary>When something can happen in the challenge after <paramref name="now"/>; null if nothing will.</summary>
     internal DateTimeOffset? FindNext(DateTimeOffset now)
@@ -37,7 +42,7 @@ public sealed class ChallengePace(
             _isWaiting = waiting.Any(static isWaiting => isWaiting);
             await replica.CatchUpAsync(cancellationToken);
             if (replica.OrdersByCommittee)
-                await WaitWhileAsync(AwaitsOthers, cancellationToken);
+                await WaitWhileAsync(AwaitsOthers, LimitForOthers, cancellationToken);
         }
         while (replica.Position != position);
     }
@@ -56,15 +61,16 @@ public sealed class ChallengePace(
     }
 
     /// <summary>A round that has its nonces is opened in a moment, unless the process that can open it is down.</summary>
-    private Task WaitForOpeningAsync(CancellationToken cancellationToken) => WaitWhileAsync(HasNonces, cancellationToken);
+    private Task WaitForOpeningAsync(CancellationToken cancellationToken) =>
+        WaitWhileAsync(HasNonces, OpensHere && !replica.OrdersByCommittee ? LimitForThisProcess : LimitForOthers, cancellationToken);
 
     /// <summary>The nodes of other operators cannot be asked whether they are done, but the ledger shows it.</summary>
     private bool AwaitsOthers(LedgerMachine machine) => machine.RunningRound is { } round
         && clock.GetUnixMilliseconds() >= machine.ChallengeSchedule!.RevealMs(round.Number);
 
-    private async Task WaitWhileAsync(Func<LedgerMachine, bool> holds, CancellationToken cancellationToken)
+    private async Task WaitWhileAsync(Func<LedgerMachine, bool> holds, TimeSpan patience, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(OpeningLimit, clock.Underlying);
+        using CancellationTokenSource limit = new(patience, clock.Underlying);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
