@@ -116,7 +116,7 @@ public static class WalrusServer
         return stop.IsMade ? Stopped : Failed;
     }
 
-    private static async Task StartAsync(IHost host, CancellationToken stop)
+    internal static async Task StartAsync(IHost host, CancellationToken stop)
     {
         try
         {
@@ -152,7 +152,7 @@ public static class WalrusServer
         builder.UseOrleans(silo =>
         {
             if (!options.IsCluster)
-                silo.UseLocalhostClustering(LocalPorts.FindFree(), gatewayPort: 0, serviceId: "walrus", clusterId: "walrus");
+                silo.UseLocalhostClustering(ReservedPort.For(silo), gatewayPort: 0, serviceId: "walrus", clusterId: "walrus");
             else
                 silo.UseWalrusCluster(options, builder.Configuration);
             silo.UseWalrusRoles(process.Parts.Nodes, options.IsCluster && process.Parts.Gateway is { } gateway

@@ -39,12 +39,12 @@ internal static class ClusterSilo
             cluster.ClusterId = configuration["Orleans:ClusterId"] ?? DefaultId;
             cluster.ServiceId = configuration["Orleans:ServiceId"] ?? DefaultId;
         });
+        int? reservedPort = endpoints["SiloPort"] is null ? ReservedPort.For(silo) : null;
         silo.Configure<EndpointOptions>(endpoint =>
         {
             if (endpoints["AdvertisedIPAddress"] is null && IPAddress.IsLoopback(options.Bind))
                 endpoint.AdvertisedIPAddress = options.Bind;
-            if (endpoints["SiloPort"] is null)
-                endpoint.SiloPort = LocalPorts.FindFree();
+            endpoint.SiloPort = reservedPort ?? endpoint.SiloPort;
             // Every process that calls an actor is a silo itself: there are no clients to let in.
             if (endpoints["GatewayPort"] is null)
                 endpoint.GatewayPort = 0;

@@ -26,12 +26,4 @@ internal static class LocalPorts
             throw new OptionException($"{option}: cannot listen on {endpoint}: {taken.Message}.");
         }
     }
-
-    /// <summary>A free port, for the one silo of a process that no other silo joins.</summary>
-    public static int FindFree()
-    {
-        using TcpListener probe = new(IPAddress.Loopback, 0);
-        probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
-    }
 }

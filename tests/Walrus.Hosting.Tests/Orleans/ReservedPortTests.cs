@@ -1,0 +1,40 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Hosting;
+
+namespace Walrus.Hosting.Tests;
+
+public sealed class ReservedPortTests
+{
+    [Fact]
+    public async Task The_port_is_taken_from_when_it_is_chosen_until_the_silo_stops()
+    {
+        int port = 0;
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.UseOrleans(silo => silo.UseLocalhostClustering(port = ReservedPort.For(silo), gatewayPort: 0));
+        using IHost host = builder.Build();
+        Assert.True(IsTaken(port));
+
+        await host.StartAsync();
+        using (TcpClient peer = new() { LingerState = new LingerOption(true, 0) })
+            await peer.ConnectAsync(IPAddress.Loopback, port);
+
+        await host.StopAsync();
+        await Until("the port is released", () => !IsTaken(port));
+    }
+
+    private static bool IsTaken(int port)
+    {
+        // For ProtocolType.Tcp, .NET asks Unix to share the port with sockets that do not listen.
+        using Socket other = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            other.Bind(new IPEndPoint(IPAddress.Any, port));
+            return false;
+        }
+        catch (SocketException taken) when (taken.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+        {
+            return true;
+        }
+    }
+}
