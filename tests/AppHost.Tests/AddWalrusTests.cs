@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using Walrus.Server.Tests;
 
 namespace Walrus.AppHost.Tests;
 
@@ -13,7 +12,7 @@ public sealed class AddWalrusTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Category", "Cluster")]
+    [Suite(Suite.Deployments)]
     public async Task Published_it_is_a_container_that_keeps_its_blobs_in_a_volume()
     {
         JsonNode resources = await PublishAsync(
@@ -35,8 +34,8 @@ public sealed class AddWalrusTests : IDisposable
             [(string)Assert.Single(container["volumes"]!.AsArray())!["target"]!] = Path.Combine(_folder.Path, "volume"),
             ["0.0.0.0"] = "127.0.0.1",
             ["{storage.bindings.http.targetPort}"] = $"{ports.Gateway}",
-            ["{storage.bindings.dashboard.targetPort}"] = $"{ServerPorts.FindRow(1)}",
-            ["{storage.bindings.s3.targetPort}"] = $"{ServerPorts.FindRow(1)}",
+            ["{storage.bindings.dashboard.targetPort}"] = $"{FreePorts.Take()}",
+            ["{storage.bindings.s3.targetPort}"] = $"{FreePorts.Take()}",
             ["{storage-secret-key.value}"] = "generated",
         };
         Dictionary<string, string> environment =

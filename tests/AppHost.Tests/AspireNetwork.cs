@@ -3,7 +3,6 @@ using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Walrus.Server.Tests;
 
 namespace Walrus.AppHost.Tests;
 
@@ -71,7 +70,7 @@ internal sealed class AspireNetwork : IAsyncDisposable
     {
         ServerPorts ports = ServerPorts.Find();
         // The ports of four operators lie ten apart.
-        int gateway = ServerPorts.FindRow(topology == Topology.Operators ? 32 : 2);
+        int gateway = FreePorts.Take(topology == Topology.Operators ? 32 : 2);
         string[] settings =
         [
             $"--Walrus:Topology={topology}", $"--Walrus:Data={_folder.Path}", $"--Walrus:GatewayPort={gateway}",

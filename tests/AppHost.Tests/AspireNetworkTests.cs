@@ -4,7 +4,7 @@ using Walrus.Testing;
 namespace Walrus.AppHost.Tests;
 
 /// <summary>What a person does after <c>dotnet run --project AppHost</c>.</summary>
-[Trait("Category", "Cluster")]
+[Suite(Suite.Deployments)]
 public sealed class AspireNetworkTests
 {
     [Fact]
@@ -32,7 +32,6 @@ public sealed class AspireNetworkTests
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
     public async Task Independent_operators_store_and_read_after_the_first_has_stopped()
     {
         await using AspireNetwork network = await AspireNetwork.StartAsync(Topology.Operators);

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Walrus.Server.Tests;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 using YamlDotNet.Serialization;
 
 namespace Walrus.AppHost.Tests;
@@ -70,10 +69,10 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("Category", "Cluster")]
+    [Suite(Suite.Deployments)]
     public async Task The_commands_and_health_checks_run_as_processes_from_empty_volumes()
     {
-        int port = ServerPorts.FindRow(5);
+        int port = FreePorts.Take(5);
         JsonNode compose = await PublishAsync(
             "--Walrus:Nodes=2", "--Walrus:Shards=10", "--Walrus:Bind=127.0.0.1",
             $"--Walrus:NodeBasePort={port}", $"--Walrus:GatewayPort={port + 2}",
@@ -112,16 +111,15 @@ public sealed class ComposeTests : IAsyncDisposable
         environment["ConnectionStrings__walrusdb"] = await _postgres.GetConnectionStringAsync();
         Assert.StartsWith("${CLUSTER_SECRET:", environment["Walrus__ClusterSecret"], StringComparison.Ordinal);
         environment["Walrus__ClusterSecret"] = ReadVariables()["CLUSTER_SECRET"];
-        environment["Orleans__Endpoints__SiloPort"] = $"{ServerPorts.FindRow(1)}";
-        environment["Orleans__Endpoints__GatewayPort"] = $"{ServerPorts.FindRow(1)}";
+        environment["Orleans__Endpoints__SiloPort"] = $"{FreePorts.Take()}";
+        environment["Orleans__Endpoints__GatewayPort"] = $"{FreePorts.Take()}";
         string[] check = Texts(service["healthcheck"]!["test"])[1..];
         Assert.NotEqual(0, (await RunAsync(check)).ExitCode);
         ServerProcessHandle server = await ServerProcessHandle.StartAsync(
             Texts(service["command"]).Select(text => Path.IsPathRooted(text) ? In(name + text) : text), environment);
         lock (_servers)
             _servers.Add(server);
-        for (Stopwatch waited = Stopwatch.StartNew(); (await RunAsync(check)).ExitCode != 0;)
-            Assert.True(waited.Elapsed < TimeSpan.FromMinutes(1), $"{name} did not become healthy:\n{string.Join('\n', server.Output)}");
+        await Until($"{name} is healthy", async () => (await RunAsync(check)).ExitCode == 0);
     }
 
     private async Task RequireAsync(string[] command)

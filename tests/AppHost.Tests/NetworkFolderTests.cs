@@ -1,5 +1,3 @@
-using Walrus.Server.Tests;
-
 namespace Walrus.AppHost.Tests;
 
 public sealed class NetworkFolderTests : IDisposable

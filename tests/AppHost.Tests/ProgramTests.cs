@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Walrus.Server.Tests;
 
 namespace Walrus.AppHost.Tests;
 
@@ -47,7 +46,7 @@ public sealed class ProgramTests
     {
         using DataFolder folder = new();
         string data = Path.Combine(folder.Path, "network");
-        int free = ServerPorts.FindRow(6);
+        int free = FreePorts.Take(6);
         using TcpListener another = new(IPAddress.Loopback, free + 3), gateway = new(IPAddress.Loopback, free + 5);
         another.Start();
         gateway.Start();

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -11,13 +9,13 @@ namespace Walrus.ServiceDefaults.Tests;
 public sealed class TelemetryEndTests
 {
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Deployments)]
     public async Task A_collector_that_is_away_does_not_keep_a_process_that_stops()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
-            ["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://127.0.0.1:{FindClosedPort()}",
+            ["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://127.0.0.1:{FreePorts.Take()}",
             // As Aspire sets it: what was not taken is sent again and again.
             ["OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY"] = "in_memory",
         });
@@ -30,12 +28,5 @@ public sealed class TelemetryEndTests
         await host.StopAsync();
         host.Dispose();
         Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, 0, 4);
-    }
-
-    private static int FindClosedPort()
-    {
-        using TcpListener probe = new(IPAddress.Loopback, 0);
-        probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
     }
 }

@@ -37,6 +37,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
     }
 
     [Theory, InlineData(390), InlineData(1440)]
+    [Suite(Suite.Dashboard)]
     public async Task A_folder_is_uploaded_previewed_restored_and_deleted_whatever_the_CORS_rules_say(int width)
     {
         string bucket = $"album-{width}", folder = Directory.CreateDirectory(Path.Combine(Server.Data, bucket, "trip")).FullName;

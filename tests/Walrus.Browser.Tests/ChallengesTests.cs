@@ -8,8 +8,10 @@ public sealed class ChallengesTests(Browser browser, Network network)
     private static readonly LocatorAssertionsToHaveTextOptions Soon = new() { Timeout = 60_000 };
 
     [Fact]
+    [Suite(Suite.Dashboard)]
     public async Task A_node_that_makes_up_answers_is_found_out_while_people_watch()
     {
+        await using IAsyncDisposable repair = network.RepairAfterwards();
         await network.StoreAsync(3);
         await network.AdvanceEpochAsync();
         await using Window window = await browser.OpenAsync(network.Dashboard);

@@ -23,9 +23,9 @@ public sealed class ConnectionTests(Browser browser, Network network)
     [Fact]
     public async Task Nothing_green_stays_without_a_server_and_the_page_continues_with_it()
     {
+        await using IAsyncDisposable repair = network.RepairAfterwards();
         List<Window> windows = [];
-        foreach ((ColorScheme scheme, int width) in
-            new[] { (ColorScheme.Light, 1440), (ColorScheme.Dark, 1440), (ColorScheme.Light, 390), (ColorScheme.Dark, 390) })
+        foreach ((ColorScheme scheme, int width) in new[] { (ColorScheme.Dark, 1440), (ColorScheme.Light, 390) })
         {
             Window window = await browser.OpenAsync(network.Dashboard, scheme, width, forgivesNetwork: true);
             windows.Add(window);

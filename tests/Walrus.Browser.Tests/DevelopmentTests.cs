@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
@@ -9,6 +9,7 @@ public sealed class DevelopmentTests(Browser browser, Network network)
     [Fact]
     public async Task A_node_is_stopped_and_started_and_the_clock_moved()
     {
+        await using IAsyncDisposable repair = network.RepairAfterwards();
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/development");
         IPage page = window.Page;

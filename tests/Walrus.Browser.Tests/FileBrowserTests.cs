@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Walrus.Browser.Tests;
 
 /// <summary>The rest of the file browser: previews, renaming, locks, settings and large folders.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Dashboard)]
 public sealed class FileBrowserTests(Browser browser, Network network) : BucketWindow(browser, network), IClassFixture<Network>
 {
     private const string Film = "00-a-day-at-the-fjord.webm";

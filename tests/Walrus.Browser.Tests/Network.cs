@@ -1,5 +1,4 @@
 using System.Globalization;
-using Walrus.Server.Tests;
 using Walrus.Testing;
 
 namespace Walrus.Browser.Tests;
@@ -8,10 +7,11 @@ namespace Walrus.Browser.Tests;
 public sealed class Network : IAsyncLifetime
 {
     private const string Banner = "dashboard ";
+    private const int Nodes = 10;
 
     private readonly DataFolder _data = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
-    private readonly int _port = ServerPorts.FindRow(2);
+    private readonly int _port = FreePorts.Take(2);
     private ServerProcessHandle? _server;
 
     public Uri Dashboard { get; private set; } = null!;
@@ -32,22 +32,25 @@ public sealed class Network : IAsyncLifetime
     /// <summary>Ends the server.</summary>
     public async Task EndAsync()
     {
-        Assert.Equal(0, await _server!.TerminateAsync());
-        await _server.DisposeAsync();
+        await using ServerProcessHandle server = _server!;
         _server = null;
+        Assert.Equal(0, await server.TerminateAsync());
     }
 
     /// <summary>Starts the server, again on the same ports and data.</summary>
     public async Task StartAsync()
     {
         _server = await ServerProcessHandle.StartAsync(
-            _ports, _data.Path, "--nodes", "10", "--shards", "100", "--epoch", "1h", "--s3-port", $"{_port + 1}",
+            _ports, _data.Path, "--nodes", $"{Nodes}", "--shards", "100", "--epoch", "1h", "--s3-port", $"{_port + 1}",
             "--dashboard-port", $"{_port}", "--dashboard-url", $"http://127.0.0.1:{_port}/walrus/");
         // Its link is the first thing that the server says.
         string first = _server.Output.First();
         Assert.StartsWith(Banner, first, StringComparison.Ordinal);
         Dashboard = new Uri($"{first[Banner.Length..].Trim()}/");
     }
+
+    /// <summary>For a test that breaks something: disposing the result repairs it, so that a failure does not spread.</summary>
+    public IAsyncDisposable RepairAfterwards() => new Repair(this);
 
     public Task StopNodeAsync(int index) => PostAsync($"/dev/v1/nodes/{index}/stop", "");
 
@@ -76,5 +79,19 @@ public sealed class Network : IAsyncLifetime
         using StringContent content = new(body);
         using HttpResponseMessage answer = await Gateway.PostAsync(new Uri(path, UriKind.Relative), content);
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+    }
+
+    private sealed class Repair(Network network) : IAsyncDisposable
+    {
+        public async ValueTask DisposeAsync()
+        {
+            if (network._server is null)
+                await network.StartAsync();
+            for (int node = 0; node < Nodes; node++)
+            {
+                await network.StartNodeAsync(node);
+                await network.InjectAsync(node, "none");
+            }
+        }
     }
 }

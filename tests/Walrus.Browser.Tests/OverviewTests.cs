@@ -12,6 +12,7 @@ public sealed class OverviewTests(Browser browser, Network network)
     [Fact]
     public async Task It_follows_nodes_that_stop_and_epochs_that_change()
     {
+        await using IAsyncDisposable repair = network.RepairAfterwards();
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/");
         ILocator headline = window.Page.Locator("h1"), sentence = window.Page.Locator(".sentence"),

@@ -8,24 +8,27 @@ namespace Walrus.Browser.Tests;
 /// </summary>
 public sealed class PageTests(Browser browser, Network network)
 {
-    private const int Phone = 390;
+    private const int Phone = 390, Desk = 1440;
     private const string LongName = "storage-node-of-the-very-large-data-centre-in-the-north-of-the-country-rack-17";
 
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS");
 
+    /// <summary>The narrow window is where things break.</summary>
     [Fact]
-    public Task Every_page_is_whole_and_open_to_everybody() => CheckPagesAsync(desk: ColorScheme.Dark, phone: ColorScheme.Light);
+    public Task Every_page_is_whole_and_accessible_on_a_phone() => CheckPagesAsync((ColorScheme.Light, Phone));
 
     [Fact]
-    [Trait("Category", "Campaign")]
-    public Task Every_page_is_whole_with_the_colours_swapped() => CheckPagesAsync(desk: ColorScheme.Light, phone: ColorScheme.Dark);
+    [Suite(Suite.Dashboard)]
+    public Task Every_page_is_whole_and_accessible_in_the_other_sizes_and_colours() =>
+        CheckPagesAsync((ColorScheme.Dark, Phone), (ColorScheme.Light, Desk), (ColorScheme.Dark, Desk));
 
-    private async Task CheckPagesAsync(ColorScheme desk, ColorScheme phone)
+    private async Task CheckPagesAsync(params (ColorScheme Scheme, int Width)[] looks)
     {
+        await using IAsyncDisposable repair = network.RepairAfterwards();
         (string Name, string Path)[] pages = await Site.FillAsync(network);
         List<string> findings = [];
         await network.StopNodeAsync(7);
-        foreach ((ColorScheme scheme, int width) in new[] { (desk, 1440), (phone, Phone) })
+        foreach ((ColorScheme scheme, int width) in looks)
         {
             await using Window window = await browser.OpenAsync(network.Dashboard, scheme, width);
             foreach ((string name, string path) in pages)
@@ -52,14 +55,14 @@ public sealed class PageTests(Browser browser, Network network)
             findings.AddRange(window.Complaints);
         }
 
-        await network.StartNodeAsync(7);
         Assert.True(findings.Count == 0, string.Join(Environment.NewLine, findings.Distinct()));
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Dashboard)]
     public async Task Every_page_follows_while_nodes_stop_a_challenge_runs_and_epochs_change()
     {
+        await using IAsyncDisposable repair = network.RepairAfterwards();
         (string Name, string Path)[] pages = await Site.FillAsync(network);
         List<Window> windows = [];
         foreach ((string _, string path) in pages)

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using Microsoft.Playwright;
-using Walrus.Server.Tests;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.Browser.Tests;
@@ -14,7 +13,7 @@ public sealed class SignInTests(Browser browser) : IDisposable
 
     private readonly DataFolder _data = new(), _files = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
-    private readonly int _port = ServerPorts.FindRow(1);
+    private readonly int _port = FreePorts.Take();
 
     public void Dispose()
     {
@@ -57,10 +56,11 @@ public sealed class SignInTests(Browser browser) : IDisposable
     }
 
     [Fact]
+    [Suite(Suite.Dashboard)]
     public async Task An_OpenID_provider_signs_in_those_with_the_claim()
     {
         Uri dashboard = new($"http://127.0.0.1:{_port}/walrus/");
-        int providerPort = ServerPorts.FindRow(1);
+        int providerPort = FreePorts.Take();
         await using ServerProcessHandle server = await StartAsync(
             "--dashboard-url", $"{dashboard}", "--oidc-authority", $"http://localhost:{providerPort}", "--oidc-client-id", "walrus",
             "--oidc-client-secret", Secret, "--oidc-allow", "groups=ops");
@@ -98,7 +98,7 @@ public sealed class SignInTests(Browser browser) : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Dashboard)]
     public async Task A_session_survives_a_restart_until_the_token_changes()
     {
         await using Window window = await browser.OpenAsync(new Uri($"http://127.0.0.1:{_port}/"), forgivesNetwork: true);

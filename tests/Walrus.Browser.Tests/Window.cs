@@ -21,6 +21,17 @@ public sealed class Window : IAsyncDisposable
         () => {
           const found = new Set(), texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), pictures = new Map();
           const boxes = range => [...range.getClientRects()].filter(box => box.width > 0);
+          // A line's box is as tall as its font likes, so boxes may overlap where letters do not.
+          const pen = new OffscreenCanvas(1, 1).getContext('2d');
+          const inkOf = (box, text) => {
+            const { fontWeight, fontSize, fontFamily } = getComputedStyle(text.parentElement);
+            pen.font = `${fontWeight} ${fontSize} ${fontFamily}`;
+            const size = pen.measureText(text.data), scale = box.height / (size.fontBoundingBoxAscent + size.fontBoundingBoxDescent);
+            const baseline = box.top + scale * size.fontBoundingBoxAscent;
+            const top = baseline - scale * size.actualBoundingBoxAscent, bottom = baseline + scale * size.actualBoundingBoxDescent;
+            return { left: box.left, right: box.right, top, bottom };
+          };
+          const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
           while (texts.nextNode()) {
             const text = texts.currentNode, element = text.parentElement;
             if (!text.data.trim() || !element.checkVisibility() || element.closest('.sr, .skip, legend, pre')) continue;
@@ -34,9 +45,9 @@ public sealed class Window : IAsyncDisposable
             }
             const picture = element.closest('svg');
             if (picture) {
-              const others = pictures.get(picture) ?? [];
-              if (others.some(other => words.some(box => box.left < other.right && other.left < box.right && box.top < other.bottom - 4 && other.top < box.bottom - 4))) found.add(`covered: ${text.data.trim()}`);
-              pictures.set(picture, [...others, ...words]);
+              const others = pictures.get(picture) ?? [], inks = words.map(box => inkOf(box, text));
+              if (others.some(other => inks.some(ink => overlap(ink, other)))) found.add(`covered: ${text.data.trim()}`);
+              pictures.set(picture, [...others, ...inks]);
             }
             if (element.closest('.id')) continue;
             for (const number of text.data.matchAll(/\d[\d.,]*\d/g)) {

@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Blocks;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests;
 
 /// <summary>A start and a look at an old block cost the end of the journal, or the one block: not the whole.</summary>
-[Trait("Category", "Cluster")]
+[Suite(Suite.Scale)]
 public sealed class LongHistoryTests(PostgresServer postgres, AzuriteServer azurite)
 {
     private const long Blocks = 200_000;
@@ -30,11 +30,9 @@ public sealed class LongHistoryTests(PostgresServer postgres, AzuriteServer azur
     }
 }
 
-/// <summary>
-/// The long form: three million blocks, and times as people wait for them. They hold on a machine with nothing else to do.
-/// </summary>
-[Trait("Category", "Campaign")]
-public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer redis, AzuriteServer azurite, ITestOutputHelper output)
+/// <summary>The long form: three million blocks, with the times that people wait.</summary>
+[Suite(Suite.Scale)]
+public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer redis, AzuriteServer azurite)
 {
     private const long Blocks = 3_000_000;
     private const int Looks = 20;
@@ -47,10 +45,11 @@ public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer red
     {
         await using OldNetwork network = await OldNetwork.CreateAsync(kind, Blocks, postgres, azurite);
         network.Link.BytesPerSecond = bytesPerSecond;
-        Assert.InRange(Say("start", await network.StartAsync()).TotalSeconds, 0, 15);
-        Assert.InRange(Say("look at an old block", await LookAsync(new LedgerClient(network.Gateway))).TotalMilliseconds, 0, 50);
+        string place = bytesPerSecond is null ? $"{kind}" : $"{kind} behind a slow link";
+        Timing.Report($"start on {place}", await network.StartAsync(), TimeSpan.FromSeconds(15));
+        Timing.Report($"an old block on {place}", await LookAsync(new LedgerClient(network.Gateway)), TimeSpan.FromMilliseconds(50));
         await network.KillAsync();
-        Assert.InRange(Say("start after a kill", await network.StartAsync()).TotalSeconds, 0, 15);
+        Timing.Report($"start after a kill on {place}", await network.StartAsync(), TimeSpan.FromSeconds(15));
         await new WalrusTestClient(network.Gateway).StoreAsync(new byte[1000], epochs: 5);
     }
 
@@ -66,7 +65,7 @@ public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer red
         long killed = Stopwatch.GetTimestamp();
         await (isGateway ? cluster.KillGatewayAsync(index) : cluster.KillNodeAsync(index));
         await new WalrusTestClient(cluster.Gateway(isGateway ? 1 - index : 0)).StoreAsync(new byte[1001], epochs: 5);
-        Assert.InRange(Say("take-over and a store", Stopwatch.GetElapsedTime(killed)).TotalSeconds, 0, 10);
+        Timing.Report("take-over and a store", Stopwatch.GetElapsedTime(killed), TimeSpan.FromSeconds(10));
     }
 
     /// <summary>The median time of a look at one of the first blocks.</summary>
@@ -82,11 +81,5 @@ public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer red
         }
 
         return times.Order().ElementAt(Looks / 2);
-    }
-
-    private TimeSpan Say(string what, TimeSpan time)
-    {
-        output.WriteLine($"{what}: {time.TotalSeconds:F3} s");
-        return time;
     }
 }

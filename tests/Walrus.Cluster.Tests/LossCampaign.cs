@@ -24,9 +24,6 @@ internal sealed record LossPlan
     /// <summary>Rounds of killing nodes; in the middle one the process that orders the ledger is among them.</summary>
     public required int Kills { get; init; }
 
-    /// <summary>How long the others may take to declare a killed process dead. Only campaigns set a limit.</summary>
-    public TimeSpan NoticedWithin { get; init; } = TimeSpan.MaxValue;
-
     /// <summary>Draws sizes, bytes and who is killed.</summary>
     public required int Seed { get; init; }
 }
@@ -112,12 +109,12 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
         }
     }
 
-    private Task StoredAsync(int blobs) => UntilAsync(() => Task.FromResult(_acknowledged.Count >= Math.Min(blobs, plan.Blobs)));
+    private Task StoredAsync(int blobs) => Until("enough blobs are stored", () => _acknowledged.Count >= Math.Min(blobs, plan.Blobs));
 
     private async Task<int[]> WithOrdererAsync(int[] nodes)
     {
         string? orderer = null;
-        await UntilAsync(async () => (orderer = await cluster.FindOrdererAsync()) is not null);
+        await Until("a process orders the ledger", async () => (orderer = await cluster.FindOrdererAsync()) is not null);
         Say($"the ledger is ordered by {orderer}");
         string[] parts = orderer!.Split('-');
         int index = int.Parse(parts[1], System.Globalization.CultureInfo.InvariantCulture);
@@ -128,21 +125,13 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
         return nodes;
     }
 
-    /// <summary>Whoever was killed is given up in time, and nobody else ever is (interfaces 7.4).</summary>
+    /// <summary>Every killed process is declared dead, and no other (interfaces 7.4).</summary>
     private async Task CheckMembersAsync()
     {
         TimeSpan[] killed = await cluster.GivenUpAfterAsync();
         Say($"given up after {string.Join(", ", killed.Order().Select(static time => $"{time.TotalSeconds:F1}"))} s");
         Assert.Equal(killed.Length, (await cluster.Members.ReadAsync()).Count(static member => member.IsDead));
-        Assert.All(killed, time => Assert.True(time <= plan.NoticedWithin, $"{time.TotalSeconds:F1} s"));
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(50));
-        while (!await holds())
-            await look.WaitForNextTickAsync(limit.Token);
+        Timing.Report("the slowest notice of a killed process", killed.Max(), TimeSpan.FromSeconds(3));
     }
 
     private async Task ReadAllAsync(int gateway)

@@ -1,8 +1,7 @@
 using System.Globalization;
 using Npgsql;
 using Walrus.Cluster.Tests.Pages;
-using Walrus.Server.Tests;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
 
@@ -27,47 +26,46 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         };
         PageShell shell = await OpenAsync(ServerPorts.Find(), places);
         // The folder is a clone as far as the page looks at it. Its first command has a terminal of its own.
-        shell.Paste($"cd {_folder.Path}\ncp -r {ManualPage.Repository}/docs .\ncp docs/images/dashboard-overview-light.png picture.jpg\n");
+        shell.Paste($"cd {_folder.Path}\ncp -r {Repository.Root}/docs .\ncp docs/images/dashboard-overview-light.png picture.jpg\n");
         shell.Paste($"serve() {{ dotnet {BesideTests("Walrus.Server.dll")} & {Healthy}}}\n");
         shell.Paste($"walrus() {{ dotnet {BesideTests("walrus.dll")} \"$@\"; }}\n");
-        foreach (PageSection section in ManualPage.Read("../README.md").Concat(ManualPage.Read("s3.md")))
+        foreach (PageSection section in ManualPage.Read("../README.md").Concat(ManualPage.Read("use/s3.md")))
             shell.Paste(section.Commands);
+        shell.Paste($"/usr/bin/python3 - <<'END'\n{Repository.Read("docs/use/s3.md").Split("```python\n")[1].Split("```")[0]}END\n");
         shell.Paste("stop\n");
         await shell.RunAsync();
     }
 
     [Fact]
-    public async Task Operations()
+    [Suite(Suite.Backups)]
+    public async Task One_server_and_its_backup()
     {
         await using AzuriteServer azurite = new();
         ServerPorts ports = ServerPorts.Find();
         PageShell shell = await OpenAsync(ports, new() { ["UseDevelopmentStorage=true"] = await azurite.GetConnectionStringAsync() });
-        foreach (PageSection section in ManualPage.Read("operations.md"))
-        {
-            // What is lost with a ledger is what came after its backup.
-            if (section.Heading == "Restore")
-                shell.Paste("kill %1; wait\nWalrus.Server --data data &\n"
-                    + $"{Healthy}echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
-            shell.Paste(section.Commands);
-        }
-
+        shell.Paste(ManualPage.Commands("run/server.md", "Install", "PostgreSQL", "Azure"));
+        shell.Paste(ManualPage.Commands("run/backup.md", "Back up"));
+        // The restore loses what was stored after the backup.
+        shell.Paste($"kill %1; wait\nWalrus.Server --data data &\n{Healthy}");
+        shell.Paste("echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
+        shell.Paste(ManualPage.Commands("run/backup.md", "Restore"));
+        shell.Paste(ManualPage.Commands("run/server.md", "Administration"));
         shell.Paste("curl -fsS http://127.0.0.1:31415/v1/blobs/$(walrus blob-id hello.txt --n-shards 301)\nstop\n");
         await shell.RunAsync();
     }
 
     [Fact]
-    public async Task Clusters()
+    [Suite(Suite.Deployments)]
+    public async Task Key_files()
     {
         Dictionary<string, string> places = [];
-        int first = ServerPorts.FindRow(12);
+        int first = FreePorts.Take(12);
         foreach ((int index, string port) in new[] { "21000", "21001", "21002", "21003", "22000", "22001", "9296", "", "", "", "9300" }
             .Index().Where(static port => port.Item.Length > 0))
             places[port] = Text(first + index);
         PageShell shell = await OpenAsync(ServerPorts.Find(), places);
-        foreach (PageSection install in ManualPage.Read("operations.md").Where(static section => section.Heading == "Install"))
-            shell.Paste(install.Commands);
-        foreach (PageSection section in ManualPage.Read("cluster.md"))
-            shell.Paste(section.Commands);
+        shell.Paste(ManualPage.Commands("run/server.md", "Install"));
+        shell.Paste(ManualPage.Commands("reference/key-files.md", "Founding", "Processes", "A node of another cluster"));
         await shell.RunAsync();
     }
 
@@ -84,8 +82,8 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         return new PageShell(places, new Dictionary<string, string>
         {
             ["Walrus__GatewayPort"] = Text(ports.Gateway),
-            ["Walrus__DashboardPort"] = Text(ServerPorts.FindRow(1)),
-            ["Walrus__S3Port"] = Text(ServerPorts.FindRow(1)),
+            ["Walrus__DashboardPort"] = Text(FreePorts.Take()),
+            ["Walrus__S3Port"] = Text(FreePorts.Take()),
             ["AWS_EC2_METADATA_DISABLED"] = "true",
             // Debian's rclone fails if this is set, even without TLS.
             ["AWS_CA_BUNDLE"] = "",

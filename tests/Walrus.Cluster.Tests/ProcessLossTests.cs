@@ -1,9 +1,9 @@
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
 
 /// <summary>What was acknowledged is read back, whatever processes are killed meanwhile.</summary>
-[Trait("Category", "Cluster")]
+[Suite(Suite.Crashes)]
 public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     [Theory]
@@ -21,7 +21,7 @@ public sealed class ProcessLossTests(PostgresServer postgres, RedisServer redis,
 }
 
 /// <summary>The long form: ten nodes, any f of the weight away at once.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Crashes)]
 public sealed class ProcessLossCampaign(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     [Theory]
@@ -32,7 +32,7 @@ public sealed class ProcessLossCampaign(PostgresServer postgres, RedisServer red
         await using ServerCluster cluster =
             await ServerCluster.StartAsync(new ClusterPlan(membership, Nodes: 10, Shards: 100), postgres, redis);
         LossPlan plan = new() { Blobs = 200, LargestBlob = 20_000_000, AtOnce = 3, Uploads = 4, Kills = 12, Seed = 5 };
-        using LossCampaign campaign = new(cluster, plan with { NoticedWithin = TimeSpan.FromSeconds(3) }, output);
+        using LossCampaign campaign = new(cluster, plan, output);
         await campaign.RunAsync();
     }
 }

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Walrus.Client.S3;
 using Walrus.Cluster.Tests.Hosts;
 using Walrus.Cluster.Tests.Security;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests;
 
@@ -11,7 +11,7 @@ namespace Walrus.Cluster.Tests;
 /// Counts the round trips of requests of 1 KB, the client's own included. Each request is timed with two delays on every link. The slope
 /// between them leaves out the time that is spent computing.
 /// </summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Hosts)]
 public sealed class RoundTripTests(ITestOutputHelper output)
 {
     private const int Samples = 9;
@@ -35,8 +35,7 @@ public sealed class RoundTripTests(ITestOutputHelper output)
         output.WriteLine($"the orderer is on {await cluster.FindOrdererAsync()}");
         double[] trips = [.. far.Zip(near, static (slow, fast) => (slow - fast) / (LongRoundTrip - ShortRoundTrip))];
         foreach ((Operation operation, double count) in operations.Zip(trips))
-            output.WriteLine($"{operation.Name}: {count:F2} round trips, at most {operation.Limit}");
-        Assert.All(operations.Zip(trips), static row => Assert.InRange(Math.Round(row.Second), 1, row.First.Limit));
+            Timing.Report($"round trips of the {operation.Name}", Math.Round(count), operation.Limit);
     }
 
     private static Operation[] OperationsAt(HostCluster cluster, TestHost gateway)

@@ -3,7 +3,7 @@ using System.Net;
 using System.Text.Json;
 using Npgsql;
 using Walrus.Client.Ledger;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
 
@@ -11,7 +11,7 @@ namespace Walrus.Cluster.Tests;
 /// Two gateway processes pay from one account. The test stops a store at a step from outside: a table lock holds its transaction in the
 /// orderer, and silent links hold its slivers.
 /// </summary>
-[Trait("Category", "Cluster")]
+[Suite(Suite.Crashes)]
 public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
 {
     private const int Stores = 100;
@@ -64,7 +64,9 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
             await Task.WhenAll(Enumerable.Range(0, 24).Select(index => new Put(_cluster.Gateway(index % 2), NewBlob()).Answer));
         ulong price = Assert.Single(answers.Select(static answer => Created(answer).GetProperty("cost").GetUInt64()).Distinct());
         Assert.NotEqual(0ul, price);
-        await UntilAsync(async () => before.Balance - (await AccountAsync(0)).Balance == price * (ulong)answers.Length);
+        await Until(
+            "every store is paid for",
+            async () => before.Balance - (await AccountAsync(0)).Balance == price * (ulong)answers.Length);
         return price;
     }
 
@@ -96,14 +98,15 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         if (step == Step.Registering)
             await LockAsync(journal);
         Put[] lost = await SendAsync(blob, Stores / 2, _ => leader);
-        await UntilAsync(
+        await Until(
+            "the leader has reached the step",
             async () => step == Step.Registering ? await HoldsBlockAsync(journal) : (await AccountAsync(leader)).Balance < balance);
         Put[] waiting = await SendAsync(blob, Stores / 2, _ => 1 - leader);
         if (step == Step.Certifying)
         {
             await LockAsync(journal);
             _cluster.SetLinks(LinkState.Open);
-            await UntilAsync(() => HoldsBlockAsync(journal));
+            await Until("the journal holds the block", () => HoldsBlockAsync(journal));
         }
 
         await _cluster.KillGatewayAsync(leader);
@@ -137,14 +140,6 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         foreach (Put put in puts)
             await await Task.WhenAny(put.Arrived, put.Answer);
         return puts;
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(1));
-        using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(20));
-        while (!await condition())
-            await poll.WaitForNextTickAsync(timeout.Token);
     }
 
     private Task<LedgerAccount> AccountAsync(int gateway) =>

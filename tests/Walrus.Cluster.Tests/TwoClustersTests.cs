@@ -13,7 +13,6 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
-using Walrus.Server.Tests;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests;
@@ -22,7 +21,7 @@ namespace Walrus.Cluster.Tests;
 /// A node of another cluster, which shares nothing with the first but the genesis file and HTTP, becomes a member of the committee, serves
 /// shards, goes and comes back (interfaces 7.5).
 /// </summary>
-[Trait("Category", "Cluster")]
+[Suite(Suite.Deployments)]
 public sealed class TwoClustersTests : IDisposable
 {
     private const string Far = "far-0";
@@ -36,7 +35,7 @@ public sealed class TwoClustersTests : IDisposable
     private readonly DataFolder _near = new();
     private readonly DataFolder _far = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
-    private readonly int _farPort = ServerPorts.FindRow(1);
+    private readonly int _farPort = FreePorts.Take();
 
     [Fact]
     public async Task A_node_of_another_cluster_is_a_member_like_any_other()
@@ -54,11 +53,11 @@ public sealed class TwoClustersTests : IDisposable
         await AdvanceAsync(near, epochs: 2);
         LedgerMember member = Assert.Single((await ledger.GetInfoAsync()).Members, static node => node.Name == Far);
         Assert.NotEmpty(member.Shards);
-        await UntilAsync(async () => await HoldsAsync(stored, member.Shards));
+        await Until("the far node holds the first blob", async () => await HoldsAsync(stored, member.Shards));
 
         byte[] after = Bytes(2);
         BlobId second = (await new WalrusTestClient(near.Gateway).StoreAsync(after, epochs: 20)).BlobId;
-        await UntilAsync(async () => await HoldsAsync(second, member.Shards));
+        await Until("the far node holds the second blob", async () => await HoldsAsync(second, member.Shards));
 
         await far.DisposeAsync();
         Assert.Equal(before, await new WalrusTestClient(near.Gateway).ReadAsync(stored));
@@ -66,7 +65,7 @@ public sealed class TwoClustersTests : IDisposable
         // It is not the near cluster's: nothing there is addressed to it but HTTP requests.
         Assert.DoesNotContain(near.Output, static line => line.Contains("address message", StringComparison.OrdinalIgnoreCase));
         await using ServerProcessHandle again = await StartFarAsync();
-        await UntilAsync(async () => await HoldsAsync(missed, member.Shards));
+        await Until("the far node holds the blob that it missed", async () => await HoldsAsync(missed, member.Shards));
         Assert.Equal(after, await new WalrusTestClient(near.Gateway).ReadAsync(second));
     }
 
@@ -160,14 +159,6 @@ public sealed class TwoClustersTests : IDisposable
         }
 
         return true;
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(2));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(200));
-        while (!await holds())
-            await look.WaitForNextTickAsync(limit.Token);
     }
 
     private static byte[] Bytes(int seed)

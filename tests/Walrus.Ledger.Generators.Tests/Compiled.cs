@@ -49,6 +49,8 @@ internal sealed class Compiled
 
     private static readonly MetadataReference[] References =
         [.. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            // The sources here stand in for the real ledger.
+            .Where(static path => Path.GetFileName(path) != "Walrus.Ledger.dll")
             .Select(static path => MetadataReference.CreateFromFile(path))];
 
     private readonly CSharpCompilation _sources;

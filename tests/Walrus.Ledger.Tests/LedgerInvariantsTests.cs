@@ -6,7 +6,7 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Staking;
 using Walrus.Ledger.State;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests;
 

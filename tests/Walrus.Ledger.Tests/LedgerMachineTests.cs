@@ -8,8 +8,8 @@ using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests;
 

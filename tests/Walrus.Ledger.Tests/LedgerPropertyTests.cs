@@ -6,10 +6,11 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
-using Walrus.Ledger.Invariants;
 using Walrus.Ledger.State;
+using Walrus.Ledger.Tests.Invariants;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests;
 
@@ -21,11 +22,11 @@ public sealed class LedgerPropertyTests
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
     [Fact]
-    public void Invariants_hold_after_every_transaction() => Operations.Array[1, 120].Sample(
+    public void Invariants_hold_after_every_transaction() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(shards: 10, capacity: 30_000_000), operations), iter: 25);
 
     [Fact]
-    public void They_hold_when_rewards_are_as_large_as_stakes() => Operations.Array[1, 120].Sample(
+    public void They_hold_when_rewards_are_as_large_as_stakes() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(shards: 10, capacity: 30_000_000, stake: 2_000_000_000), operations), iter: 25);
 
     private static void Run(TestLedger ledger, RandomOperation[] operations)

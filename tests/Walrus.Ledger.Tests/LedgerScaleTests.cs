@@ -3,6 +3,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Snapshots;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests;
 
@@ -25,11 +26,11 @@ public sealed class LedgerScaleTests
     public void Nothing_is_lost_and_replicas_agree() => Sample(runs: 15);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Simulations)]
     public void Nothing_is_lost_in_a_hundred_runs() => Sample(runs: 100);
 
     private static void Sample(int runs) =>
-        Gen.Select(Operations.Array[TransactionsPerRun], Gen.Int[1, TransactionsPerRun]).Sample(Run, iter: runs);
+        Gen.Select(Operations.Array[TransactionsPerRun], Gen.Int[1, TransactionsPerRun]).ForAll(Run, iter: runs);
 
     private static void Run(RandomOperation[] operations, int snapshotAt)
     {

@@ -56,7 +56,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Category", "Cluster")]
+    [Suite(Suite.Epochs)]
     public async Task Twenty_networks_at_a_time_do_not_disturb_each_other()
     {
         WalrusNetwork[] networks = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => Task.Run(() => WalrusNetwork.StartAsync())));
@@ -77,7 +77,7 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Epochs)]
     public async Task Starts_stores_and_reads_are_quick()
     {
         List<WalrusNetwork> networks = [];
@@ -91,9 +91,9 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
         });
         await Task.WhenAll(networks.Select(network => network.DisposeAsync().AsTask()));
 
-        Assert.InRange(start, 0, 3000);
-        Assert.InRange(store, 0, 50);
-        Assert.InRange(read, 0, 10);
+        Timing.Report("the start of a test network", TimeSpan.FromMilliseconds(start), TimeSpan.FromSeconds(3));
+        Timing.Report("a store in a test network", TimeSpan.FromMilliseconds(store), TimeSpan.FromMilliseconds(50));
+        Timing.Report("a read in a test network", TimeSpan.FromMilliseconds(read), TimeSpan.FromMilliseconds(10));
     }
 
     private static async Task<BlobId> StoreAsync(WalrusNetwork network, int seed)

@@ -1,5 +1,5 @@
 using Walrus.S3.Tests;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 using Walrus.Testing;
 
 [assembly: AssemblyFixture(typeof(Networks))]

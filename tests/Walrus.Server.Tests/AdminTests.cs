@@ -50,10 +50,8 @@ public sealed class AdminTests : IDisposable
         {
             if (text is not null)
                 await File.WriteAllTextAsync(file, text);
-            (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(arguments);
-            Assert.Equal(2, exitCode);
+            string output = await HostedServer.RefusalAsync(arguments);
             Assert.StartsWith($"--admin-token-file {file}: ", output, StringComparison.Ordinal);
-            Assert.DoesNotContain('\n', output);
             Assert.DoesNotContain("no-token", output, StringComparison.Ordinal);
             Assert.DoesNotContain("short", output, StringComparison.Ordinal);
         }

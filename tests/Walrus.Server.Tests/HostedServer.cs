@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Walrus.Hosting;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
@@ -12,14 +14,16 @@ namespace Walrus.Server.Tests;
 /// The server's host inside the test's process, with real options, files and sockets. Its code is compiled once for all tests, so it starts
 /// in a fraction of the time. Tests of kills, signals, exit codes and output use <see cref="ServerProcessHandle"/>.
 /// </summary>
-internal sealed class HostedServer(ServerOptions options, ServerProcess process, IHost host) : IAsyncDisposable
+internal sealed class HostedServer(ServerOptions options, ServerProcess process, IHost host, IReadOnlyCollection<string> log)
+    : IAsyncDisposable
 {
     private bool _isStopped;
 
-    public HttpClient Gateway
-    {
-        get;
-    } = new() { BaseAddress = new Uri($"http://127.0.0.1:{options.GatewayPort}"), Timeout = TimeSpan.FromMinutes(2) };
+    public HttpClient Gateway { get; } =
+        new() { BaseAddress = new Uri($"http://127.0.0.1:{options.GatewayPort}"), Timeout = TimeSpan.FromMinutes(2) };
+
+    /// <summary>Its warnings and errors.</summary>
+    public IReadOnlyCollection<string> Log => log;
 
     public static Task<HostedServer> StartAsync(ServerPorts ports, string data, params string[] more) =>
         StartAsync(ServerProcessHandle.Arguments(ports, data, more), environment: null);
@@ -38,11 +42,42 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         }));
         ServerOptions options = ServerOptions.From(builder.Configuration);
         ServerProcess process = await ServerProcess.OpenAsync(options, time ?? TimeProvider.System, CancellationToken.None);
-        WalrusServer.Configure(builder, options, process);
-        replace?.Invoke(builder.Services);
-        IHost host = builder.Build();
-        await host.StartAsync();
-        return new HostedServer(options, process, host);
+        IHost? host = null;
+        try
+        {
+            Logger logger = new();
+            builder.Logging.SetMinimumLevel(LogLevel.Warning).AddProvider(logger);
+            WalrusServer.Configure(builder, options, process);
+            replace?.Invoke(builder.Services);
+            host = builder.Build();
+            await WalrusServer.StartAsync(host, CancellationToken.None);
+            return new HostedServer(options, process, host, logger.Lines);
+        }
+        catch
+        {
+            host?.Dispose();
+            await process.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Requires that a server refuses to start. Returns the line that the program prints before it exits with 2.</summary>
+    public static async Task<string> RefusalAsync(IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
+    {
+        Exception? failure = await Record.ExceptionAsync(async () => await (await StartAsync(arguments, environment)).DisposeAsync());
+        Assert.True(failure is not null, "The server has started.");
+        Assert.True(ServerFailure.IsLasting(failure), $"The program would ask for a restart: {failure}");
+        string line = ServerFailure.Explain(failure);
+        Assert.DoesNotContain('\n', line);
+        return line;
+    }
+
+    /// <summary>What the program prints when it is ready.</summary>
+    public string PrintBanner()
+    {
+        using StringWriter banner = new();
+        StartBanner.Print(banner, options, process, host.Services);
+        return banner.ToString();
     }
 
     /// <summary>Stops as on SIGTERM and closes the data folder. Fails where the program would have ended by itself.</summary>
@@ -67,5 +102,28 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
             new SqliteConnectionStringBuilder { DataSource = Path.Combine(options.DataFolder!, OrleansDefaults.FileName) }
                 .ConnectionString);
         SqliteConnection.ClearPool(grainState);
+    }
+
+    private sealed class Logger : ILoggerProvider, ILogger
+    {
+        private readonly Action<string> _serverLog = ServerLog.Open();
+
+        public ConcurrentQueue<string> Lines { get; } = new();
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            string line = $"{logLevel}: {formatter(state, exception)} {exception}";
+            Lines.Enqueue(line);
+            _serverLog(line);
+        }
+
+        public void Dispose() { }
     }
 }

@@ -15,10 +15,10 @@ public sealed class LedgerFolderTests
         ServerPorts ports = ServerPorts.Find();
         BlobId id = await StoreAsync(ports, data.Path, SmallNetwork);
         string snapshot = Assert.Single(Snapshots(data.Path));
-        await using ServerProcessHandle again = await ServerProcessHandle.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
-        Assert.DoesNotContain(again.Output, static line => line.Contains("passed over", StringComparison.Ordinal));
-        Assert.Equal(0, await again.TerminateAsync());
+        Assert.DoesNotContain(again.Log, static line => line.Contains("passed over", StringComparison.Ordinal));
+        await again.StopAsync();
         Assert.Contains(snapshot, Snapshots(data.Path));
     }
 
@@ -31,10 +31,10 @@ public sealed class LedgerFolderTests
         Flip(Snapshots(data.Path).Single(), 0.5);
         using (FileStream journal = new(Segment(data.Path), FileMode.Append))
             journal.Write(new byte[100]);
-        await using ServerProcessHandle again = await ServerProcessHandle.StartAsync(ports, data.Path);
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
-        Assert.Single(again.Output, static line => line.Contains("passed over", StringComparison.Ordinal));
-        Assert.Equal(0, await again.TerminateAsync());
+        Assert.Single(again.Log, static line => line.Contains("passed over", StringComparison.Ordinal));
+        await again.StopAsync();
     }
 
     [Fact]
@@ -44,10 +44,8 @@ public sealed class LedgerFolderTests
         ServerPorts ports = ServerPorts.Find();
         await StoreAsync(ports, data.Path, SmallNetwork);
         Flip(Segment(data.Path), 0.5);
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ports, data.Path)]);
-        Assert.Equal(2, exitCode);
+        string output = await HostedServer.RefusalAsync(ServerProcessHandle.Arguments(ports, data.Path));
         Assert.Contains(Segment(data.Path), output, StringComparison.Ordinal);
-        Assert.DoesNotContain("   at ", output, StringComparison.Ordinal);
     }
 
     private static async Task<BlobId> StoreAsync(ServerPorts ports, string data, string[] options)

@@ -13,13 +13,18 @@ public sealed class OptionTests
     [InlineData("--slivers", "azure", "--slivers azure needs a connection string")]
     [InlineData("--slivers", "postgres", "--slivers postgres")]
     [InlineData("--scrub-rate", "slowly", "--scrub-rate slowly")]
-    public async Task A_bad_value_is_one_clear_line_and_exit_code_2(string option, string value, string said)
+    public async Task A_bad_value_is_refused_in_one_clear_line(string option, string value, string said)
     {
         using DataFolder data = new();
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync("--data", data.Path, option, value);
-        Assert.Equal(2, exitCode);
-        Assert.StartsWith(said, output, StringComparison.Ordinal);
-        Assert.DoesNotContain('\n', output);
+        Assert.StartsWith(said, await HostedServer.RefusalAsync(["--data", data.Path, option, value]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_refusal_is_all_that_the_program_prints_and_its_exit_code_is_2()
+    {
+        using DataFolder data = new();
+        string[] arguments = ["--data", data.Path, "--shards", "3"];
+        Assert.Equal((2, await HostedServer.RefusalAsync(arguments)), await ServerProcessHandle.RunToEndAsync(arguments));
     }
 
     [Fact]
@@ -52,9 +57,7 @@ public sealed class OptionTests
             await server.StopAsync();
         }
 
-        (int exitCode, string output) =
-            await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ports, data.Path, "--shards", "100")]);
-        Assert.Equal(2, exitCode);
-        Assert.StartsWith("--shards", output, StringComparison.Ordinal);
+        string refusal = await HostedServer.RefusalAsync(ServerProcessHandle.Arguments(ports, data.Path, "--shards", "100"));
+        Assert.StartsWith("--shards", refusal, StringComparison.Ordinal);
     }
 }

@@ -1,6 +1,6 @@
 using Npgsql;
 using Walrus.Hosting;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 

@@ -6,7 +6,7 @@ using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>Reading for money, with the server and the command as processes, and a kill before the settlement.</summary>
+/// <summary>Reading for money, with a kill before the settlement.</summary>
 public sealed class PaidReadTests
 {
     [Fact]
@@ -22,21 +22,21 @@ public sealed class PaidReadTests
         await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, "--nodes", "4", "--shards", "7"))
         {
             BlobId blob = (await new WalrusTestClient(server.Gateway).StoreAsync(bytes, epochs: 20)).BlobId;
-            CommandRun free = await CommandRun.OfAsync("read", blob.ToString(), "--json", "--url", url);
+            CommandRun free = await HostedCommand.RunAsync("read", blob.ToString(), "--json", "--url", url);
             Assert.Equal(bytes, Json(free).GetProperty("blob").GetBytesFromBase64());
             await DevelopmentControls.SetReadPriceAsync(
                 server.Gateway, new KeyRing(Path.Combine(data.Path, "keys"), seed: null), price: 1000);
 
-            CommandRun unpaid = await CommandRun.OfAsync("read", blob.ToString(), "--out", file, "--url", url);
+            CommandRun unpaid = await HostedCommand.RunAsync("read", blob.ToString(), "--out", file, "--url", url);
             Assert.True(unpaid.ExitCode == 1, unpaid.Error);
             Assert.Contains("--pay-up-to 0.000001", unpaid.Error, StringComparison.Ordinal);
             Assert.False(File.Exists(file));
-            JsonElement paid = Json(await CommandRun.OfAsync(
+            JsonElement paid = Json(await HostedCommand.RunAsync(
                 "read", blob.ToString(), "--out", file, "--pay-up-to", "0.000001", "--json", "--url", url, "--wallet", wallet));
             Assert.Equal((1000, 1000), (paid.GetProperty("cost").GetInt32(), paid.GetProperty("deposited").GetInt32()));
             Assert.Equal(bytes, await File.ReadAllBytesAsync(file));
-            JsonElement balance =
-                Json(await CommandRun.OfAsync("read-balance", "deposit", "--amount", "0.5", "--json", "--url", url, "--wallet", wallet));
+            JsonElement balance = Json(await HostedCommand.RunAsync(
+                "read-balance", "deposit", "--amount", "0.5", "--json", "--url", url, "--wallet", wallet));
             Assert.Equal(bytes.Length, balance.GetProperty("deliveredBytes").GetInt32());
             Assert.Equal(0, balance.GetProperty("settledBytes").GetInt32());
             await server.KillAsync();
@@ -50,17 +50,17 @@ public sealed class PaidReadTests
             break;
         }
 
-        JsonElement settled = Json(await CommandRun.OfAsync("read-balance", "show", "--json", "--url", url, "--wallet", wallet));
+        JsonElement settled = Json(await HostedCommand.RunAsync("read-balance", "show", "--json", "--url", url, "--wallet", wallet));
         Assert.Equal(
             (bytes.Length, 500_000_000), (settled.GetProperty("settledBytes").GetInt32(), settled.GetProperty("balance").GetInt32()));
-        int from = Json(await CommandRun.OfAsync("read-balance", "close", "--json", "--url", url, "--wallet", wallet))
+        int from = Json(await HostedCommand.RunAsync("read-balance", "close", "--json", "--url", url, "--wallet", wallet))
             .GetProperty("withdrawableFrom").GetInt32();
-        CommandRun early = await CommandRun.OfAsync("read-balance", "withdraw", "--url", url, "--wallet", wallet);
+        CommandRun early = await HostedCommand.RunAsync("read-balance", "withdraw", "--url", url, "--wallet", wallet);
         Assert.True(early.ExitCode == 1, early.Error);
         Assert.Contains("EChannelNotClosed", early.Error, StringComparison.Ordinal);
         await DevelopmentControls.AdvanceAsync(
             again.Gateway, (uint)from - (await new LedgerClient(again.Gateway).GetInfoAsync()).Epoch.Value);
-        JsonElement withdrawn = Json(await CommandRun.OfAsync("read-balance", "withdraw", "--json", "--url", url, "--wallet", wallet));
+        JsonElement withdrawn = Json(await HostedCommand.RunAsync("read-balance", "withdraw", "--json", "--url", url, "--wallet", wallet));
         Assert.Equal(500_000_000, withdrawn.GetProperty("withdrawn").GetInt32());
         await again.StopAsync();
     }

@@ -1,3 +1,3 @@
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 [assembly: AssemblyFixture(typeof(PostgresServer))]

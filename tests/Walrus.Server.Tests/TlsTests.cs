@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Walrus.Client.Founding;
 using Walrus.Client.S3;
 using Walrus.Core.Bcs;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
@@ -14,7 +14,7 @@ public sealed class TlsTests : IDisposable
     private readonly TestAuthority _authority = new();
     private readonly DataFolder _data = new(), _files = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
-    private readonly int _dashboardPort = ServerPorts.FindRow(1);
+    private readonly int _dashboardPort = FreePorts.Take();
 
     private string Gateway => $"https://localhost:{_ports.Gateway}";
 
@@ -28,10 +28,10 @@ public sealed class TlsTests : IDisposable
     public async Task Every_listener_speaks_HTTP2_and_survives_a_renewal_under_load()
     {
         string[] tls = _authority.Issue(isRsa: true).Install(_files.Path);
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
+        await using HostedServer server = await HostedServer.StartAsync(
             _ports, _data.Path, ["--nodes", "4", "--shards", "10", "--dashboard-port", $"{_dashboardPort}", .. tls]);
-        Assert.Contains($"publisher, aggregator {Gateway}", server.Output);
-        Assert.Contains($"dashboard            https://localhost:{_dashboardPort}", server.Output);
+        Assert.Contains($"publisher, aggregator {Gateway}", server.PrintBanner().Split(Environment.NewLine));
+        Assert.Contains($"dashboard            https://localhost:{_dashboardPort}", server.PrintBanner().Split(Environment.NewLine));
         using HttpClient http = _authority.CreateClient();
         Assert.Contains("<title>", await http.GetStringAsync($"https://localhost:{_dashboardPort}/"));
         Assert.Contains("use https://", await (await server.Gateway.GetAsync("/v1/ledger/info")).Content.ReadAsStringAsync());
@@ -43,7 +43,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Deployments)]
     public async Task Gateways_with_certificates_of_different_authorities_forward_uploads()
     {
         string keys = Path.Combine(_data.Path, "keys"), genesis = Path.Combine(_data.Path, "genesis.bin");
@@ -59,7 +59,7 @@ public sealed class TlsTests : IDisposable
         };
         await File.WriteAllBytesAsync(genesis, BcsFormat.ToBytes(NetworkFounder.Found(plan, new KeyRing(keys, seed: null))));
         TestAuthority other = new();
-        int otherPort = ServerPorts.FindRow(1);
+        int otherPort = FreePorts.Take();
         await using ServerProcessHandle first = await StartAsync(0, "node,gateway", _ports.Gateway, _authority);
         await using ServerProcessHandle second = await StartAsync(1, "gateway", otherPort, other);
         using HttpClient toFirst = _authority.CreateClient(), toSecond = other.CreateClient();
@@ -85,7 +85,7 @@ public sealed class TlsTests : IDisposable
             {
                 ["Orleans__ClusterId"] = "tls",
                 ["Orleans__ServiceId"] = "tls",
-                ["Orleans__Endpoints__SiloPort"] = $"{ServerPorts.FindRow(1)}",
+                ["Orleans__Endpoints__SiloPort"] = $"{FreePorts.Take()}",
                 ["Orleans__Clustering__ProviderType"] = "AdoNet",
                 ["Orleans__Clustering__Invariant"] = "Microsoft.Data.Sqlite",
                 ["Orleans__Clustering__ConnectionString"] = $"Data Source={Path.Combine(_data.Path, "cluster.db")}",

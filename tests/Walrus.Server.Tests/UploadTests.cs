@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
@@ -38,8 +39,9 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     {
         WalrusTestClient client = new(Http);
         byte[] bytes = await Body(300).ReadAsByteArrayAsync();
-        StoredBlob[] stored = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => client.StoreAsync(bytes)));
-        Assert.Single(stored.Distinct());
+        StoredBlob[] stored = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => client.StoreAsync(bytes, permanent: true)));
+        // A store that arrives after the others have ended gets no object, because the blob is permanent.
+        Assert.Single(stored.Select(static blob => blob.Object).OfType<ObjectId>().Distinct());
     }
 
     [Fact]
@@ -57,7 +59,7 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
     [Fact]
     public async Task A_body_beyond_the_limit_is_413_and_ends_the_connection_without_a_word_in_the_log()
     {
-        int said = gateway.Server.Output.Count;
+        int said = gateway.Server.Log.Count;
         using HttpRequestMessage request = new(HttpMethod.Put, Blobs)
         {
             Content = new ByteArrayContent(new byte[3 * MaxBody]),
@@ -68,7 +70,7 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
         Assert.Contains($"{MaxBody} bytes", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         using HttpResponseMessage stored = await Http.PutAsync(Blobs, Body(600));
         Assert.Equal(HttpStatusCode.OK, stored.StatusCode);
-        Assert.Equal([], gateway.Server.Output.Skip(said));
+        Assert.Equal([], gateway.Server.Log.Skip(said));
     }
 
     private static ByteArrayContent Body(int seed)
@@ -85,13 +87,13 @@ public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixtur
 
         internal int Port { get; private set; }
 
-        internal ServerProcessHandle Server { get; private set; } = null!;
+        internal HostedServer Server { get; private set; } = null!;
 
         public async ValueTask InitializeAsync()
         {
             ServerPorts ports = ServerPorts.Find();
             Port = ports.Gateway;
-            Server = await ServerProcessHandle.StartAsync(
+            Server = await HostedServer.StartAsync(
                 ports, _data.Path, "--nodes", "4", "--shards", "7", "--max-stores", "1", "--max-uploads",
                 $"{MaxUploads}", "--max-body-size", $"{MaxBody}", "--retry-after", "7s");
         }

@@ -32,7 +32,7 @@ public sealed class VerificationTests
 
             VerifiedBlobMetadata metadata =
                 new BlobEncoder(new RedStuffParameters(7)).ComputeMetadata(new MemoryBlobSource(new byte[] { 1, 2, 3 }));
-            CommandRun registered = await CommandRun.OfAsync(
+            CommandRun registered = await HostedCommand.RunAsync(
                 "register", "--blob-id", metadata.BlobId.ToString(), "--root-hash", metadata.Metadata.ComputeRoot().ToString(),
                 "--size", "3", "--epochs", "2", "--deletable", "--json",
                 "--url", url, "--wallet", Path.Combine(data.Path, "keys", "development.account.key"));
@@ -45,14 +45,14 @@ public sealed class VerificationTests
             await File.WriteAllTextAsync(proofFile, await ProofAsync(server.Gateway, stored.BlobId));
             Assert.Equal(
                 6,
-                Json(await CommandRun.OfAsync("verify", "proof", proofFile, "--genesis", genesisFile, "--json"))
+                Json(await HostedCommand.RunAsync("verify", "proof", proofFile, "--genesis", genesisFile, "--json"))
                     .GetProperty("certifiedUntil").GetInt32());
-            JsonElement audit = Json(await CommandRun.OfAsync("verify", "ledger", url, "--genesis", genesisFile, "--json"));
+            JsonElement audit = Json(await HostedCommand.RunAsync("verify", "ledger", url, "--genesis", genesisFile, "--json"));
             Assert.Equal((2, 2), (audit.GetProperty("epochChanges").GetInt32(), audit.GetProperty("handoversVerified").GetInt32()));
             await server.KillAsync();
         }
 
-        CommandRun offline = await CommandRun.OfAsync("verify", "ledger", data.Path, "--genesis", genesisFile, "--json");
+        CommandRun offline = await HostedCommand.RunAsync("verify", "ledger", data.Path, "--genesis", genesisFile, "--json");
         Assert.True(offline.ExitCode == 0, offline.Error);
         Assert.Equal(2, Json(offline).GetProperty("handoversVerified").GetInt32());
         Assert.True(Json(offline).GetProperty("checkpointHeight").GetInt32() > 0);
@@ -69,19 +69,20 @@ public sealed class VerificationTests
     /// <summary>Nodes that have just started sign once they have executed the ledger again.</summary>
     private static async Task<AvailabilityStatement> CheckAsync(LightClient light, LedgerClient ledger, BlobId blob)
     {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(500));
-        while (true)
+        AvailabilityStatement? statement = null;
+        await Until("the nodes have signed a proof", async () =>
         {
             try
             {
-                return await light.CheckAsync(ledger, blob);
+                statement = await light.CheckAsync(ledger, blob);
+                return true;
             }
             catch (LedgerApiException early) when (early.Reason == "PROOF_UNAVAILABLE")
             {
-                await look.WaitForNextTickAsync(limit.Token);
+                return false;
             }
-        }
+        });
+        return statement!;
     }
 
     [Fact]
@@ -103,9 +104,7 @@ public sealed class VerificationTests
 
         Directory.Delete(Path.Combine(data.Path, "ledger"), recursive: true);
         CopyFolder(copy, Path.Combine(data.Path, "ledger"));
-        (int exitCode, string output) =
-            await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(ports, data.Path, "--slivers", "memory")]);
-        Assert.True(exitCode == 2, output);
+        string output = await HostedServer.RefusalAsync(ServerProcessHandle.Arguments(ports, data.Path, "--slivers", "memory"));
         Assert.Contains(", but the checkpoints in", output, StringComparison.Ordinal);
     }
 

@@ -1,7 +1,7 @@
 using Npgsql;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Tests;
+using Walrus.Support.Servers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests;
 

@@ -1,4 +1,4 @@
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 [assembly: AssemblyFixture(typeof(PostgresServer))]
 [assembly: AssemblyFixture(typeof(AzuriteServer))]

@@ -1,4 +1,5 @@
 using CsCheck;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
@@ -26,7 +27,7 @@ public sealed class ChecksumTests
     [Fact]
     public void Every_length_from_every_alignment_has_the_checksum_of_the_definition() =>
         Gen.Select(Gen.Int[0, 10_000], Gen.Int[0, 8], Gen.UInt, Gen.Int)
-            .Sample((length, start, seed, random) =>
+            .ForAll((length, start, seed, random) =>
             {
                 byte[] bytes = Bytes.Random(random, start + length);
                 Assert.Equal(Defined(bytes.AsSpan(start), seed), Checksum.Of(bytes.AsSpan(start), seed));

@@ -1,5 +1,6 @@
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 
@@ -33,11 +34,11 @@ public sealed class DamageCampaign : IDisposable
     public Task Damage_to_a_journal_is_always_found(int seed, int rounds) => RunAsync(seed, rounds, FillJournalAsync, CheckJournalAsync);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Crashes)]
     public Task Damage_to_a_store_is_always_found_in_a_long_run() => RunAsync(3, 3000, FillStoreAsync, CheckStoreAsync);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Crashes)]
     public Task Damage_to_a_journal_is_always_found_in_a_long_run() => RunAsync(4, 20_000, FillJournalAsync, CheckJournalAsync);
 
     private async Task RunAsync(int seed, int rounds, Func<Task> fill, Func<string, string, Task> check)

@@ -4,7 +4,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Storage.Tests;
 
 /// <summary>A server whose stop takes too long exits while its stores are still closing.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Crashes)]
 public sealed class ExitTests
 {
     private const int Code = 7;

@@ -4,6 +4,7 @@ using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 

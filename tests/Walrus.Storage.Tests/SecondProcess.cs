@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;
 

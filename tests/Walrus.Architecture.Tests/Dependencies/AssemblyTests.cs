@@ -9,7 +9,7 @@ public sealed class AssemblyTests
     /// <summary>Assemblies of this project that lie beside the tests; an assembly is named as its project, but for one.</summary>
     private static readonly Dictionary<string, string[]> References = Directory
         .EnumerateFiles(AppContext.BaseDirectory, "Walrus.*.dll")
-        .Where(file => !Path.GetFileNameWithoutExtension(file).EndsWith(".Tests", StringComparison.Ordinal))
+        .Where(file => Path.GetFileName(file) is not ("Walrus.Architecture.Tests.dll" or "Walrus.Support.dll"))
         .ToDictionary(file => ProjectOf(Path.GetFileNameWithoutExtension(file)), ReadReferences);
 
     [Fact]

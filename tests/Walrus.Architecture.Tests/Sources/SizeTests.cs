@@ -46,6 +46,15 @@ public sealed class SizeTests
             select $"{path}:{line.LineNumber + 1}: {line.Span.Length}");
 
     [Fact]
+    public void So_does_a_line_of_markup() =>
+        Findings.None(
+            $"Lines of more than {ColumnsMax} columns",
+            from path in Repository.Files(".razor")
+            from line in Repository.Read(path).ReplaceLineEndings("\n").Split('\n').Index()
+            where line.Item.Length > ColumnsMax
+            select $"{path}:{line.Index + 1}: {line.Item.Length}");
+
+    [Fact]
     public void Every_source_parses() =>
         Findings.None(
             "Files that do not parse, so that the other rules may not see them",

@@ -15,7 +15,11 @@ public sealed partial class WordingTests
 
     [Fact]
     public void Tests_do_not_wait_by_the_wall_clock() =>
-        Findings.None("Waits by the wall clock", Find(Repository.TestSources, Waits()));
+        Findings.None("Waits by the wall clock", Find(Repository.TestSources.Except(["tests/Walrus.Support/Waiting.cs"]), Waits()));
+
+    [Fact]
+    public void Properties_draw_the_same_values_on_every_run() =>
+        Findings.None("Properties without a seed; use ForAll", Find(Repository.TestSources, Unseeded()));
 
     [Fact]
     public void No_error_is_swallowed() =>
@@ -44,6 +48,9 @@ public sealed partial class WordingTests
     // Waiting for ever, or by a clock that the test moves, is not meant.
     [GeneratedRegex("""Thread\.Slee[p]|Task\.Dela[y]\((?!Timeout\.Infinite|[^,]*, *(clock|time)\b)""")]
     private static partial Regex Waits();
+
+    [GeneratedRegex("""(?<!Seeded<T>\(values\))\.Sampl[e](Async)?\((?!.*seed: )""")]
+    private static partial Regex Unseeded();
 
     // The home of the user `app` is in the container image.
     [GeneratedRegex("""(?<![\w./~:-])/(wor[k]|hom[e](?!/app\b)|roo[t]|User[s])/|[A-Z]:\\User[s]|\.\./share[d]\b""")]

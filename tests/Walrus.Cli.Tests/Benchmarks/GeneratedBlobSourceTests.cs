@@ -7,7 +7,7 @@ public sealed class GeneratedBlobSourceTests
 {
     [Fact]
     public void A_piece_is_the_same_however_it_is_read() =>
-        Gen.Select(Gen.Long[0, 1L << 40], Gen.Int[0, 200_000], Gen.Double[0, 1]).Sample(
+        Gen.Select(Gen.Long[0, 1L << 40], Gen.Int[0, 200_000], Gen.Double[0, 1]).ForAll(
             (offset, count, cut) =>
             {
                 GeneratedBlobSource source = new(offset + count);

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.IO.Pipes;
 using System.Text.Json;
 using Walrus.Cli.Tests.Support;
-using Walrus.Core.Tests.Vectors;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Cli.Tests.Blobs;
 
@@ -72,11 +72,9 @@ public sealed class BlobIdCommandTests
     }
 
     [Fact]
+    [Trait("Needs", "Unix")]
     public void A_pipe_is_read_to_its_end()
     {
-        // Windows has no names for the open files of a process.
-        if (OperatingSystem.IsWindows())
-            return;
         BlobCase blob = SmallVectors.Full.First(blob => blob.Size > 1000);
         AnonymousPipeServerStream pipe = new(PipeDirection.Out);
         using FileStream reader = new($"/dev/fd/{pipe.GetClientHandleAsString()}", FileMode.Open, FileAccess.Read);

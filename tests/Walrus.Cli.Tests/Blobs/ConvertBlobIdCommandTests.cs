@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Text.Json;
 using Walrus.Cli.Tests.Support;
-using Walrus.Core.Tests.Vectors;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Cli.Tests.Blobs;
 

@@ -17,15 +17,13 @@ public sealed class UpCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Needs", "Unix")]
     public async Task A_network_starts_stores_and_ends_with_the_command()
     {
-        // Windows has no signal that reaches one process alone.
-        if (OperatingSystem.IsWindows())
-            return;
-        int port = FindFreePort(), s3 = FindFreePort();
+        int port = FreePorts.Take(), s3 = FreePorts.Take();
         using Process up = Start(
             "up", "--json", "--", "--data", _folder.Of("data"), "--nodes", "1", "--shards", "4", "--gateway-port", Text(port),
-            "--node-base-port", Text(FindFreePort()), "--s3-port", Text(s3), "--dashboard-port", Text(FindFreePort()));
+            "--node-base-port", Text(FreePorts.Take()), "--s3-port", Text(s3), "--dashboard-port", Text(FreePorts.Take()));
         using CancellationTokenSource limit = new(Patience);
         JsonElement ready = await ReadObjectAsync(up.StandardOutput, limit.Token);
         string url = ready.GetProperty("url").GetString()!;
@@ -64,13 +62,6 @@ public sealed class UpCommandTests : IDisposable
             lines.Add(await output.ReadLineAsync(cancellation)
                 ?? throw new InvalidOperationException($"The command ended early: {string.Join('\n', lines)}"));
         return JsonDocument.Parse(string.Join('\n', lines)).RootElement;
-    }
-
-    private static int FindFreePort()
-    {
-        using TcpListener listener = new(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

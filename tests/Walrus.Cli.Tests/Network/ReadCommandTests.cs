@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Walrus.Cli.Slivers;
 using Walrus.Cli.Tests.Support;
 using Walrus.Client.Http;
@@ -46,11 +47,9 @@ public sealed class ReadCommandTests
     }
 
     [Fact]
+    [Trait("Needs", "Unix")]
     public void A_name_of_an_open_file_is_not_replaced()
     {
-        // Windows has no names for the open files of a process.
-        if (OperatingSystem.IsWindows())
-            return;
         using TemporaryFolder folder = new();
         string link = folder.Of("like-dev-stdout");
         File.CreateSymbolicLink(link, "/proc/self/fd/1");
@@ -59,11 +58,10 @@ public sealed class ReadCommandTests
     }
 
     [Fact]
+    [Trait("Needs", "Unix")]
+    [UnsupportedOSPlatform("windows")]
     public void A_file_that_is_replaced_keeps_its_mode_and_its_link()
     {
-        // Windows has other modes, and lets only some users make links.
-        if (OperatingSystem.IsWindows())
-            return;
         using TemporaryFolder folder = new();
         string file = folder.Write("secret", "before"u8.ToArray()), link = folder.Of("link");
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -83,10 +81,9 @@ public sealed class ReadCommandTests
     }
 
     [Fact]
+    [Trait("Needs", "Unix")]
     public void A_link_in_the_current_folder_leads_to_a_file_in_it()
     {
-        if (OperatingSystem.IsWindows())
-            return;
         string link = Path.GetRandomFileName(), target = Path.GetRandomFileName();
         File.CreateSymbolicLink(link, target);
         try

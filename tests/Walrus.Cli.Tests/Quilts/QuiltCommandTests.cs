@@ -40,11 +40,9 @@ public sealed class QuiltCommandTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "Unix")]
     public async Task A_link_to_a_folder_is_left_out_with_a_warning()
     {
-        // Windows lets only some users make links.
-        if (OperatingSystem.IsWindows())
-            return;
         string folder = _folder.Of("linked"), link = Path.Combine(folder, "back");
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path.Combine(folder, ".hidden"), "h");

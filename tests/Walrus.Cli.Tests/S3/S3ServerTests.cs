@@ -4,7 +4,6 @@ using System.Text.Json;
 using Walrus.Cli.Development;
 using Walrus.Cli.Tests.Support;
 using Walrus.Client.S3;
-using Walrus.Server.Tests;
 
 namespace Walrus.Cli.Tests.S3;
 
@@ -13,7 +12,7 @@ public sealed class S3ServerTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly ServerPorts _ports = ServerPorts.Find();
-    private readonly int _port = ServerPorts.FindRow(1);
+    private readonly int _port = FreePorts.Take();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
     private string Endpoint => $"http://127.0.0.1:{_port}";

@@ -19,10 +19,9 @@ public sealed class CompletionCommandTests
     [InlineData("sto", "store,store-quilt")]
     [InlineData("--he", "--help")]
     [InlineData("hel", "")]
+    [Trait("Needs", "Unix")]
     public async Task Bash_offers_what_begins_like_the_word(string word, string offered)
     {
-        if (OperatingSystem.IsWindows())
-            return;
         string script = $$"""
             walrus() { printf '%s\n' store store-quilt --help; }
             {{CliRun.Of("completion").Out}}

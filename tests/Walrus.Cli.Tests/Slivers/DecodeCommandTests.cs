@@ -10,7 +10,7 @@ public sealed class DecodeCommandTests
 {
     [Fact]
     public void Any_slivers_of_one_axis_that_are_enough_give_the_blob() =>
-        Gen.Select(Gen.Int[4, 16], Gen.Byte.Array[0, 3000], Gen.Bool, Gen.UInt).Sample(
+        Gen.Select(Gen.Int[4, 16], Gen.Byte.Array[0, 3000], Gen.Bool, Gen.UInt).ForAll(
             (shards, bytes, primary, seed) =>
             {
                 using EncodedFolder folder = new(shards, bytes);
@@ -90,7 +90,7 @@ public sealed class DecodeCommandTests
 
     [Fact]
     public void Metadata_are_fuzzed_without_a_crash() =>
-        Gen.Select(Gen.Int[0, 700], Gen.Byte, Gen.Int[0, 20]).Array[1, 5].Sample(
+        Gen.Select(Gen.Int[0, 700], Gen.Byte, Gen.Int[0, 20]).Array[1, 5].ForAll(
             changes =>
             {
                 using EncodedFolder folder = new(10, [1, 2, 3]);

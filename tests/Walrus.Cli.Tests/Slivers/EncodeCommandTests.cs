@@ -4,7 +4,7 @@ using Walrus.Cli.Slivers;
 using Walrus.Cli.Tests.Support;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
-using Walrus.Core.Tests.Vectors;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Cli.Tests.Slivers;
 

@@ -1,4 +1,4 @@
-using Walrus.Core.Tests.Vectors;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Cli.Tests.Support;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Walrus.Cli.Tests.Support;
 using Walrus.Client.Auditing;
-using Walrus.Client.Tests.Auditing;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Cli.Tests.Verification;
 

@@ -8,9 +8,9 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Proofs;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Cli.Tests.Verification;
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Walrus.Client.Auditing;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Client.Tests.Auditing;
 

@@ -32,7 +32,7 @@ public sealed class ErrorEnvelopeTests
                 Metadata = metadata.ToImmutableSortedDictionary(StringComparer.Ordinal),
                 TraceId = traced ? reason : null,
             });
-        envelopes.Sample(envelope =>
+        envelopes.ForAll(envelope =>
         {
             Assert.True(ErrorEnvelope.TryParse(envelope.ToJsonUtf8(), envelope.HttpCode, out ErrorEnvelope? read));
             Assert.Equal(envelope with { Metadata = read.Metadata }, read);
@@ -77,5 +77,5 @@ public sealed class ErrorEnvelopeTests
 
     [Fact]
     public void Bytes_of_any_kind_do_no_harm() =>
-        Gen.Byte.Array[0, 60].Sample(bytes => { ErrorEnvelope.TryParse(bytes, 404, out _); });
+        Gen.Byte.Array[0, 60].ForAll(bytes => { ErrorEnvelope.TryParse(bytes, 404, out _); });
 }

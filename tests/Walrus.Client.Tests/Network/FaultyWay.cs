@@ -8,7 +8,6 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
 {
     private int _hanging;
     private int _requests;
-    private int _busy;
 
     public volatile NodeFault Fault;
 
@@ -23,25 +22,9 @@ internal sealed class FaultyWay(HttpMessageHandler inner) : DelegatingHandler(in
 
     public int Requests => _requests;
 
-    /// <summary>Requests under way that will be answered.</summary>
-    public int Busy => _busy - _hanging;
-
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _requests);
-        Interlocked.Increment(ref _busy);
-        try
-        {
-            return await AnswerAsync(request, cancellationToken);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _busy);
-        }
-    }
-
-    private async Task<HttpResponseMessage> AnswerAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-    {
         string path = request.RequestUri!.AbsolutePath;
         bool isBundle = path.EndsWith("/bundle", StringComparison.Ordinal);
         if (path.Contains("/slivers/", StringComparison.Ordinal))

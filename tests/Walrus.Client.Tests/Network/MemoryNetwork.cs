@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
@@ -12,6 +11,8 @@ namespace Walrus.Client.Tests.Network;
 /// <summary>A committee of memory nodes behind the real endpoints, each reached by a way with a fault switch.</summary>
 internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IAsyncDisposable
 {
+    private static readonly TimeSpan PumpStep = TimeSpan.FromMilliseconds(50), PumpLimit = TimeSpan.FromHours(1);
+
     private readonly List<NodeHost> _hosts = [];
     private readonly Dictionary<Uri, FaultyWay> _byUrl = [];
 
@@ -62,17 +63,7 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
             Ways[node].Fault = fault;
     }
 
-    /// <summary>Lets the other tasks run until something holds.</summary>
-    public static async Task UntilAsync(Func<bool> condition)
-    {
-        while (!condition())
-        {
-            TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
-    }
-
-    /// <summary>Moves the clock on whenever nothing is under way but what waits for it, until the task has ended.</summary>
+    /// <summary>Lets time pass until the task has ended.</summary>
     public async Task<T> PumpAsync<T>(Task<T> task)
     {
         await PumpUntilAsync(() => task.IsCompleted);
@@ -80,30 +71,44 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
     }
 
     /// <summary>
-    /// Moves the clock on whenever nothing is under way but what waits for it, until something holds; ten times as fast
-    /// as time goes by, so that work which cannot be seen from here takes hardly any of it.
+    /// Lets time pass until something holds. The clock moves only when all work waits for it, so work takes no time, however slow the
+    /// machine is. This runs on a thread of its own, because it watches the pool.
     /// </summary>
-    public async Task PumpUntilAsync(Func<bool> condition)
-    {
-        Stopwatch quiet = Stopwatch.StartNew();
-        while (!condition())
+    public Task PumpUntilAsync(Func<bool> condition) => Task.Factory.StartNew(
+        () =>
         {
-            TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
-            await Task.Yield();
-            if (Work.Running > 0 || Ways.Any(way => way.Busy > 0))
-                quiet.Restart();
-            if (quiet.ElapsedMilliseconds < 5)
-                continue;
-            Time.Advance(TimeSpan.FromMilliseconds(50));
-            quiet.Restart();
-        }
-    }
+            DateTimeOffset end = Time.GetUtcNow() + PumpLimit;
+            for (WaitUntilIdle(); !condition(); WaitUntilIdle())
+            {
+                Assert.True(Time.GetUtcNow() < end, $"Nothing is under way, and {PumpLimit} on the clock have changed nothing.");
+                Time.Advance(PumpStep);
+            }
+        },
+        CancellationToken.None,
+        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+        TaskScheduler.Default);
 
     public async ValueTask DisposeAsync()
     {
         foreach (NodeHost host in _hosts)
             await host.DisposeAsync();
         Work.Dispose();
+    }
+
+    /// <summary>These nodes have no sockets and no files, so all their work is on the thread pool.</summary>
+    private static void WaitUntilIdle() => SpinWait.SpinUntil(static () =>
+    {
+        long completed = ThreadPool.CompletedWorkItemCount;
+        // The counters are read one by one. Work that slips between two of them shows in the others.
+        return !IsPoolWorking() && ThreadPool.PendingWorkItemCount == 0 && !IsPoolWorking()
+            && ThreadPool.CompletedWorkItemCount == completed;
+    });
+
+    private static bool IsPoolWorking()
+    {
+        ThreadPool.GetMaxThreads(out int most, out _);
+        ThreadPool.GetAvailableThreads(out int available, out _);
+        return available < most;
     }
 
     private async Task<CommitteeMember> AddAsync(int index, IEnumerable<int> shards)

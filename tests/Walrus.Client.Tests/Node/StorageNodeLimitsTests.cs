@@ -58,8 +58,7 @@ public sealed class StorageNodeLimitsTests : ApiFixture
         Node.Hold = new TaskCompletionSource();
         string path = $"/v1/blobs/{Blob}/confirmation/permanent?wait_for_registration=true";
         Task<HttpResponseMessage> first = GetAsync(path);
-        while (Node.Waited is null)
-            await Task.Yield();
+        await Until("the node waits", () => Node.Waited is not null);
         using HttpResponseMessage second = await GetAsync(path);
         Assert.Equal(TimeSpan.Zero, Node.Waited);
         Node.Hold.SetResult();

@@ -102,8 +102,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     {
         Node.Hold = new TaskCompletionSource();
         Task<HttpResponseMessage> first = GetAsync(Recovery("?id=1-2"));
-        while (Node.Filter is null)
-            await Task.Yield();
+        await Until("the request has reached the node", () => Node.Filter is not null);
         using HttpResponseMessage second = await GetAsync(Recovery("?id=1-2"));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, second.StatusCode);
         Assert.Contains("\"UNAVAILABLE\"", await TextOf(second), StringComparison.Ordinal);

@@ -12,7 +12,7 @@ public sealed class PaymentFormTests
     private static readonly Ed25519Account Reader = Ed25519Account.FromSeed(new byte[32]);
 
     [Fact]
-    public void A_voucher_comes_out_of_its_header_as_it_went_in() => Gen.Select(Gen.ULong, Gen.UInt).Sample((bytes, expiry) =>
+    public void A_voucher_comes_out_of_its_header_as_it_went_in() => Gen.Select(Gen.ULong, Gen.UInt).ForAll((bytes, expiry) =>
     {
         SignedVoucher voucher =
             SignedVoucher.Sign(new Voucher(new ObjectId(default(Bytes32)), bytes, new Epoch(expiry)), new NetworkId(default), Reader);
@@ -21,7 +21,7 @@ public sealed class PaymentFormTests
     }, iter: 20);
 
     [Fact]
-    public void Anything_else_is_no_voucher() => Gen.String[0, 400].Sample(text => Assert.False(VoucherHeader.TryParse(text, out _)));
+    public void Anything_else_is_no_voucher() => Gen.String[0, 400].ForAll(text => Assert.False(VoucherHeader.TryParse(text, out _)));
 
     [Fact]
     public void A_voucher_is_exactly_as_long_as_a_voucher()
@@ -33,7 +33,7 @@ public sealed class PaymentFormTests
 
     [Fact]
     public void Terms_come_out_of_an_envelope_as_they_went_in() =>
-        Gen.Select(Gen.ULong, Gen.UInt, Gen.ULong, Gen.Bool, Gen.Bool).Sample((price, epoch, bytes, isKnown, isClosing) =>
+        Gen.Select(Gen.ULong, Gen.UInt, Gen.ULong, Gen.Bool, Gen.Bool).ForAll((price, epoch, bytes, isKnown, isClosing) =>
         {
             ChannelTerms channel =
                 new(new ObjectId(default(Bytes32)), price, bytes, bytes / 2, bytes / 3, bytes / 4, isClosing ? new Epoch(epoch) : null);

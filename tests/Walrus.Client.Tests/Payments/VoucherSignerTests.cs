@@ -33,7 +33,7 @@ public sealed class VoucherSignerTests
 
     [Fact]
     public void However_vouchers_are_settled_they_cost_no_more_than_was_counted() =>
-        Gen.Select(Gen.ULong[1, 5 * MiB], Gen.Bool).Array[1, 20].Sample(steps =>
+        Gen.Select(Gen.ULong[1, 5 * MiB], Gen.Bool).Array[1, 20].ForAll(steps =>
         {
             VoucherSigner signer = new(Reader, limit: ulong.MaxValue);
             ulong delivered = 0, settled = 0, paid = 0;

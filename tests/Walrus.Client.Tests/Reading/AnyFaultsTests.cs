@@ -15,9 +15,10 @@ public sealed class AnyFaultsTests : ReadingNetwork
 
     [Fact]
     public async Task A_read_is_right_or_fails() =>
-        await Gen.Select(FaultsOfNodes, Gen.Int[0, 4000], Checks, Gen.Double.Unit, Gen.Double.Unit, Gen.Bool).SampleAsync(
-            async (faults, length, check, from, part, whole) =>
+        await Gen.Select(FaultsOfNodes, Gen.Int[0, 4000], Checks, Gen.Double.Unit, Gen.Double.Unit, Gen.Bool).ForAllAsync(
+            async drawn =>
             {
+                var (faults, length, check, from, part, whole) = drawn;
                 EncodedBlob blob = Stored(length, seed: length);
                 for (int i = 0; i < 10; i++)
                     Network.Ways[i].Fault = faults[i];
@@ -33,5 +34,5 @@ public sealed class AnyFaultsTests : ReadingNetwork
                     Assert.True(faults.Count(fault => fault == NodeFault.None) < Network.Parameters.PrimarySymbols);
                 }
             },
-            iter: 60, threads: 1);
+            iter: 60);
 }

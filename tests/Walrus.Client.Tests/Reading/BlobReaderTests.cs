@@ -33,11 +33,11 @@ public sealed class BlobReaderTests : ReadingNetwork
         EncodedBlob blob = Stored(20_001);
         Gen<(int Offset, int Length)> ranges =
             Gen.Int[0, 20_001].SelectMany(offset => Gen.Int[0, 20_001 - offset], (offset, length) => (offset, length));
-        await ranges.SampleAsync(
+        await ranges.ForAllAsync(
             async range => Assert.Equal(
                 blob.Bytes.AsMemory(range.Offset, range.Length).ToArray(),
                 await ReadAsync(blob, new ByteRange(range.Offset, range.Length))),
-            iter: 50, threads: 1);
+            iter: 50);
     }
 
     [Theory]
@@ -167,7 +167,6 @@ public sealed class BlobReaderTests : ReadingNetwork
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
     public async Task A_silent_node_is_waited_for_once_and_then_avoided()
     {
         EncodedBlob blob = Stored(20_000);
@@ -175,7 +174,9 @@ public sealed class BlobReaderTests : ReadingNetwork
         FaultyWay silent = Network.Ways[HolderOf(blob, 0)];
         silent.Fault = NodeFault.Hang;
         Task<byte[]> first = ReadAsync(blob);
-        await MemoryNetwork.UntilAsync(() => silent.Hanging >= 1 && Network.Ways.Sum(way => way.Requests) >= 5);
+        await Until(
+            "the silent node and four others are asked",
+            () => silent.Hanging >= 1 && Network.Ways.Sum(way => way.Requests) >= 5);
         Assert.False(first.IsCompleted);
         Assert.Equal(blob.Bytes, await Network.PumpAsync(first));
         DateTimeOffset start = Network.Time.GetUtcNow();

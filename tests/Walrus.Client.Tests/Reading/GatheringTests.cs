@@ -64,8 +64,7 @@ public sealed class GatheringTests
         Assert.Equal(2, _asked);
         _time.Advance(Slow);
         await Task.Yield();
-        while (_asked < 3)
-            await Task.Yield();
+        await Until("three nodes are asked", () => _asked >= 3);
         _time.Advance(Slow);
         Assert.Equal([1, 2], (await gathering)!.Order());
         Assert.Equal(4, _asked);

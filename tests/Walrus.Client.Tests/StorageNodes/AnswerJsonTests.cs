@@ -27,7 +27,7 @@ public sealed class AnswerJsonTests
     private static byte[] Json(BlobStatus status) => WalrusJson.ToUtf8(writer => BlobStatusJson.Write(writer, status));
 
     [Fact]
-    public void Blob_statuses_are_read_back() => Statuses.Sample(status =>
+    public void Blob_statuses_are_read_back() => Statuses.ForAll(status =>
     {
         using JsonDocument document = JsonDocument.Parse(Json(status));
         Assert.Equal(status, BlobStatusJson.Read(document.RootElement));
@@ -35,7 +35,7 @@ public sealed class AnswerJsonTests
 
     [Fact]
     public void Damaged_statuses_are_other_statuses_or_refused() =>
-        Gen.Select(Statuses, Gen.Int[0, 400], Gen.Byte).Sample((status, position, value) =>
+        Gen.Select(Statuses, Gen.Int[0, 400], Gen.Byte).ForAll((status, position, value) =>
         {
             byte[] json = Json(status);
             json[position % json.Length] = value;

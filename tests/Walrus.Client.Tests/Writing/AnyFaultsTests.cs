@@ -20,9 +20,10 @@ public sealed class AnyFaultsTests
         await using MemoryNetwork network = await MemoryNetwork.StartAsync(nodes: 10, shards: 10);
         MemoryBudget memory = new(64 << 20, network.Time);
         BlobUploader uploader = new(network.Clients, memory, network.Work, network.Time, new() { Deadline = TimeSpan.FromSeconds(4) });
-        await Gen.Select(FaultsOfNodes, Gen.Int[0, 3000], Gen.Int).SampleAsync(
-            async (faults, length, seed) =>
+        await Gen.Select(FaultsOfNodes, Gen.Int[0, 3000], Gen.Int).ForAllAsync(
+            async drawn =>
             {
+                var (faults, length, seed) = drawn;
                 EncodedBlob blob = EncodedBlob.Encode(network.Parameters, EncodedBlob.Pattern(length, seed));
                 for (int i = 0; i < 10; i++)
                     network.Ways[i].Fault = faults[i];
@@ -44,7 +45,7 @@ public sealed class AnyFaultsTests
 
                 Assert.Equal(memory.TotalBytes, memory.FreeBytes);
             },
-            iter: 25, threads: 1);
+            iter: 25);
     }
 
     private static void RequireCertified(MemoryNetwork network, EncodedBlob blob, UploadResult result)

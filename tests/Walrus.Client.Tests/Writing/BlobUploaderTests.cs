@@ -96,8 +96,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
         UploadResult result = await PumpAsync(upload);
         Assert.Equal(7, Confirmed(result.Nodes).Count());
         Assert.All([2, 5, 9], i => Assert.Equal(NodeUploadState.Unfinished, result.Nodes[i].State));
-        // The clock runs ahead on a busy machine, so the only safe upper bound is the deadline.
-        Assert.InRange(Network.Time.GetUtcNow() - Network.Start, TimeSpan.FromSeconds(3), new BlobUploaderOptions().Deadline / 2);
+        Assert.InRange(Network.Time.GetUtcNow() - Network.Start, TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(15));
     }
 
     [Fact]
@@ -217,7 +216,7 @@ public sealed class BlobUploaderTests : IAsyncLifetime
         EncodedBlob blob = Blob();
         Task<UploadResult> upload = new BlobUploader(Network.Clients, _memory!, Network.Work, Network.Time)
             .UploadAsync(blob.Metadata, new MemoryBlobSource(blob.Bytes), Network.Committee, BlobPersistence.Permanent, cancel.Token);
-        await MemoryNetwork.UntilAsync(() => Network.Ways.All(way => way.Hanging > 0));
+        await Until("a request hangs at every node", () => Network.Ways.All(way => way.Hanging > 0));
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upload);
     }

@@ -4,9 +4,8 @@ using Npgsql;
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Networks;
-using Walrus.Server.Tests;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
+using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
 

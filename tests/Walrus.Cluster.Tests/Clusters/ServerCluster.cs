@@ -6,9 +6,8 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
-using Walrus.Server.Tests;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
+using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests;
 
@@ -43,7 +42,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             environment.GetValueOrDefault(RedisConnection, database ?? environment.GetValueOrDefault(SqliteConnection, "")));
         (_plan, _folder, _database, _environment) = (plan, folder, database, environment);
         Server = plan.Server;
-        int first = ServerPorts.FindRow(2 * (plan.Nodes + plan.Gateways));
+        int first = FreePorts.Take(2 * (plan.Nodes + plan.Gateways));
         _firstNodePort = first;
         _gatewayPorts = [.. Enumerable.Range(first + plan.Nodes, plan.Gateways)];
         _siloPorts = [.. Enumerable.Range(first + plan.Nodes + plan.Gateways, plan.Nodes + plan.Gateways)];

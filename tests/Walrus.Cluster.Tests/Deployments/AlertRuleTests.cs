@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Walrus.Cluster.Tests.Pages;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
@@ -7,12 +6,12 @@ namespace Walrus.Cluster.Tests.Deployments;
 public sealed partial class AlertRuleTests
 {
     private static readonly string Tests =
-        Path.Combine(ManualPage.Repository, "tests", "Walrus.Cluster.Tests", "Deployments", "alerts.test.yml");
+        Path.Combine(Repository.Root, "tests", "Walrus.Cluster.Tests", "Deployments", "alerts.test.yml");
 
     [Fact]
     public async Task Each_rule_fires_when_it_should_and_not_before()
     {
-        string[] rules = NamesIn(Path.Combine(ManualPage.Repository, "deploy", "alerts.yml"));
+        string[] rules = NamesIn(Path.Combine(Repository.Root, "deploy", "alerts.yml"));
         Assert.NotEmpty(rules);
         Assert.Equal(rules.Order(), NamesIn(Tests).Distinct().Order());
         ToolRun run = await ToolRun.OfAsync("promtool", "test", "rules", Tests);

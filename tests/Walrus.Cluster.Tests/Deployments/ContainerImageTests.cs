@@ -1,6 +1,5 @@
 using System.Text.Json;
 using k8s.Models;
-using Walrus.Cluster.Tests.Pages;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
@@ -11,7 +10,7 @@ public sealed class ContainerImageTests
     public async Task The_manifests_name_its_tag_user_and_ports(string program)
     {
         ToolRun project = await ToolRun.OfAsync(
-            "dotnet", "msbuild", Path.Combine(ManualPage.Repository, "src", program), "-target:ComputeContainerBaseImage",
+            "dotnet", "msbuild", Path.Combine(Repository.Root, "src", program), "-target:ComputeContainerBaseImage",
             "-getProperty:ContainerBaseImage,ContainerRepository,ContainerImageTag,ContainerUser", "-getItem:ContainerPort");
         using JsonDocument image = JsonDocument.Parse(project.Output);
         JsonElement properties = image.RootElement.GetProperty("Properties");
@@ -22,7 +21,7 @@ public sealed class ContainerImageTests
         Dictionary<string, string> named = Assert.Single(KubernetesFiles.ReadKustomization().Images);
         Assert.Equal((named["newName"], named["newTag"]), (Property("ContainerRepository"), Property("ContainerImageTag")));
         using JsonDocument aspire =
-            JsonDocument.Parse(await File.ReadAllTextAsync(Path.Combine(ManualPage.Repository, "aspire-manifest.json")));
+            JsonDocument.Parse(await File.ReadAllTextAsync(Path.Combine(Repository.Root, "aspire-manifest.json")));
         Assert.Equal(
             $"{Property("ContainerRepository")}:{Property("ContainerImageTag")}",
             aspire.RootElement.GetProperty("resources").GetProperty("gateway").GetProperty("image").GetString());

@@ -1,5 +1,5 @@
 using Walrus.Cluster.Tests.Hosts;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Deployments;
 

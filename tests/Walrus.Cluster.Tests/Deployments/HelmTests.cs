@@ -4,13 +4,12 @@ using System.Text.RegularExpressions;
 using k8s;
 using k8s.Models;
 using Walrus.Cluster.Tests.Pages;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>The chart in <c>deploy/helm</c>, with real Helm and Kubernetes programs but without containers.</summary>
-[Trait("Category", "Campaign")]
 public sealed partial class HelmTests
 {
     private const string Chart = "deploy/helm/walrus";
@@ -19,9 +18,10 @@ public sealed partial class HelmTests
         + "--set ingress.annotations.a=b,s3.serviceType=LoadBalancer,nodes.count=7,nodes.capacity=900GB,nodes.nodeSelector.disk=large "
         + "--set nodes.tolerations[0].operator=Exists,image.pullSecrets[0]=registry,settings.Walrus__ScrubRate=16MiB";
 
-    private static readonly string Tools = Path.Combine(ManualPage.Repository, "artifacts", "kubernetes", "bin");
+    private static readonly string Tools = Path.Combine(Repository.Root, "artifacts", "kubernetes", "bin");
 
     [Fact]
+    [Suite(Suite.Deployments)]
     public async Task A_real_API_server_accepts_the_commands_of_the_manual_and_an_upgrade_with_every_value()
     {
         await using HostNetwork network = await HostNetwork.CreateAsync();
@@ -31,7 +31,7 @@ public sealed partial class HelmTests
             host, $"helm template {Chart} --set nodes.cuont=5 2>{host.Folder}/refusal && exit 1; grep cuont {host.Folder}/refusal");
         await StartApiServerAsync(host);
 
-        await RunAsync(host, ManualPage.Read("kubernetes.md").Single().Commands);
+        await RunAsync(host, ManualPage.Commands("run/containers.md", "Install the chart"));
         Assert.Equal("walrus-gateway=2 walrus-node=4 walrus-postgres=1 ", await ListSetsAsync(host));
         await RunAsync(host, $$"""
             kubectl label namespace walrus pod-security.kubernetes.io/warn=restricted
@@ -44,14 +44,15 @@ public sealed partial class HelmTests
         string ingress = await RunAsync(host, "kubectl -n walrus get ingress -o jsonpath='{..rules[*].host} {..service.name}'");
         Assert.Equal("s3.example.com blobs.example.com walrus-s3 walrus-gateway", ingress);
 
-        await RunAsync(host, $"cp -r deploy/kubernetes {host.Folder}/kustomize\n" + ManualPage.Read("deployment.md")
-            .Single(static section => section.Heading == "Kubernetes").Commands
+        await RunAsync(host, $"cp -r deploy/kubernetes {host.Folder}/kustomize");
+        await RunAsync(host, ManualPage.Commands("reference/key-files.md", "Kubernetes")
             .Replace("deploy/kubernetes", $"{host.Folder}/kustomize", StringComparison.Ordinal)
             .Replace("/opt/walrus/walrus", $"dotnet {Path.Combine(AppContext.BaseDirectory, "walrus.dll")}", StringComparison.Ordinal)
             + "kubectl apply -k .");
     }
 
     [Fact]
+    [Trait("Category", "Cluster")]
     public async Task Its_pods_found_a_cluster_from_empty_volumes_and_serve_its_bucket_over_TLS()
     {
         await using DeploymentHosts hosts = await CreateAsync("walrus-postgres");
@@ -152,9 +153,9 @@ public sealed partial class HelmTests
         RunAsync(host, "kubectl -n walrus get statefulsets -o jsonpath='{range .items[*]}{.metadata.name}={.spec.replicas} {end}'");
 
     private static Task<string> RunAsync(TestHost host, string commands) => host.RunAsync($"""
-        export PATH={Tools}:$PATH HOME={host.Folder} KUBECONFIG={host.Folder}/kubeconfig
-        command -v helm >/dev/null || (echo 'Helm is not installed: run ./test campaign.'; exit 1)
-        cd {ManualPage.Repository}
+        export PATH={Tools}:{Repository.Root}/artifacts/helm/bin:$PATH HOME={host.Folder} KUBECONFIG={host.Folder}/kubeconfig
+        command -v helm >/dev/null || (echo 'Helm is not installed: run ./test.'; exit 1)
+        cd {Repository.Root}
         {commands}
         """);
 

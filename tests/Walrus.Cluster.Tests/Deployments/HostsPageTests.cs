@@ -1,19 +1,19 @@
 using System.Text.RegularExpressions;
 using Walrus.Cluster.Tests.Pages;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
-/// <summary>Runs <c>docs/hosts.md</c>, each block on the hosts that the page names.</summary>
-[Trait("Category", "Campaign")]
+/// <summary>Runs <c>docs/run/cluster.md</c>, each block on the hosts that the page names.</summary>
+[Trait("Category", "Cluster")]
 public sealed partial class HostsPageTests : IAsyncLifetime
 {
     private const string Gateway1 = "gateway-1.example.com", Gateway2 = "gateway-2.example.com";
     private const string NodeSection = "Start the storage nodes", GatewaySection = "Start the gateways";
 
     private readonly Dictionary<string, string> _page =
-        ManualPage.Read("hosts.md").ToDictionary(section => section.Heading, section => section.Commands);
+        ManualPage.Read("run/cluster.md").ToDictionary(section => section.Heading, section => section.Commands);
     private DeploymentHosts _hosts = null!;
     private TestHost _workstation = null!;
 
@@ -98,7 +98,7 @@ public sealed partial class HostsPageTests : IAsyncLifetime
         await host.RunAsync($"cp {_workstation.Folder}/cluster.env {_hosts.Certificate} {_hosts.PrivateKey} .");
         string[] enabled = (await RunAsync(host, _page[section])).Trim().Split(' ');
         Assert.Equal(["enable", "--now"], enabled[..^1]);
-        ILookup<string, string> unit = File.ReadLines(Path.Combine(ManualPage.Repository, "deploy", Path.GetFileName(enabled[^1])))
+        ILookup<string, string> unit = File.ReadLines(Path.Combine(Repository.Root, "deploy", Path.GetFileName(enabled[^1])))
             .Select(static line => line.Split('=', 2))
             .ToLookup(static pair => pair[0], pair => Localize(host, pair[^1]));
         Dictionary<string, string> settings = ReadVariables(unit["EnvironmentFile"].Single());

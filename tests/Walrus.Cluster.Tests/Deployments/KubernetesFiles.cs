@@ -1,5 +1,4 @@
 using k8s;
-using Walrus.Cluster.Tests.Pages;
 using YamlDotNet.Serialization;
 using YamlDotNet.Serialization.NamingConventions;
 
@@ -8,7 +7,7 @@ namespace Walrus.Cluster.Tests.Deployments;
 /// <summary>What the folder <c>deploy/kubernetes</c> holds.</summary>
 internal static class KubernetesFiles
 {
-    private static readonly string Folder = Path.Combine(ManualPage.Repository, "deploy", "kubernetes");
+    private static readonly string Folder = Path.Combine(Repository.Root, "deploy", "kubernetes");
 
     /// <summary>What is applied to a cluster of machines. A field that Kubernetes does not know fails.</summary>
     public static IReadOnlyList<object> Read() =>

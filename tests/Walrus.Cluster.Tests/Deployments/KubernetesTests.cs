@@ -3,14 +3,12 @@ using System.Text.Json;
 using k8s.Models;
 using Npgsql;
 using Walrus.Cluster.Tests.Pages;
-using Walrus.Server.Tests;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>The manifests of <c>deploy/kubernetes</c>: the processes that they describe make a network.</summary>
-[Trait("Category", "Cluster")]
 public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
 {
     private readonly DataFolder _folder = new();
@@ -32,11 +30,12 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
     }
 
     [Fact]
+    [Suite(Suite.Deployments)]
     public async Task Its_processes_store_and_read_a_blob_and_stop_in_time()
     {
         V1StatefulSet nodes = Find("node"), gateways = Find("gateway");
         (int nodeCount, int gatewayCount) = (nodes.Spec.Replicas!.Value, gateways.Spec.Replicas!.Value);
-        int first = ServerPorts.FindRow(2 * (nodeCount + gatewayCount));
+        int first = FreePorts.Take(2 * (nodeCount + gatewayCount));
         await WriteSecretsAsync(first, nodeCount);
         List<Pod> pods = [];
         for (int index = 0; index < nodeCount + gatewayCount; index++)
@@ -44,7 +43,7 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
             (V1StatefulSet set, int ordinal) = index < nodeCount ? (nodes, index) : (gateways, index - nodeCount);
             int http = set.Spec.Template.Spec.Containers[0].Ports.Single(static port => port.Name == "http").ContainerPort;
             Dictionary<int, int> ports =
-                new() { [http] = first + index, [11111] = first + nodeCount + gatewayCount + index, [31417] = ServerPorts.FindRow(1) };
+                new() { [http] = first + index, [11111] = first + nodeCount + gatewayCount + index, [31417] = FreePorts.Take() };
             pods.Add(new Pod(set, ordinal, _objects.OfType<V1ConfigMap>(), _folder.Path, ports));
         }
 
@@ -120,7 +119,7 @@ public sealed class KubernetesTests(PostgresServer postgres) : IDisposable
         places["deploy/kubernetes"] = _folder.Path;
         places["/opt/walrus/walrus"] = $"dotnet {Path.Combine(AppContext.BaseDirectory, "walrus.dll")}";
         PageShell shell = new(places, new Dictionary<string, string>());
-        shell.Paste(ManualPage.Read("deployment.md").Single(section => section.Heading == heading).Commands);
+        shell.Paste(ManualPage.Commands("reference/key-files.md", heading));
         await shell.RunAsync();
     }
 }

@@ -2,14 +2,13 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Walrus.Cluster.Tests.Hosts;
-using Walrus.Cluster.Tests.Pages;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
 
 namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>The other ways to a cluster with a secret: Aspire's manifest, and a cluster that has key files.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Deployments)]
 public sealed partial class SecretClusterTests
 {
     private const string Put = "head -c 300000 /dev/urandom > $key; s3 mb s3://photos; s3 cp $key s3://photos/";
@@ -21,7 +20,7 @@ public sealed partial class SecretClusterTests
     public async Task The_containers_of_the_manifest_need_only_its_two_parameters()
     {
         await using DeploymentHosts hosts = await CreateAsync("database");
-        string file = Path.Combine(ManualPage.Repository, "aspire-manifest.json");
+        string file = Path.Combine(Repository.Root, "aspire-manifest.json");
         JsonObject resources = JsonNode.Parse(await File.ReadAllTextAsync(file))!["resources"]!.AsObject();
         Dictionary<string, HostService> containers = [];
         foreach ((string name, JsonNode? container) in resources.Where(static resource => resource.Value!["image"] is not null))

@@ -1,6 +1,3 @@
-using Walrus.Cluster.Tests.Pages;
-using Walrus.Server.Tests;
-
 namespace Walrus.Cluster.Tests.Deployments;
 
 /// <summary>The systemd units of <c>deploy</c>, for machines without containers.</summary>
@@ -8,7 +5,7 @@ public sealed class ServiceUnitTests : IDisposable
 {
     private const string Program = "/opt/walrus/Walrus.Server";
 
-    private static readonly string Folder = Path.Combine(ManualPage.Repository, "deploy");
+    private static readonly string Folder = Path.Combine(Repository.Root, "deploy");
 
     private readonly DataFolder _folder = new();
 

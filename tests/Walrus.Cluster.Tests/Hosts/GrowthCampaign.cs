@@ -2,18 +2,17 @@ using System.Security.Cryptography;
 using Walrus.Client.S3;
 using Walrus.Cluster.Tests.Pages;
 using Walrus.Core.Identifiers;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Hosts;
 
-/// <summary>The README's server becomes a cluster by the commands of <c>docs/grow.md</c>.</summary>
-[Trait("Category", "Campaign")]
+/// <summary>The README's server becomes a cluster by the commands of <c>docs/run/cluster.md</c>.</summary>
+[Suite(Suite.Hosts)]
 public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Nodes = 10, NodeHosts = 4;
 
-    private readonly IReadOnlyList<PageSection> _page = ManualPage.Read("grow.md");
     private readonly string _secret = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
     private readonly byte[] _blob = RandomNumberGenerator.GetBytes(300_000);
     private readonly List<HostService> _services = [];
@@ -134,10 +133,10 @@ public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
 
     /// <summary>The page's variables, and the commands of one of its sections.</summary>
     private string Script(string? section) => Programs
-        + _page[0].Commands.Replace("SECRET", _secret, StringComparison.Ordinal)
+        + ManualPage.Commands("run/cluster.md", "Prepare the machines").Replace("SECRET", _secret, StringComparison.Ordinal)
             .Replace("db.example.com", $"{_database.Host.Address}", StringComparison.Ordinal)
             .Replace("CHANGE-ME", HostDatabase.Password, StringComparison.Ordinal)
-        + (section is null ? "" : _page.Single(found => found.Heading == section).Commands);
+        + (section is null ? "" : ManualPage.Commands("run/cluster.md", section));
 
     private static S3Signer SignerOf(string host, S3KeyBody key) =>
         new(new Uri($"http://{host}:{HostCluster.S3Port}"), key.AccessKey, key.SecretKey!, TimeProvider.System);

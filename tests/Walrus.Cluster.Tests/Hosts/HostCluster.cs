@@ -1,7 +1,6 @@
 using System.Net;
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Pages;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Hosts;
 
@@ -22,7 +21,7 @@ internal sealed record HostPlan(int Nodes = 4, int Gateways = 2, int Shards = 10
 }
 
 /// <summary>
-/// A cluster as <c>docs/deployment.md</c> sets it up: a host for each node, each gateway and PostgreSQL, with the settings of
+/// A cluster as <c>docs/reference/key-files.md</c> sets it up: a host for each node, each gateway and PostgreSQL, with the settings of
 /// <c>deploy/environment</c>. Requests and commands come from the host <see cref="Client"/>.
 /// </summary>
 internal sealed class HostCluster : IAsyncDisposable
@@ -153,7 +152,7 @@ internal sealed class HostCluster : IAsyncDisposable
     /// <summary><c>deploy/environment</c>, filled in for a host.</summary>
     public Dictionary<string, string> EnvironmentOf(TestHost host)
     {
-        Dictionary<string, string> environment = ReadVariables(Path.Combine(ManualPage.Repository, "deploy", "environment"));
+        Dictionary<string, string> environment = ReadVariables(Path.Combine(Repository.Root, "deploy", "environment"));
         environment["ConnectionStrings__walrusdb"] = environment["ConnectionStrings__walrusdb"]
             .Replace("127.0.0.1", $"{Database.Host.Address}", StringComparison.Ordinal)
             .Replace("CHANGE-ME", HostDatabase.Password, StringComparison.Ordinal);

@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Hosts;
 
 /// <summary>The campaigns on hosts prove nothing unless their faults are real.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Hosts)]
 public sealed class HostNetworkTests
 {
     [Fact]

@@ -1,15 +1,14 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Hosts;
 
 /// <summary>An operator's everyday work on a cluster of several hosts, with the commands of the manual.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Hosts)]
 public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
@@ -170,14 +169,8 @@ public sealed class NodeOperationCampaign(ITestOutputHelper output) : IAsyncLife
         }
     }
 
-    private async Task UntilAsync(string what, Func<Task<bool>> holds)
-    {
-        long started = Stopwatch.GetTimestamp();
-        using PeriodicTimer look = new(TimeSpan.FromSeconds(1));
-        while (!await holds() && await look.WaitForNextTickAsync(Cancel))
-            Assert.True(Stopwatch.GetElapsedTime(started) < Limit, $"Not within {Limit}: {what}.");
-        output.WriteLine($"After {Stopwatch.GetElapsedTime(started).TotalSeconds:0} s, {what}.");
-    }
+    private async Task UntilAsync(string what, Func<Task<bool>> holds) =>
+        output.WriteLine($"After {(await Until(what, holds, limit: Limit)).TotalSeconds:0} s, {what}.");
 
     /// <summary>Stores and reads by turns, and tries nothing twice.</summary>
     private async Task LoadAsync(TestHost gateway, CancellationToken ending)

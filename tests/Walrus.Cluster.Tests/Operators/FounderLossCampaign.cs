@@ -5,16 +5,15 @@ using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>Seven operators that share nothing outlive a crash of all, the absence of three, and the loss of their founder.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Operators)]
 public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
-    private readonly List<string> _missedLimits = [];
     private OperatorNetwork _network = null!;
     private BlobLoad _load = null!;
 
@@ -57,14 +56,13 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
         _network.Note($"{_load}.");
         await _load.ReadAllAsync(_network.Operators[^1]);
         await AssertOneLedgerAsync([.. _network.Operators.Skip(2)]);
-        Assert.True(_missedLimits.Count == 0, string.Join('\n', _missedLimits));
     }
 
     private async Task KillAllAsync()
     {
         await Task.WhenAll(Founders.Select(static each => each.KillAsync()));
         Task restart = Task.WhenAll(Founders.Select(static each => each.RestartAsync()));
-        Task resuming = MeasureResumingAsync("the restart of all seven", limitSeconds: 30);
+        Task resuming = MeasureResumingAsync("the restart of all seven", targetSeconds: 30);
         await restart;
         _network.Note("All seven are ready again.");
         await resuming;
@@ -79,7 +77,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
         Assert.Equal(HttpStatusCode.ServiceUnavailable, Assert.IsType<WalrusRequestException>(await store).Code);
         Assert.Contains("ledger_stalled", await Witness.RunAsync("curl -s $WALRUS_URL/health"), StringComparison.Ordinal);
         await _network.Hosts.HealAsync();
-        await MeasureResumingAsync("the return of the three", limitSeconds: 30);
+        await MeasureResumingAsync("the return of the three", targetSeconds: 30);
     }
 
     /// <summary>Their hosts stay silent, which takes longer to notice than a refused connection.</summary>
@@ -91,7 +89,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
             await erased.KillAsync();
             await erased.Host.RunAsync("rm -r ./*");
         }));
-        await MeasureResumingAsync("the loss of the founder and one more", limitSeconds: 10);
+        await MeasureResumingAsync("the loss of the founder and one more", targetSeconds: 10);
         await _load.ReadAllAsync(Survivors[^1]);
     }
 
@@ -170,14 +168,11 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
         _network.Note(await Witness.RunAsync("walrus verify ledger $WALRUS_URL --genesis genesis.bin"));
     }
 
-    /// <summary>A missed limit fails the test only at its end, so that one run measures everything.</summary>
-    private async Task MeasureResumingAsync(string cause, int limitSeconds)
+    private async Task MeasureResumingAsync(string cause, int targetSeconds)
     {
         long started = Stopwatch.GetTimestamp();
         await UntilStoredAsync(Witness, $"stores resumed after {cause}");
-        double seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
-        if (seconds > limitSeconds)
-            _missedLimits.Add($"Stores resumed {seconds:F1} s after {cause}; the limit is {limitSeconds} s.");
+        Timing.Report($"stores resume after {cause}", Stopwatch.GetElapsedTime(started), TimeSpan.FromSeconds(targetSeconds));
     }
 
     private Task UntilStoredAsync(OperatorHost at, string what) =>

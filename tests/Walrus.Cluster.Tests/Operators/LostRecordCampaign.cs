@@ -3,7 +3,7 @@ using Walrus.Cluster.Tests.Hosts;
 namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>An operator loses its data folder, and with it the record of what its node has signed.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Operators)]
 public sealed class LostRecordCampaign(ITestOutputHelper output)
 {
     [Fact]

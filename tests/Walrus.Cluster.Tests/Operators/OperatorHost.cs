@@ -2,12 +2,12 @@ using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Cluster.Tests.Hosts;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 using Walrus.Testing;
 
 namespace Walrus.Cluster.Tests.Operators;
 
-/// <summary>An independent operator as <c>docs/operators.md</c> sets it up: one process, with all its files in its host's folder.</summary>
+/// <summary>An operator as <c>docs/run/operators.md</c> sets it up: one process, with its files in its host's folder.</summary>
 internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
 {
     private readonly HttpClient _gateway = client.CreateClient(new Uri($"http://{host.Address}:{HostCluster.GatewayPort}"));

@@ -1,5 +1,4 @@
-using System.Diagnostics;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Operators;
 
@@ -54,19 +53,9 @@ internal sealed class OperatorNetwork(HostNetwork hosts, TestHost client, ITestO
     public static void Copy(string file, OperatorHost from, OperatorHost to) =>
         File.Copy(Path.Combine(from.Host.Folder, file), Path.Combine(to.Host.Folder, file));
 
-    /// <summary>Checks once a second, and fails after seven minutes.</summary>
-    public async Task UntilAsync(string what, Func<Task<bool>> holds)
-    {
-        long started = Stopwatch.GetTimestamp();
-        using PeriodicTimer poll = new(TimeSpan.FromSeconds(1));
-        while (!await holds() && await poll.WaitForNextTickAsync(TestContext.Current.CancellationToken))
-        {
-            WriteNewLog();
-            Assert.True(Stopwatch.GetElapsedTime(started) < WaitLimit, $"Not within {WaitLimit}: {what}.");
-        }
-
-        Note($"After {Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s, {what}.");
-    }
+    /// <summary>Waits for a condition, and notes how long that took.</summary>
+    public async Task UntilAsync(string what, Func<Task<bool>> holds) =>
+        Note($"After {(await Until(what, holds, limit: WaitLimit)).TotalSeconds:F1} s, {what}.");
 
     public void Note(string text)
     {

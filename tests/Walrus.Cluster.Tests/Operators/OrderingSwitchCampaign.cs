@@ -8,7 +8,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>A network from before ordering by the committee is upgraded, and switches by a vote.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Operators)]
 public sealed class OrderingSwitchCampaign(ITestOutputHelper output)
 {
     private const string OldRelease = "3e60afb";

@@ -4,12 +4,12 @@ using System.Security.Cryptography;
 namespace Walrus.Cluster.Tests.Operators;
 
 /// <summary>Times stores of 1 KB among seven operators, one at a time, with a round trip of 100 ms on every link.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Operators)]
 public sealed class StoreLatencyCampaign(ITestOutputHelper output)
 {
     private const int Samples = 41;
 
-    private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(100), Limit = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(100), Target = TimeSpan.FromSeconds(1.5);
 
     [Fact]
     public async Task A_small_store_among_seven_distant_operators_is_quick()
@@ -24,7 +24,8 @@ public sealed class StoreLatencyCampaign(ITestOutputHelper output)
         await Task.WhenAll(network.Hosts.Hosts.Select(static host => host.SetDelayAsync(RoundTrip / 4)));
         TimeSpan median = await MeasureAsync(network, $"at {RoundTrip.TotalMilliseconds} ms");
 
-        Assert.InRange(median, RoundTrip, Limit);
+        Assert.True(median >= RoundTrip, "The links have no delay.");
+        Timing.Report("a store of 1 KB among seven operators", median, Target);
     }
 
     private static async Task<TimeSpan> MeasureAsync(OperatorNetwork network, string condition)

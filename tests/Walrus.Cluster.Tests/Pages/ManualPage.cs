@@ -8,8 +8,9 @@ internal sealed record PageSection(string Heading, string Commands);
 /// <summary>Reads the command blocks of a page of the manual.</summary>
 internal static partial class ManualPage
 {
-    /// <summary>The repository that this was built in.</summary>
-    public static string Repository { get; } = FindRepository();
+    /// <summary>The commands of these sections, in the order in which they are named.</summary>
+    public static string Commands(string page, params string[] headings) =>
+        string.Concat(headings.Select(heading => Assert.Single(Read(page), section => section.Heading == heading).Commands));
 
     /// <summary>The sections that have commands.</summary>
     /// <param name="name">The page's path from the folder <c>docs</c>.</param>
@@ -17,7 +18,7 @@ internal static partial class ManualPage
     {
         List<PageSection> blocks = [];
         string heading = "";
-        foreach (Match found in HeadingOrBlock().Matches(File.ReadAllText(Path.Combine(Repository, "docs", name))))
+        foreach (Match found in HeadingOrBlock().Matches(Repository.Read($"docs/{name}")))
         {
             if (found.Groups["heading"].Success)
                 heading = found.Groups["heading"].Value;
@@ -27,14 +28,6 @@ internal static partial class ManualPage
 
         return [.. blocks.GroupBy(static block => block.Heading, static (heading, parts) =>
             new PageSection(heading, string.Concat(parts.Select(static part => part.Commands))))];
-    }
-
-    private static string FindRepository()
-    {
-        DirectoryInfo? folder = new(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "Walrus.Cloud.sln")))
-            folder = folder.Parent;
-        return folder?.FullName ?? throw new DirectoryNotFoundException($"{AppContext.BaseDirectory} is not in the repository.");
     }
 
     [GeneratedRegex(

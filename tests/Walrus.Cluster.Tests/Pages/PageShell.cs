@@ -30,7 +30,7 @@ internal sealed class PageShell(IReadOnlyDictionary<string, string> places, IRea
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            WorkingDirectory = ManualPage.Repository,
+            WorkingDirectory = Repository.Root,
         };
         start.ArgumentList.Add("-c");
         start.ArgumentList.Add(_script.ToString());

@@ -7,16 +7,16 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Networks;
-using Walrus.Servers.Hosts;
 using Walrus.Storage.Journals;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>A stock PostgreSQL, with its 100 connections, that is full or falls silent.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Partitions)]
 public sealed class DatabaseCampaign
 {
-    private const int PoolSize = 10;
+    private const int PoolSize = 10, Dead = (int)SiloStatus.Dead;
 
     [Fact]
     public async Task Ten_processes_fit_and_the_database_ends_dead_sessions()
@@ -29,11 +29,13 @@ public sealed class DatabaseCampaign
 
         TestHost node = cluster.Nodes[^1];
         await HostNetwork.CutAsync(node, cluster.Network.Hosts);
-        await trial.UntilAsync(
-            "its sessions have ended", TimeSpan.FromSeconds(25), async () => await cluster.Database.CountSessionsAsync(node) == 0);
-        await trial.UntilReportedAsync(cluster.Gateways[0], "nodes_down", TimeSpan.FromSeconds(60));
-        // The orderer moves if the node held its entry in the actors' directory.
-        await Trial.LastAsync(TimeSpan.FromSeconds(10));
+        TimeSpan ended = await Until("its sessions have ended", async () => await cluster.Database.CountSessionsAsync(node) == 0);
+        Timing.Report("the end of the sessions of a silent host", ended, TimeSpan.FromSeconds(25));
+        await trial.UntilReportedAsync(cluster.Gateways[0], "nodes_down");
+        // The orderer moves if the node held its entry in the actors' directory. That happens once the node is declared dead.
+        await trial.UntilAsync("it is declared dead", async () =>
+            (await cluster.Database.QueryAsync<int>($"SELECT status FROM silo WHERE address = '{node.Address}'")).Contains(Dead));
+        await trial.UntilServedAsync(trial.Load.Now, cluster.Gateways, RequestKind.StoreBlob);
         TestHost orderer = await OrdererCampaign.CutOrdererAsync(trial, OrdererCampaign.CutFromAllAsync, TimeSpan.FromSeconds(40));
 
         await trial.FinishAsync(node, orderer);
@@ -48,11 +50,12 @@ public sealed class DatabaseCampaign
         (TestHost cut, TestHost other) = (trial.Cluster.Gateways[0], trial.Cluster.Gateways[1]);
         TimeSpan start = trial.Load.Now;
         await HostNetwork.CutAsync(cut, trial.Cluster.Database.Host);
-        await trial.UntilReportedAsync(cut, "membership_unreadable", TimeSpan.FromSeconds(30));
-        await Trial.LastAsync(TimeSpan.FromSeconds(30));
+        await trial.UntilReportedAsync(cut, "membership_unreadable");
+        await Trial.HoldAsync(
+            TimeSpan.FromSeconds(30), () => trial.UntilServedAsync(trial.Load.Now, [other], Enum.GetValues<RequestKind>()));
 
         foreach (RequestKind kind in Enum.GetValues<RequestKind>())
-            Assert.InRange(trial.Load.LongestGap(kind, other, start), TimeSpan.Zero, TimeSpan.FromSeconds(20));
+            trial.ReportPause("the other gateway has no database", kind, other, start, TimeSpan.FromSeconds(20));
         await trial.FinishAsync();
         Assert.DoesNotContain(trial.Load.Requests, static request => request.Status == 0);
     }
@@ -67,33 +70,32 @@ public sealed class DatabaseCampaign
         HostCluster cluster = trial.Cluster;
         string blob = trial.Load.Blobs.First();
         ChallengeSchedule schedule = await FindNextChallengeAsync(trial, BlobId.Parse(blob));
-        await Trial.LastAsync(Until(schedule.PauseMs(0)) - TimeSpan.FromSeconds(15));
+        await trial.UntilAsync("the challenge is near", () => Task.FromResult(TimeLeft(schedule) < TimeSpan.FromSeconds(15)));
 
         await HostNetwork.CutAsync(cluster.Database.Host, cluster.Members);
         TimeSpan cut = trial.Load.Now;
-        List<(ulong StartMs, TimeSpan Took)> reads = [];
-        for (Uri url = new(cluster.UrlOf(cluster.Gateways[0]), $"/v1/blobs/{blob}"); trial.Load.Now - cut < TimeSpan.FromSeconds(60);)
+        Uri url = new(cluster.UrlOf(cluster.Gateways[0]), $"/v1/blobs/{blob}");
+        List<(TimeSpan Ahead, TimeSpan Took)> reads = [];
+        await Trial.HoldAsync(TimeSpan.FromSeconds(60), async () =>
         {
-            (ulong startMs, TimeSpan start) = ((ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), trial.Load.Now);
+            TimeSpan ahead = TimeLeft(schedule), start = trial.Load.Now;
             Assert.Equal(HttpStatusCode.OK, (await trial.GetAsync(url)).Status);
-            reads.Add((startMs, trial.Load.Now - start));
-            await Trial.LastAsync(TimeSpan.FromMilliseconds(250));
-        }
+            reads.Add((ahead, trial.Load.Now - start));
+        });
 
-        // In this network, a round that is not opened takes 2.1 s.
-        (ulong pausedMs, TimeSpan pause) = Assert.Single(reads, static read => read.Took > TimeSpan.FromSeconds(2));
-        Trial.Note($"blob reads paused once, for {pause.TotalSeconds:0.0} s");
-        Assert.InRange(pausedMs, schedule.PauseMs(0) - 1000, schedule.PauseMs(0) + 1000);
+        // In this network, a round that is not opened pauses reads for 2.1 s.
+        (TimeSpan Ahead, TimeSpan Took)[] paused = [.. reads.Where(static read => read.Took > TimeSpan.FromSeconds(1))];
+        Assert.Contains(paused, static read => read.Ahead.Duration() < TimeSpan.FromSeconds(2));
+        Timing.Report("reads that paused in a challenge without a database", paused.Length, target: 1);
         Request[] s3 = [.. trial.Load.Requests
             .Where(request => request.Kind is RequestKind.S3Read or RequestKind.S3Write && request.Start > cut)];
-        Trial.Note($"S3 answered {s3.Length} requests, the slowest in {s3.Max(static request => request.Took).TotalSeconds:0.0} s");
-        Assert.All(s3, static request => Assert.True(
-            request.Status == HttpStatusCode.ServiceUnavailable && request.Took <= TimeSpan.FromSeconds(5), $"{request}"));
+        Assert.All(s3, static request => Assert.Equal(HttpStatusCode.ServiceUnavailable, request.Status));
+        Timing.Report("S3's slowest refusal without a database", s3.Max(static request => request.Took), TimeSpan.FromSeconds(5));
         await trial.FinishAsync();
     }
 
-    private static TimeSpan Until(ulong instantMs) =>
-        DateTimeOffset.FromUnixTimeMilliseconds((long)instantMs) - TimeProvider.System.GetUtcNow();
+    private static TimeSpan TimeLeft(ChallengeSchedule schedule) =>
+        DateTimeOffset.FromUnixTimeMilliseconds((long)schedule.PauseMs(0)) - TimeProvider.System.GetUtcNow();
 
     /// <summary>Follows the ledger until the epoch in which a challenge may ask for the blob.</summary>
     private static async Task<ChallengeSchedule> FindNextChallengeAsync(Trial trial, BlobId blob)
@@ -105,10 +107,10 @@ public sealed class DatabaseCampaign
         await replica.StartAsync(CancellationToken.None);
         await replica.CatchUpAsync();
         ChallengeSchedule? schedule = null;
-        await trial.UntilAsync("a challenge for the blob is ahead", TimeSpan.FromMinutes(8), () =>
+        await Until("a challenge for the blob is ahead", limit: TimeSpan.FromMinutes(8), holds: () =>
         {
             schedule = replica.Read(machine => machine.IsEligible(blob) ? machine.ChallengeSchedule : null);
-            return Task.FromResult(schedule is not null && Until(schedule.PauseMs(0)) > TimeSpan.FromSeconds(20));
+            return schedule is not null && TimeLeft(schedule) > TimeSpan.FromSeconds(20);
         });
         await replica.StopAsync(CancellationToken.None);
         return schedule!;

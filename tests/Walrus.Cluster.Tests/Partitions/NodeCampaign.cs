@@ -1,15 +1,13 @@
 using System.Net;
 using Walrus.Cluster.Tests.Hosts;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>A storage node that is cut off, or moves.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Partitions)]
 public sealed class NodeCampaign
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task A_node_without_its_peers_serves_slivers_before_and_after_its_restart()
     {
@@ -21,20 +19,16 @@ public sealed class NodeCampaign
         string held = (await trial.GetAsync(sliver)).Text;
 
         await HostNetwork.CutAsync(node, cluster.Members);
-        await trial.UntilReportedAsync(node, "peer_unreachable", Limit);
+        await trial.UntilReportedAsync(node, "peer_unreachable");
         Assert.Equal((HttpStatusCode.OK, held), await trial.GetAsync(sliver));
-        await trial.UntilAsync("it exits", Limit, () => Task.FromResult(cluster[node].Exits.Count == 1));
-        await trial.UntilAsync("it serves again", Limit, async () => await trial.GetAsync(sliver) == (HttpStatusCode.OK, held));
+        await trial.UntilAsync("it exits", () => Task.FromResult(cluster[node].Exits.Count == 1));
+        await trial.UntilAsync("it serves again", async () => await trial.GetAsync(sliver) == (HttpStatusCode.OK, held));
 
         Assert.Contains("cluster_not_joined", await trial.HealthOfAsync(node), StringComparison.Ordinal);
         Uri confirmation = new(cluster.UrlOf(node), $"/v1/blobs/{blob}/confirmation/permanent");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await trial.GetAsync(confirmation)).Status);
-        for (int i = 0; i < 8; i++)
-        {
-            await Trial.LastAsync(TimeSpan.FromSeconds(5));
-            Assert.Equal((HttpStatusCode.OK, held), await trial.GetAsync(sliver));
-        }
-
+        await Trial.HoldAsync(
+            TimeSpan.FromSeconds(40), async () => Assert.Equal((HttpStatusCode.OK, held), await trial.GetAsync(sliver)));
         await trial.FinishAsync(node);
     }
 
@@ -46,12 +40,12 @@ public sealed class NodeCampaign
         TimeSpan start = trial.Load.Now;
         await OrdererCampaign.CutFromAllAsync(trial.Cluster, node);
         foreach (string problem in new[] { "peer_unreachable", "membership_unreadable", "ledger_stalled", "no_quorum" })
-            await trial.UntilReportedAsync(node, problem, Limit);
-        await trial.UntilReportedAsync(trial.Cluster.Gateways[0], "nodes_down", Limit);
+            await trial.UntilReportedAsync(node, problem);
+        await trial.UntilReportedAsync(trial.Cluster.Gateways[0], "nodes_down");
 
         Assert.StartsWith("Degraded", await trial.HealthOfAsync(node), StringComparison.Ordinal);
         foreach (TestHost gateway in trial.Cluster.Gateways)
-            Assert.InRange(trial.Load.LongestGap(RequestKind.StoreBlob, gateway, start).TotalSeconds, 0, 30);
+            trial.ReportPause("a node is cut off", RequestKind.StoreBlob, gateway, start, TimeSpan.FromSeconds(30));
         await trial.FinishAsync(node);
     }
 
@@ -67,10 +61,10 @@ public sealed class NodeCampaign
         cluster[node].Start();
         await cluster.WaitUntilReadyAsync(node);
         foreach (TestHost gateway in cluster.Gateways)
-            await trial.UntilReportedAsync(gateway, "nodes_down", Limit);
+            await trial.UntilReportedAsync(gateway, "nodes_down");
 
         await cluster.RunAsync(cluster.Client, $"walrus node move {node.Name} {cluster.UrlOf(node)} --keys {cluster.KeysFolder}");
-        await trial.UntilAsync("the gateways reach it", TimeSpan.FromSeconds(20), async () =>
+        await trial.UntilAsync("the gateways reach it", async () =>
             (await Task.WhenAll(cluster.Gateways.Select(trial.HealthOfAsync))).All(static health => !health.Contains("nodes_down")));
         await trial.FinishAsync(node);
     }
@@ -81,7 +75,7 @@ public sealed class NodeCampaign
         Uri[] slivers = [.. Enumerable.Range(0, new HostPlan().Shards)
             .Select(pair => new Uri(trial.Cluster.UrlOf(node), $"/v1/blobs/{blob}/slivers/{pair}/primary"))];
         int found = -1;
-        await trial.UntilAsync($"{node.Name} holds a sliver", Limit, async () =>
+        await trial.UntilAsync($"{node.Name} holds a sliver", async () =>
         {
             var answers = await Task.WhenAll(slivers.Select(sliver => trial.GetAsync(sliver)));
             return (found = Array.FindIndex(answers, static answer => answer.Status == HttpStatusCode.OK)) >= 0;

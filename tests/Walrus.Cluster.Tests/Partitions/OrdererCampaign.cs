@@ -1,14 +1,12 @@
 using Walrus.Cluster.Tests.Hosts;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 
 /// <summary>However the orderer is cut off, another process takes over, and no process restarts more than once.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Partitions)]
 public sealed class OrdererCampaign
 {
-    private static readonly TimeSpan ResumeLimit = TimeSpan.FromSeconds(30);
-
     // Long enough for a process in a crash loop to exit twice.
     private static readonly TimeSpan CutDuration = TimeSpan.FromSeconds(70);
 
@@ -40,28 +38,31 @@ public sealed class OrdererCampaign
     internal static Task CutFromAllAsync(HostCluster cluster, TestHost host) =>
         HostNetwork.CutAsync(host, [.. cluster.Members, cluster.Database.Host]);
 
-    /// <summary>Cuts the orderer off, and checks that stores resume in time and that the log names it. Returns its host.</summary>
+    /// <summary>Cuts the orderer off, and checks that stores resume and that the log names it. Returns its host.</summary>
     internal static async Task<TestHost> CutOrdererAsync(Trial trial, Func<HostCluster, TestHost, Task> cut, TimeSpan duration)
     {
         HostCluster cluster = trial.Cluster;
         TestHost orderer = null!;
-        await trial.UntilAsync("a process orders", ResumeLimit, async () => (orderer = (await cluster.FindOrdererAsync())!) is not null);
-        TimeSpan start = trial.Load.Now;
+        await trial.UntilAsync("a process orders", async () => (orderer = (await cluster.FindOrdererAsync())!) is not null);
         await cut(cluster, orderer);
+        TimeSpan start = trial.Load.Now;
         Trial.Note($"cut {orderer}");
-        await Trial.LastAsync(duration);
 
         TestHost[] gateways = [.. cluster.Gateways.Where(gateway => gateway != orderer)];
-        TimeSpan gap = gateways.Max(gateway => trial.Load.LongestGap(RequestKind.StoreBlob, gateway, start));
-        Trial.Note($"stores resumed after {gap.TotalSeconds:0.0} s; {await cluster.FindOrdererAsync()} orders");
-        Assert.InRange(gap, TimeSpan.Zero, ResumeLimit);
-        // On a busy machine, its restart may not be over yet.
+        await Task.WhenAll(trial.UntilServedAsync(start, gateways, RequestKind.StoreBlob), Trial.HoldAsync(duration, CheckExitsAsync));
+        foreach (TestHost gateway in gateways)
+            trial.ReportPause("the orderer is cut off", RequestKind.StoreBlob, gateway, start, TimeSpan.FromSeconds(30));
         await trial.UntilAsync(
             $"{orderer.Name} reports a problem",
-            TimeSpan.FromMinutes(1),
             async () => (await trial.HealthOfAsync(orderer)).Split('\n')[0] is "Degraded" or "Unhealthy");
         Assert.All(gateways, gateway => Assert.Contains(trial.LogOf(gateway), line => NamesOrderer(line, orderer)));
         return orderer;
+
+        Task CheckExitsAsync()
+        {
+            Assert.InRange(cluster[orderer].Exits.Count, 0, 1);
+            return Task.CompletedTask;
+        }
     }
 
     private static bool NamesOrderer(string line, TestHost orderer) =>

@@ -6,7 +6,7 @@ using System.Text;
 using System.Text.Json;
 using Walrus.Client.S3;
 using Walrus.Cluster.Tests.Hosts;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 

@@ -1,9 +1,10 @@
+using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Walrus.Cluster.Tests.Hosts;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Networks;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Partitions;
 
@@ -13,8 +14,7 @@ internal sealed class Trial : IAsyncDisposable
     private const int MaxLogLinesPerHost = 30;
 
     // S3 retries a failed task after two minutes, and reports it until then.
-    private static readonly TimeSpan RecoveryLimit = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(4);
 
     private readonly DateTimeOffset _loadStarted = TimeProvider.System.GetUtcNow();
 
@@ -52,25 +52,33 @@ internal sealed class Trial : IAsyncDisposable
     public static void Note(string text) =>
         TestContext.Current.TestOutputHelper!.WriteLine($"{TimeProvider.System.GetUtcNow():HH:mm:ss.f} {text}");
 
-    /// <summary>Lets a fault last.</summary>
-    public static Task LastAsync(TimeSpan duration)
+    /// <summary>Checks again and again that something stays true for this long.</summary>
+    public static Task HoldAsync(TimeSpan duration, Func<Task> check)
     {
-        TimeProvider time = TimeProvider.System;
-        return Task.Delay(duration, time);
+        long start = Stopwatch.GetTimestamp();
+        return Until(
+            $"{duration.TotalSeconds} s have passed",
+            async () =>
+            {
+                await check();
+                return Stopwatch.GetElapsedTime(start) >= duration;
+            },
+            limit: TimeSpan.MaxValue);
     }
+
+    /// <summary>Waits until these gateways have served requests of these kinds that began after an instant of the load.</summary>
+    public Task UntilServedAsync(TimeSpan since, IEnumerable<TestHost> gateways, params RequestKind[] kinds) => UntilAsync(
+        $"{string.Join(" and ", gateways)} served {string.Join(", ", kinds)}",
+        () => Task.FromResult(gateways.All(gateway => kinds.All(kind => Load.Requests.Any(request =>
+            request.Start > since && request.Succeeded && request.Kind == kind && request.Gateway == gateway)))));
+
+    /// <summary>Reports the longest time in which a gateway served no request of a kind.</summary>
+    public void ReportPause(string fault, RequestKind kind, TestHost gateway, TimeSpan since, TimeSpan target) =>
+        Timing.Report($"pause of {kind} at {gateway.Name} when {fault}", Load.LongestGap(kind, gateway, since), target);
 
     /// <summary>Waits for a condition, and notes how long that took.</summary>
-    public async Task UntilAsync(string what, TimeSpan limit, Func<Task<bool>> holds)
-    {
-        TimeSpan start = Load.Now;
-        while (!await holds())
-        {
-            Assert.True(Load.Now - start < limit, $"Not within {limit.TotalSeconds} s: {what}.");
-            await LastAsync(Poll);
-        }
-
-        Note($"after {(Load.Now - start).TotalSeconds:0.0} s: {what}");
-    }
+    public async Task UntilAsync(string what, Func<Task<bool>> holds) =>
+        Note($"after {(await Until(what, holds, limit: WaitLimit)).TotalSeconds:0.0} s: {what}");
 
     /// <summary>Sends a GET from a host, by default the client.</summary>
     public async Task<(HttpStatusCode Status, string Text)> GetAsync(Uri url, TestHost? from = null)
@@ -84,8 +92,8 @@ internal sealed class Trial : IAsyncDisposable
     /// <summary>The answer of a host's <c>/health</c> to the client; empty if there is none.</summary>
     public async Task<string> HealthOfAsync(TestHost host) => (await GetAsync(new Uri(Cluster.UrlOf(host), "/health"))).Text;
 
-    public Task UntilReportedAsync(TestHost host, string problem, TimeSpan limit) => UntilAsync(
-        $"{host.Name} reports {problem}", limit, async () => (await HealthOfAsync(host)).Contains(problem, StringComparison.Ordinal));
+    public Task UntilReportedAsync(TestHost host, string problem) => UntilAsync(
+        $"{host.Name} reports {problem}", async () => (await HealthOfAsync(host)).Contains(problem, StringComparison.Ordinal));
 
     /// <summary>The lines that a host has logged under the load.</summary>
     public IEnumerable<string> LogOf(TestHost host) =>
@@ -95,17 +103,14 @@ internal sealed class Trial : IAsyncDisposable
     public async Task UntilRecoveredAsync()
     {
         TimeSpan since = Load.Now;
-        await UntilAsync("every process is a healthy member", RecoveryLimit, async () =>
+        await UntilAsync("every process is a healthy member", async () =>
         {
             List<int> members = await Cluster.Database.QueryAsync<int>("SELECT port FROM silo WHERE status = 3");
             string[] answers = await Task.WhenAll(Cluster.Members.Select(HealthOfAsync));
             return members.Count == Cluster.Members.Count
                 && answers.All(static answer => answer.StartsWith("Healthy", StringComparison.Ordinal));
         });
-        await UntilAsync("every gateway serves", RecoveryLimit, () => Task.FromResult(Load.Requests
-            .Where(request => request.Start > since && request.Succeeded)
-            .DistinctBy(static request => (request.Gateway, request.Kind))
-            .Count() == Cluster.Gateways.Count * Enum.GetValues<RequestKind>().Length));
+        await UntilServedAsync(since, Cluster.Gateways, Enum.GetValues<RequestKind>());
     }
 
     /// <summary>Ends the faults, and checks what must hold after any of them.</summary>

@@ -3,12 +3,12 @@ using System.Text.Json;
 using Walrus.Client.S3;
 using Walrus.Cluster.Tests.Hosts;
 using Walrus.Core.Signatures;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Security;
 
 /// <summary>Records every packet of a cluster under load, from before its start, and searches them for what clients stored.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Hosts)]
 public sealed class CaptureTests(ITestOutputHelper output)
 {
     private const int Rounds = 6;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Walrus.Cluster.Tests.Hosts;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Security;
 

@@ -1,11 +1,11 @@
 using Walrus.Cluster.Tests.Hosts;
 using Walrus.Core.Signatures;
-using Walrus.Servers.Hosts;
+using Walrus.Support.Hosts;
 
 namespace Walrus.Cluster.Tests.Security;
 
 /// <summary>Processes that do not belong to a cluster with a secret, although they are on its network.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Hosts)]
 public sealed class StrangerTests(ITestOutputHelper output)
 {
     private const int LooksAtStranger = 30;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Walrus.Cluster.Tests.Pages;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
@@ -9,7 +8,7 @@ internal static class ReleasedServer
     /// <summary>The program of a commit. Building it takes a minute the first time.</summary>
     public static async Task<string> BuildAsync(string commit)
     {
-        string folder = Path.Combine(ManualPage.Repository, "artifacts", "releases", commit);
+        string folder = Path.Combine(Repository.Root, "artifacts", "releases", commit);
         string program = Path.Combine(folder, "src", "Walrus.Server", "bin", "Release", "net10.0", "Walrus.Server.dll");
         if (File.Exists(program))
             return program;
@@ -17,7 +16,7 @@ internal static class ReleasedServer
         string archive = Path.Combine(folder, "source.tar");
         await RunAsync(
             $"The history has no commit {commit}: this test needs a whole clone (git fetch --unshallow).",
-            "git", "-C", ManualPage.Repository, "archive", "--output", archive, commit);
+            "git", "-C", Repository.Root, "archive", "--output", archive, commit);
         await RunAsync($"The source of {commit} cannot be unpacked.", "tar", "-xf", archive, "-C", folder);
         await RunAsync(
             $"{commit} does not build.", "dotnet", "build", Path.Combine(folder, "src", "Walrus.Server"),

@@ -83,10 +83,8 @@ internal sealed class RollingRestart
     private async Task UntilRepairedAsync()
     {
         using SocketNodeConnector connector = new();
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(200));
-        while (!await IsWholeAsync(connector, limit.Token))
-            await look.WaitForNextTickAsync(limit.Token);
+        await Until(
+            "no node lacks a sliver", () => IsWholeAsync(connector, TestContext.Current.CancellationToken), limit: TimeSpan.FromMinutes(3));
     }
 
     private async Task<bool> IsWholeAsync(SocketNodeConnector connector, CancellationToken cancellationToken)

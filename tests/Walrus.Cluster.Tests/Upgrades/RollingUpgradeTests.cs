@@ -1,49 +1,48 @@
 using Walrus.Client.Ledger;
 using Walrus.Cluster.Tests.Deployments;
 using Walrus.Cluster.Tests.Security;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Cluster.Tests.Upgrades;
 
-/// <summary>
-/// The processes of a cluster are replaced by those of this release one by one, while clients store and read and epochs end.
-/// </summary>
-[Trait("Category", "Campaign")]
-public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
+/// <summary>Upgrades from release 1.0.0.</summary>
+[Suite(Suite.Upgrades)]
+public sealed class LastReleaseUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
+    : RollingUpgradeTests(postgres, redis, output)
 {
-    private const string FirstRelease = "bfb3fe5";
-    private const string SecondRelease = "ced25bd";
-    private const string ThirdRelease = "3e60afb";
-    private const string LastRelease = "cdbf60f0";
+    private const string Release = "cdbf60f0";
 
+    [Fact]
+    public Task Nodes_first() => UpgradeAsync(Release, Membership.Postgres, gatewaysFirst: false);
+
+    [Fact]
+    public Task Gateways_first() => UpgradeAsync(Release, Membership.Redis, gatewaysFirst: true);
+
+    [Fact]
+    public Task And_then_to_TLS() => UpgradeToTlsAsync(Release);
+}
+
+/// <summary>Upgrades from the three builds of 0.1.0.</summary>
+[Suite(Suite.Upgrades)]
+public sealed class EarlyReleaseUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
+    : RollingUpgradeTests(postgres, redis, output)
+{
+    [Theory]
+    [InlineData("bfb3fe5", Membership.Postgres, false)]
+    [InlineData("bfb3fe5", Membership.Redis, false)]
+    [InlineData("ced25bd", Membership.Redis, true)]
+    [InlineData("3e60afb", Membership.Postgres, false)]
+    [InlineData("3e60afb", Membership.Redis, true)]
+    public Task One_process_at_a_time(string release, Membership membership, bool gatewaysFirst) =>
+        UpgradeAsync(release, membership, gatewaysFirst);
+}
+
+/// <summary>Replaces a cluster's processes with this release one by one, while clients store and read and epochs end.</summary>
+public abstract class RollingUpgradeTests(PostgresServer postgres, RedisServer redis, ITestOutputHelper output)
+{
     private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
 
-    [Theory]
-    [InlineData(Membership.Postgres)]
-    [InlineData(Membership.Redis)]
-    public Task From_the_first_release(Membership membership) => UpgradeAsync(FirstRelease, membership, gatewaysFirst: false);
-
-    [Theory]
-    [InlineData(Membership.Postgres, false)]
-    [InlineData(Membership.Redis, true)]
-    public Task From_the_second_release(Membership membership, bool gatewaysFirst) =>
-        UpgradeAsync(SecondRelease, membership, gatewaysFirst);
-
-    [Theory]
-    [InlineData(Membership.Postgres, false)]
-    [InlineData(Membership.Redis, true)]
-    public Task From_the_third_release(Membership membership, bool gatewaysFirst) => UpgradeAsync(ThirdRelease, membership, gatewaysFirst);
-
-    [Fact]
-    public Task From_the_last_release_nodes_first() => UpgradeAsync(LastRelease, Membership.Postgres, gatewaysFirst: false);
-
-    [Fact]
-    public Task From_the_last_release_gateways_first() => UpgradeAsync(LastRelease, Membership.Redis, gatewaysFirst: true);
-
-    [Theory]
-    [InlineData(ThirdRelease)]
-    [InlineData(LastRelease)]
-    public async Task From_an_earlier_release_and_then_to_TLS(string release)
+    protected async Task UpgradeToTlsAsync(string release)
     {
         await using ServerCluster cluster = await StartAsync(release, Membership.Postgres, sharesAccount: false);
         RollingRestart restart = new(cluster, output);
@@ -62,7 +61,7 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
         await VerifyLedgerAsync(cluster.Gateway(0).BaseAddress!);
     }
 
-    private async Task UpgradeAsync(string release, Membership membership, bool gatewaysFirst)
+    protected async Task UpgradeAsync(string release, Membership membership, bool gatewaysFirst)
     {
         // An old and a new gateway then compete for nonces, and two new ones share them under an old orderer.
         await using ServerCluster cluster = await StartAsync(release, membership, sharesAccount: gatewaysFirst);

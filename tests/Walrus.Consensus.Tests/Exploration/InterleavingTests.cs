@@ -1,7 +1,7 @@
 namespace Walrus.Consensus.Tests;
 
 /// <summary>Four nodes, one of them faulty, one height and two rounds. Consensus 10 says what the search covers.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Simulations)]
 public sealed class InterleavingTests(ITestOutputHelper output)
 {
     [Theory]

@@ -11,7 +11,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
 
     /// <summary>WALRUS_SEEDS=FIRST+COUNT runs another range, for example the one seed that failed.</summary>
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Simulations)]
     public void A_hundred_thousand_seeds_neither_fork_nor_stall()
     {
         string[] range = (Environment.GetEnvironmentVariable("WALRUS_SEEDS") ?? $"{GateSeeds}+100000").Split('+');

@@ -1,7 +1,8 @@
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
-using Walrus.Core.Tests.Vectors;
+using Walrus.Support.Blobs;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Challenges;
 

@@ -5,8 +5,8 @@ using Walrus.Core.Merkle;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
-using Walrus.Core.Tests.Encoding;
-using Walrus.Core.Tests.Vectors;
+using Walrus.Support.Blobs;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Challenges;
 

@@ -1,6 +1,7 @@
 using Walrus.Core.Challenges;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Challenges;
 

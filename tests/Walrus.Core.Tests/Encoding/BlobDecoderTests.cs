@@ -3,6 +3,7 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Encoding;
 
@@ -14,7 +15,7 @@ public sealed class BlobDecoderTests
         Gen.Select(Gen.Int[4, 130], Gen.OneOf(Gen.Int[0, 60], Gen.Int[0, 9000], Gen.Int[30_000, 120_000]), Gen.Enum<Axis>(), Gen.Int);
 
     [Fact]
-    public void Any_sufficient_set_of_slivers_gives_the_blob() => Cases.Sample(
+    public void Any_sufficient_set_of_slivers_gives_the_blob() => Cases.ForAll(
         test =>
         {
             EncodedBlob blob =

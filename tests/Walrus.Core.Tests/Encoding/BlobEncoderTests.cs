@@ -2,6 +2,7 @@ using CsCheck;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Encoding;
 
@@ -25,7 +26,7 @@ public sealed class BlobEncoderTests
     }
 
     [Fact]
-    public void Slivers_and_roots_are_those_of_the_definition() => Blobs.Sample(
+    public void Slivers_and_roots_are_those_of_the_definition() => Blobs.ForAll(
         blob =>
         {
             EncodedBlob encoded = new(blob.Shards, blob.Bytes);
@@ -43,7 +44,7 @@ public sealed class BlobEncoderTests
         print: blob => $"{blob.Shards} shards, {blob.Bytes.Length} bytes");
 
     [Fact]
-    public void Every_byte_of_every_sliver_is_written_once() => Blobs.Sample(
+    public void Every_byte_of_every_sliver_is_written_once() => Blobs.ForAll(
         blob =>
         {
             RedStuffParameters parameters = new(blob.Shards);
@@ -55,7 +56,7 @@ public sealed class BlobEncoderTests
         print: blob => $"{blob.Shards} shards, {blob.Bytes.Length} bytes");
 
     [Fact]
-    public void Chosen_slivers_are_the_same_as_among_all() => Gen.Select(Blobs, Gen.Int[0, 39].HashSet[0, 5]).Sample(
+    public void Chosen_slivers_are_the_same_as_among_all() => Gen.Select(Blobs, Gen.Int[0, 39].HashSet[0, 5]).ForAll(
         (blob, chosen) =>
         {
             int[] pairs = [.. chosen.Where(pair => pair < blob.Shards)];

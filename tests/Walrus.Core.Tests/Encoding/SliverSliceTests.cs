@@ -2,6 +2,7 @@ using CsCheck;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Encoding;
 
@@ -9,7 +10,7 @@ public sealed class SliverSliceTests
 {
     [Fact]
     public void Slices_of_systematic_slivers_make_up_any_range() =>
-        Gen.Select(Gen.Int[4, 20], Gen.Int[0, 3000], Gen.Int[0, 3000], Gen.Int[0, 3000]).Sample((shards, size, from, count) =>
+        Gen.Select(Gen.Int[4, 20], Gen.Int[0, 3000], Gen.Int[0, 3000], Gen.Int[0, 3000]).ForAll((shards, size, from, count) =>
         {
             byte[] bytes = new byte[size];
             new Random(size).NextBytes(bytes);

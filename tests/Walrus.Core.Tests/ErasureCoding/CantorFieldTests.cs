@@ -43,7 +43,7 @@ public sealed class CantorFieldTests
 
     [Fact]
     public void Division_undoes_multiplication_and_products_distribute() =>
-        Gen.Select(Gen.UShort, Gen.UShort[1, ushort.MaxValue], Gen.UShort).Sample((a, b, c) =>
+        Gen.Select(Gen.UShort, Gen.UShort[1, ushort.MaxValue], Gen.UShort).ForAll((a, b, c) =>
         {
             Assert.Equal(a, CantorField.Divide(CantorField.Multiply(a, b), b));
             int sum = CantorField.Multiply(a, b) ^ CantorField.Multiply(c, b);
@@ -53,7 +53,7 @@ public sealed class CantorFieldTests
 
     [Fact]
     public void High_bytes_of_products_with_the_subfield_are_products_of_the_high_bytes() =>
-        Gen.Select(Gen.UShort[0, CantorField.SubfieldSize - 1], Gen.UShort).Sample((factor, value) =>
+        Gen.Select(Gen.UShort[0, CantorField.SubfieldSize - 1], Gen.UShort).ForAll((factor, value) =>
             Assert.Equal(CantorField.Multiply(factor, (ushort)(value >> 8)), CantorField.Multiply(factor, value) >> 8));
 
     private static string Sha256(ReadOnlySpan<ushort> table) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(table)));

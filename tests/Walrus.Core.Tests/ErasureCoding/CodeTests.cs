@@ -61,7 +61,7 @@ public sealed class CodeTests
     public void Any_symbols_give_back_the_sources(string tier)
     {
         TransformEngine engine = Tier(tier);
-        Gen.Select(Gen.Int[4, 130], Gen.Int[1, 70], Gen.Bool, Gen.Int).Sample((shards, half, primary, seed) =>
+        Gen.Select(Gen.Int[4, 130], Gen.Int[1, 70], Gen.Bool, Gen.Int).ForAll((shards, half, primary, seed) =>
         {
             int f = (shards - 1) / 3;
             int sources = primary ? shards - f : shards - 2 * f;

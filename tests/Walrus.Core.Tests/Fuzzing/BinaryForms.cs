@@ -7,9 +7,9 @@ using Walrus.Core.Quilts;
 using Walrus.Core.Recovery;
 using Walrus.Core.Signatures;
 using Walrus.Core.Slivers;
-using Walrus.Core.Tests.Encoding;
 using Walrus.Core.Tests.Messages;
 using Walrus.Core.Tests.Signatures;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Fuzzing;
 

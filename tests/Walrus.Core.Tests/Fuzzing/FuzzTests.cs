@@ -38,14 +38,14 @@ public sealed class FuzzTests
     {
         BinaryForm form = Binary[name];
         Assert.Equal(form.Honest, form.Rewrite(form.Honest));
-        Damage.Sample(
+        Damage.ForAll(
             damage =>
             {
                 byte[] bytes = damage(form.Honest);
                 if (Bounded(bytes.Length, () => form.Rewrite(bytes)) is { } read && name != "signers")
                     Assert.Equal(bytes, read);
             },
-            iter: 1000, threads: 1);
+            iter: 1000);
     }
 
     [Theory]
@@ -54,14 +54,14 @@ public sealed class FuzzTests
     {
         TextForm form = Text[name];
         Assert.Equal(form.Honest, form.Rewrite(form.Honest));
-        Damage.Sample(
+        Damage.ForAll(
             damage =>
             {
                 string text = System.Text.Encoding.Latin1.GetString(damage(System.Text.Encoding.UTF8.GetBytes(form.Honest)));
                 if (Bounded(text.Length, () => form.Rewrite(text)) is { } canonical)
                     Assert.Equal(canonical, form.Rewrite(canonical));
             },
-            iter: 1000, threads: 1);
+            iter: 1000);
     }
 
     [Theory]

@@ -40,12 +40,12 @@ public class Blake2b256Tests
 
     [Fact]
     public void Pieces_of_any_size_hash_as_the_whole() =>
-        Gen.Byte.Array[0, 400].Array[0, 6].Sample(pieces =>
+        Gen.Byte.Array[0, 400].Array[0, 6].ForAll(pieces =>
         {
             Blake2b256Hasher hasher = new();
             foreach (byte[] piece in pieces)
                 hasher.Update(piece);
-            return hasher.Finish() == Blake2b256.Hash(pieces.SelectMany(p => p).ToArray());
+            Assert.Equal(Blake2b256.Hash(pieces.SelectMany(p => p).ToArray()), hasher.Finish());
         });
 
     [Fact]

@@ -45,7 +45,7 @@ public unsafe class LaneHasherTests
     [Theory]
     [MemberData(nameof(Widths))]
     public void Runs_of_equal_leaves_hash_as_one_by_one(string width) =>
-        Gen.Select(Gen.Int[0, 200], Gen.Int[1, 60].Array[1, 4], Gen.UInt).Sample((size, runs, seed) =>
+        Gen.Select(Gen.Int[0, 200], Gen.Int[1, 60].Array[1, 4], Gen.UInt).ForAll((size, runs, seed) =>
         {
             byte[] symbols =
                 [.. runs.SelectMany((run, i) => Enumerable.Repeat(MerkleHasherTests.Bytes(seed + (uint)i, size), run)).SelectMany(s => s)];
@@ -66,7 +66,7 @@ public unsafe class LaneHasherTests
     [Theory]
     [MemberData(nameof(Widths))]
     public void Runs_of_equal_inner_nodes_hash_as_one_by_one(string width) =>
-        Gen.Select(Gen.Int[1, 60].Array[1, 4], Gen.UInt).Sample((runs, seed) =>
+        Gen.Select(Gen.Int[1, 60].Array[1, 4], Gen.UInt).ForAll((runs, seed) =>
         {
             byte[] pairs =
                 [.. runs.SelectMany((run, i) => Enumerable.Repeat(MerkleHasherTests.Bytes(seed + (uint)i, 64), run)).SelectMany(s => s)];

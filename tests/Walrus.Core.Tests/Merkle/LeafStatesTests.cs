@@ -10,7 +10,7 @@ public unsafe class LeafStatesTests
     [Fact]
     public void Slices_hash_as_whole_symbols()
     {
-        Gen.Select(Gen.Int[0, 900], Gen.Int[0, 40], Gen.Int[1, 3], Gen.UInt).Sample((size, count, blocks, seed) =>
+        Gen.Select(Gen.Int[0, 900], Gen.Int[0, 40], Gen.Int[1, 3], Gen.UInt).ForAll((size, count, blocks, seed) =>
         {
             byte[] symbols = MerkleHasherTests.Bytes(seed, size * count);
             Assert.Equal(Whole(symbols, size, count), Sliced(symbols, size, count, blocks * LeafStates.SliceUnit));

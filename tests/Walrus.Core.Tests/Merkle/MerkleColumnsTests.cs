@@ -19,7 +19,7 @@ public class MerkleColumnsTests
 
     [Fact]
     public void Roots_of_many_trees_are_as_defined() =>
-        Gen.Select(Gen.Int[1, 20], Gen.Int[1, 70], Gen.UInt).Sample((trees, leaves, seed) =>
+        Gen.Select(Gen.Int[1, 20], Gen.Int[1, 70], Gen.UInt).ForAll((trees, leaves, seed) =>
         {
             byte[] columns = MerkleHasherTests.Bytes(seed, trees * leaves * 32);
             Bytes32[] expected = Roots(columns, trees, leaves);
@@ -29,7 +29,7 @@ public class MerkleColumnsTests
 
     [Fact]
     public void Reduced_groups_of_columns_reduce_to_the_roots_of_the_trees() =>
-        Gen.Select(Gen.Int[1, 5], Gen.Int[1, 70], Gen.Int[0, 3], Gen.UInt).Sample((trees, leaves, levels, seed) =>
+        Gen.Select(Gen.Int[1, 5], Gen.Int[1, 70], Gen.Int[0, 3], Gen.UInt).ForAll((trees, leaves, levels, seed) =>
         {
             byte[] columns = MerkleHasherTests.Bytes(seed, trees * leaves * 32);
             Bytes32[] expected = Roots(columns, trees, leaves);

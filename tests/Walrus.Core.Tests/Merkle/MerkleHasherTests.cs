@@ -8,7 +8,7 @@ public class MerkleHasherTests
 {
     [Fact]
     public void Roots_of_several_trees_are_as_defined_and_leave_the_leaves() =>
-        Gen.Select(Gen.Int[1, 18], Gen.Int[2, 80], Gen.UInt).Sample((trees, leaves, seed) =>
+        Gen.Select(Gen.Int[1, 18], Gen.Int[2, 80], Gen.UInt).ForAll((trees, leaves, seed) =>
         {
             byte[] digests = Bytes(seed, trees * leaves * 32);
             Bytes32[] roots = new Bytes32[trees];
@@ -19,7 +19,7 @@ public class MerkleHasherTests
     [Fact]
     public void Leaves_at_any_stride_hash_as_defined()
     {
-        Gen.Select(Gen.Int[0, 300], Gen.Int[0, 20], Gen.Int[0, 40], Gen.UInt).Sample((size, gap, count, seed) =>
+        Gen.Select(Gen.Int[0, 300], Gen.Int[0, 20], Gen.Int[0, 40], Gen.UInt).ForAll((size, gap, count, seed) =>
         {
             byte[] symbols = Bytes(seed, count * (size + gap));
             byte[] digests = new byte[count * 32];

@@ -115,7 +115,7 @@ public sealed class ProtocolMessageTests
     }
 
     [Fact]
-    public void Any_bytes_are_a_message_or_a_protocol_error() => Gen.Select(Gen.Byte[0, 9], Gen.Byte.Array[0, 90]).Sample((type, rest) =>
+    public void Any_bytes_are_a_message_or_a_protocol_error() => Gen.Select(Gen.Byte[0, 9], Gen.Byte.Array[0, 90]).ForAll((type, rest) =>
     {
         byte[] bytes = [type, 0, 3, .. rest];
         try

@@ -7,7 +7,7 @@ public sealed class SignerBitmapTests
 {
     [Fact]
     public void Signers_come_back_in_order() => Gen.Int[1, 200].SelectMany(members =>
-        Gen.Select(Gen.UShort[0, (ushort)(members - 1)].Array[0, 40], Gen.Const(members))).Sample((signers, members) =>
+        Gen.Select(Gen.UShort[0, (ushort)(members - 1)].Array[0, 40], Gen.Const(members))).ForAll((signers, members) =>
         {
             byte[] bitmap = SignerBitmap.FromSigners(signers, members);
             Assert.Equal((members + 7) / 8, bitmap.Length);

@@ -3,7 +3,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
-using Walrus.Core.Tests.Encoding;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Metadata;
 

@@ -21,7 +21,7 @@ public sealed class QuiltFuzzTests
     private static readonly Gen<(int Place, byte Value)[]> Changes = Gen.Select(Gen.Int[0, 150], Gen.Byte).Array[1, 6];
 
     [Fact]
-    public void A_damaged_index_is_refused_or_read() => Changes.Sample(changes =>
+    public void A_damaged_index_is_refused_or_read() => Changes.ForAll(changes =>
     {
         Sliver[] columns = Distort(0, 5, changes);
         AssertBounded(5 * columns[0].Data.Length, () =>
@@ -33,7 +33,7 @@ public sealed class QuiltFuzzTests
     });
 
     [Fact]
-    public void A_damaged_patch_is_refused_or_read() => Gen.Select(Gen.Int[0, 2], Changes).Sample((which, changes) =>
+    public void A_damaged_patch_is_refused_or_read() => Gen.Select(Gen.Int[0, 2], Changes).ForAll((which, changes) =>
     {
         QuiltColumns columns = Honest.ReadIndex().Patches[which].Columns;
         Sliver[] slivers = Distort(columns.Start.Value, columns.Count, changes);
@@ -41,7 +41,7 @@ public sealed class QuiltFuzzTests
     });
 
     [Fact]
-    public void Any_bytes_are_refused_or_read() => Gen.Byte.Array[0, 300].Sample(bytes =>
+    public void Any_bytes_are_refused_or_read() => Gen.Byte.Array[0, 300].ForAll(bytes =>
     {
         AssertBounded(bytes.Length, () => QuiltIndexFormat.Read([1, 0, 0, 0, 0, .. bytes], new QuiltGeometry(new(10), 20)));
         AssertBounded(bytes.Length, () => QuiltPatchFormat.Read(new MemoryBlobSource(bytes)).ToArray());

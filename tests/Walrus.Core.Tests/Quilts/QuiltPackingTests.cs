@@ -8,7 +8,7 @@ public sealed class QuiltPackingTests
 {
     [Fact]
     public void The_symbol_size_is_the_smallest_with_which_everything_fits() =>
-        Gen.Select(Gen.Int[4, 31], Gen.Int[6, 3000], Gen.Long[7, 20_000].Array[0, 21]).Sample(
+        Gen.Select(Gen.Int[4, 31], Gen.Int[6, 3000], Gen.Long[7, 20_000].Array[0, 21]).ForAll(
             (shards, indexSize, sizes) =>
             {
                 RedStuffParameters parameters = new(shards);

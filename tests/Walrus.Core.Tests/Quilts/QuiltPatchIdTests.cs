@@ -11,7 +11,7 @@ public sealed class QuiltPatchIdTests
             new QuiltPatchId(new BlobId(quilt), new QuiltColumns(new SliverIndex(start), new SliverIndex(end))));
 
     [Fact]
-    public void Text_and_back() => Ids.Sample(id =>
+    public void Text_and_back() => Ids.ForAll(id =>
     {
         Assert.Equal(QuiltPatchId.TextLength, id.ToString().Length);
         Assert.Equal(id, QuiltPatchId.Parse(id.ToString()));
@@ -19,7 +19,7 @@ public sealed class QuiltPatchIdTests
     });
 
     [Fact]
-    public void Only_the_canonical_text_is_one() => Gen.Select(Ids, Gen.Int[0, 49], Gen.Char).Sample((id, place, change) =>
+    public void Only_the_canonical_text_is_one() => Gen.Select(Ids, Gen.Int[0, 49], Gen.Char).ForAll((id, place, change) =>
     {
         string text = id.ToString();
         string changed = $"{text[..place]}{change}{text[(place + 1)..]}";

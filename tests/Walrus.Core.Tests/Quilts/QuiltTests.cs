@@ -19,7 +19,7 @@ public sealed class QuiltTests
         select (shards, inputs.DistinctBy(input => input.Identifier).ToArray());
 
     [Fact]
-    public void Every_patch_is_read_back_by_its_columns_alone() => Quilts.Sample(
+    public void Every_patch_is_read_back_by_its_columns_alone() => Quilts.ForAll(
         quilt =>
         {
             EncodedQuilt encoded = new(quilt.Shards, Quilt.Build(new(quilt.Shards), quilt.Inputs));
@@ -38,7 +38,7 @@ public sealed class QuiltTests
         iter: 100);
 
     [Fact]
-    public void The_order_of_the_files_does_not_matter() => Gen.Select(Quilts, Gen.UInt).Sample(
+    public void The_order_of_the_files_does_not_matter() => Gen.Select(Quilts, Gen.UInt).ForAll(
         (quilt, seed) =>
         {
             QuiltInput[] shuffled = [.. quilt.Inputs];
@@ -49,7 +49,7 @@ public sealed class QuiltTests
         iter: 100);
 
     [Fact]
-    public void Files_are_read_when_a_large_quilt_is_read_from_any_place() => Gen.Select(Quilts, Gen.Double[0, 1], Gen.Double[0, 1]).Sample(
+    public void Files_are_read_when_a_large_quilt_is_read_from_any_place() => Gen.Select(Quilts, Gen.Double[0, 1], Gen.Double[0, 1]).ForAll(
         (quilt, from, to) =>
         {
             byte[] bytes = QuiltBytes.Of(Quilt.Build(new(quilt.Shards), quilt.Inputs));
@@ -63,7 +63,7 @@ public sealed class QuiltTests
         iter: 200);
 
     [Fact]
-    public void A_column_of_the_whole_blob_is_the_sliver() => Quilts.Sample(
+    public void A_column_of_the_whole_blob_is_the_sliver() => Quilts.ForAll(
         quilt =>
         {
             Quilt built = Quilt.Build(new(quilt.Shards), quilt.Inputs);

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
-using Walrus.Core.Tests.Vectors;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Quilts;
 

@@ -3,6 +3,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
 using Walrus.Core.Tests.Encoding;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Recovery;
 

@@ -3,6 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
 using Walrus.Core.Tests.Encoding;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Recovery;
 
@@ -12,7 +13,7 @@ public sealed class SliverRecoveryTests
         Gen.Select(Gen.Int[4, 60], Gen.OneOf(Gen.Int[0, 60], Gen.Int[0, 9000], Gen.Int[30_000, 90_000]), Gen.Enum<Axis>(), Gen.Int);
 
     [Fact]
-    public void A_sliver_comes_back_from_any_symbols_proven_along_either_axis() => Cases.Sample(
+    public void A_sliver_comes_back_from_any_symbols_proven_along_either_axis() => Cases.ForAll(
         test =>
         {
             byte[] bytes = new byte[test.Size];

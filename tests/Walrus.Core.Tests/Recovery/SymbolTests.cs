@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
-using Walrus.Core.Tests.Encoding;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Recovery;
 

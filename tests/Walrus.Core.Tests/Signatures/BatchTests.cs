@@ -11,10 +11,10 @@ public sealed class BatchTests
     private static readonly Gen<byte[]> Randomness = Gen.Byte.Array[16 * 6];
 
     [Fact]
-    public void Good_signatures_pass() => Randomness.Sample(random => Assert.True(BlsVerifier.VerifyBatch(Batch, random)), iter: 3);
+    public void Good_signatures_pass() => Randomness.ForAll(random => Assert.True(BlsVerifier.VerifyBatch(Batch, random)), iter: 3);
 
     [Fact]
-    public void One_bad_signature_fails_the_batch() => Gen.Select(Randomness, Gen.Int[0, 5]).Sample(
+    public void One_bad_signature_fails_the_batch() => Gen.Select(Randomness, Gen.Int[0, 5]).ForAll(
         (random, bad) =>
         {
             SignedBytes[] batch = [.. Batch];
@@ -24,7 +24,7 @@ public sealed class BatchTests
         iter: 3);
 
     [Fact]
-    public void Errors_that_cancel_out_in_a_plain_sum_fail_the_batch() => Randomness.Sample(
+    public void Errors_that_cancel_out_in_a_plain_sum_fail_the_batch() => Randomness.ForAll(
         random =>
         {
             SignedBytes[] batch = [.. Batch];

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Walrus.Core.Tests.Vectors;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Signatures;
 

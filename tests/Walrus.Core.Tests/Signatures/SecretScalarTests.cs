@@ -10,7 +10,7 @@ namespace Walrus.Core.Tests.Signatures;
 public sealed class SecretScalarTests
 {
     [Fact]
-    public void Digits_to_the_base_of_the_parameter_make_up_the_number() => Numbers.BelowR.Sample(k =>
+    public void Digits_to_the_base_of_the_parameter_make_up_the_number() => Numbers.BelowR.ForAll(k =>
     {
         ulong[] digits = new ulong[4];
         Read(k).WriteDigits(digits);
@@ -19,7 +19,7 @@ public sealed class SecretScalarTests
     });
 
     [Fact]
-    public void Bytes_come_back() => Numbers.BelowR.Sample(k =>
+    public void Bytes_come_back() => Numbers.BelowR.ForAll(k =>
     {
         byte[] bytes = new byte[32];
         Read(k).Write(bytes);
@@ -27,7 +27,7 @@ public sealed class SecretScalarTests
     });
 
     [Fact]
-    public void Secret_multiples_are_multiples() => Gen.Select(Numbers.BelowR, Points.InG2).Sample(
+    public void Secret_multiples_are_multiples() => Gen.Select(Numbers.BelowR, Points.InG2).ForAll(
         (k, q) =>
         {
             Assert.True(q.Multiply(Numbers.ToWords(k)).IsSameAs(SecretMultiple.OfG2(q, Read(k))));

@@ -2,7 +2,7 @@ using CsCheck;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Slivers;
-using Walrus.Core.Tests.Encoding;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Slivers;
 
@@ -38,7 +38,7 @@ public sealed class SliverVerifierTests
 
     [Fact]
     public void A_changed_bit_is_found_wherever_it_is() =>
-        Gen.Select(Gen.Enum<Axis>(), Gen.Int[0, 9], Gen.Int[0, 10_000], Gen.Int[0, 7]).Sample((axis, index, place, bit) =>
+        Gen.Select(Gen.Enum<Axis>(), Gen.Int[0, 9], Gen.Int[0, 10_000], Gen.Int[0, 7]).ForAll((axis, index, place, bit) =>
         {
             Sliver good = Blob.Sliver(axis, index);
             byte[] data = good.Data.ToArray();

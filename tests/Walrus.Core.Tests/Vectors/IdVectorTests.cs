@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Vectors;
 

@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Vectors;
 

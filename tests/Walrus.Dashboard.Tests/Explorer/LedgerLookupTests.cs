@@ -1,7 +1,7 @@
 using Walrus.Dashboard.Explorer;
 using Walrus.Ledger.Objects;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests.Explorer;
 

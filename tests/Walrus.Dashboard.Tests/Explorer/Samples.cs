@@ -3,7 +3,7 @@ using Walrus.Core.Signatures;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests.Explorer;
 

@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Explorer;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests.Explorer;
 

@@ -4,7 +4,7 @@ using Walrus.Client.Json;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 using Walrus.Testing;
 
 namespace Walrus.Dashboard.Tests.Pages;

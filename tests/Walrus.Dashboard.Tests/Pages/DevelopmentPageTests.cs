@@ -4,7 +4,7 @@ using Walrus.Dashboard.Pages;
 
 namespace Walrus.Dashboard.Tests.Pages;
 
-public sealed class DevelopmentPageTests(LiveNetwork live) : PageContext(live, isDevelopment: true)
+public sealed class DevelopmentPageTests(LiveNetwork live) : PageContext(live, isDevelopment: true), IClassFixture<LiveNetwork>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 

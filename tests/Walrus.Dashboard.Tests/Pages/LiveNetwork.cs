@@ -1,15 +1,15 @@
-using Walrus.Grains.Ledger;
 using Walrus.Testing;
 
 [assembly: AssemblyFixture(typeof(Walrus.Dashboard.Tests.Pages.LiveNetwork))]
 
 namespace Walrus.Dashboard.Tests.Pages;
 
-/// <summary>A network in this process, with a blob, an epoch that has ended, and a storage challenge that was held.</summary>
+/// <summary>
+/// A network in this process, with a blob, an epoch that has ended, and a storage challenge that was held. All classes share one.
+/// A class that stops or wipes nodes takes it as a class fixture, and so gets its own.
+/// </summary>
 public sealed class LiveNetwork : IAsyncLifetime
 {
-    private const uint LastTry = 6;
-
     public WalrusNetwork Network { get; private set; } = null!;
 
     public StoredBlob Blob { get; private set; } = null!;
@@ -22,15 +22,9 @@ public sealed class LiveNetwork : IAsyncLifetime
         Network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10, Seed = 21 });
         Blob = await Network.Client.StoreAsync("hello, walrus"u8.ToArray(), epochs: 20);
         Ended = await Network.Client.StoreAsync("soon gone"u8.ToArray(), epochs: 1);
-        // Nodes of a busy machine may answer too late for all rounds of an epoch; then there is the next one.
-        LedgerReplica replica = (LedgerReplica)Network.Services(0).GetService(typeof(LedgerReplica))!;
-        do
-        {
-            await Network.Clock.AdvanceEpochsAsync(1);
-            await Network.Clock.AdvanceAsync(TimeSpan.FromMinutes(58));
-        }
-        while (replica.Read(
-            static machine => machine.Challenge.Answered.Count < machine.CurrentCommittee.Members.Count && machine.Epoch.Value < LastTry));
+        await Network.Clock.AdvanceEpochsAsync(1);
+        await Network.Clock.AdvanceAsync(TimeSpan.FromMinutes(58));
+        Assert.Equal(Network.Nodes.Count, Network.Ledger.Read(static machine => machine.Challenge.Answered.Count));
     }
 
     public ValueTask DisposeAsync() => Network.DisposeAsync();

@@ -4,7 +4,7 @@ using Walrus.Dashboard.Parts;
 
 namespace Walrus.Dashboard.Tests.Pages;
 
-public sealed class SliverMapTests(LiveNetwork live) : PageContext(live)
+public sealed class SliverMapTests(LiveNetwork live) : PageContext(live), IClassFixture<LiveNetwork>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 

@@ -2,7 +2,7 @@ using Bunit;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests.Parts;
 

@@ -4,7 +4,7 @@ using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests.Parts;
 

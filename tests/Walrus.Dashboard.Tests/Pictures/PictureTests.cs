@@ -7,7 +7,7 @@ using Walrus.Dashboard.Pictures;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Events;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 

@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 

@@ -7,7 +7,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 

@@ -1,6 +1,6 @@
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 

@@ -1,5 +1,5 @@
 using Walrus.Dashboard.Views;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 

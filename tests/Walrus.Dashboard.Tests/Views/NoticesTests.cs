@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 using Walrus.Grains.Contracts.Nodes;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 

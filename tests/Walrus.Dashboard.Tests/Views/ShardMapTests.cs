@@ -4,7 +4,7 @@ using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 

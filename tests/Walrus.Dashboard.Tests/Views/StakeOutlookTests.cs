@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Ledger.Errors;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Dashboard.Tests;
 

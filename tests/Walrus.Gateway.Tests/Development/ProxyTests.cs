@@ -1,5 +1,5 @@
 using System.Net;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Gateway.Tests.Development;
 

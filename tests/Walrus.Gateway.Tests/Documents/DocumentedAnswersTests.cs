@@ -127,10 +127,16 @@ public sealed partial class DocumentedAnswersTests(GatewayFixture fixture) : ICl
         WalrusTestNode[] away = [.. fixture.Network.Nodes.Take(8)];
         foreach (WalrusTestNode node in away)
             await node.StopAsync();
-        foreach (string path in reads)
-            await _client.ReadAsync(path.EndsWith("/stream", StringComparison.Ordinal) ? 500 : 503, path);
-        foreach (WalrusTestNode node in away)
-            await node.StartAsync();
+        try
+        {
+            foreach (string path in reads)
+                await _client.ReadAsync(path.EndsWith("/stream", StringComparison.Ordinal) ? 500 : 503, path);
+        }
+        finally
+        {
+            foreach (WalrusTestNode node in away)
+                await node.StartAsync();
+        }
     }
 
     private static string WithNonsense(string path) => $"{path}{(path.Contains('?') ? '&' : '?')}minHeight=nonsense";

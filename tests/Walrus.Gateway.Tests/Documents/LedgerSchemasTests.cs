@@ -5,7 +5,7 @@ using Walrus.Gateway.Documents;
 using Walrus.Gateway.LedgerApi;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
-using Walrus.Ledger.Tests.Formats;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Gateway.Tests.Documents;
 

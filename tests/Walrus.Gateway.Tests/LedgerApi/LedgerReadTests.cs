@@ -70,13 +70,10 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(72, 500));
         List<LedgerEventAnswer> all = [];
-        for (LedgerEventPage page = await session.Ledger.GetEventsAsync(0, limit: 7); ;
-            page = await session.Ledger.GetEventsAsync(page.Next, limit: 7))
-        {
-            all.AddRange(page.Events);
-            if (page.Next == page.End)
-                break;
-        }
+        // Other tests may have made the history long, and old events are slow to read.
+        int limit = (int)session.Replica.Read(static machine => machine.NextEventPosition) / 5 + 1;
+        for (LedgerEventPage? page = null; page is null || page.Next < page.End; all.AddRange(page.Events))
+            page = await session.Ledger.GetEventsAsync(page?.Next ?? 0, limit: Math.Min(limit, 1000));
 
         Assert.Equal(Enumerable.Range(0, all.Count).Select(static i => (ulong)i), all.Select(static item => item.Position));
         LedgerEventPage certified = await session.Ledger.GetEventsAsync(0, limit: 1000, kinds: ["BlobCertified", "EpochChangeDone"]);

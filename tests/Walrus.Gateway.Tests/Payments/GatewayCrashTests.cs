@@ -22,7 +22,7 @@ public sealed class GatewayCrashTests
 
         await network.RestartSiloAsync(0);
         await network.Ledger.CatchUpAsync(TestContext.Current.CancellationToken);
-        await Eventually.HoldsAsync(network, () => reader.Channel.SettledBytes == MiB);
+        await Until("the read is settled", () => reader.Channel.SettledBytes == MiB);
         Assert.Equal(100_000 - PaidNetwork.Price, reader.Channel.Balance);
         Assert.Empty(network.Ledger.Read(LedgerInvariants.Check));
 

@@ -97,7 +97,7 @@ public sealed class ReaderAccountTests
 
     [Fact]
     public void Whatever_readers_do_together_they_owe_one_batch_at_most() =>
-        Gen.Select(Gen.Int[0, 2], Gen.Int[0, 4], Gen.ULong[1, 6 * MiB]).Array[1, 60].Sample(steps =>
+        Gen.Select(Gen.Int[0, 2], Gen.Int[0, 4], Gen.ULong[1, 6 * MiB]).Array[1, 60].ForAll(steps =>
         {
             UnpaidTotal total = new(Batch);
             ReaderAccount[] accounts = [.. Enumerable.Range(0, 3).Select(_ => new ReaderAccount(Network, Channel, null, Options, total))];

@@ -95,7 +95,7 @@ public sealed class SettlementTests(PaidFixture fixture)
         TestReader reader = await TestReader.StartAsync(Network, deposit: 100_000);
         await reader.ReadAsync(blob, reader.Sign(1000));
         await Network.Clock.AdvanceAsync(new SettlementOptions().Interval, TestContext.Current.CancellationToken);
-        await EventuallyAsync(() => reader.Channel.SettledBytes == 1000);
+        await Until("the read is settled", () => reader.Channel.SettledBytes == 1000);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class SettlementTests(PaidFixture fixture)
         TestReader reader = await TestReader.StartAsync(Network, deposit: 100_000);
         await reader.ReadAsync(blob, reader.Sign(1000));
         Epoch from = await reader.Channels.CloseAsync(TestContext.Current.CancellationToken);
-        await EventuallyAsync(() => reader.Channel.SettledBytes == 1000);
+        await Until("the read is settled", () => reader.Channel.SettledBytes == 1000);
         PaymentTerms terms = await reader.RefusedAsync(Reason.EChannelClosing, blob, reader.Sign(2000));
         Assert.Equal(from, terms.Channel!.WithdrawableFrom);
         ObjectId old = reader.Channel.Id;
@@ -142,21 +142,9 @@ public sealed class SettlementTests(PaidFixture fixture)
     private Dictionary<ObjectId, ulong> Commissions() => Network.Ledger.Read(static machine =>
         machine.Nodes().ToDictionary(static node => node.Id, node => machine.FindPool(node.Id)!.Commission));
 
-    private Task EventuallyAsync(Func<bool> holds) => Eventually.HoldsAsync(Network, holds);
-
     private static void InterlockedMax(ref ulong target, ulong value)
     {
         for (ulong seen = Volatile.Read(ref target); value > seen; seen = Volatile.Read(ref target))
             Interlocked.CompareExchange(ref target, value, seen);
-    }
-}
-
-internal static class Eventually
-{
-    /// <summary>Waits until blocks have made it so.</summary>
-    public static async Task HoldsAsync(WalrusNetwork network, Func<bool> holds)
-    {
-        for (Task moved = network.Ledger.NextMove(); !holds(); moved = network.Ledger.NextMove())
-            await moved.WaitAsync(TimeSpan.FromSeconds(60));
     }
 }

@@ -28,11 +28,7 @@ public sealed class EarlyAnswerTests
         await network.Nodes[0].StopAsync();
         Assert.Equal(bytes, await network.Client.ReadAsync(blob));
 
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(Test);
-        limit.CancelAfter(TimeSpan.FromMinutes(1));
-        using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(50));
-        while (late.Store.ListSlivers(blob).Count < 2 * late.Weight)
-            await poll.WaitForNextTickAsync(limit.Token);
+        await Until("the late node has its slivers", () => late.Store.ListSlivers(blob).Count >= 2 * late.Weight);
         await network.Nodes[1].StopAsync();
         Assert.Equal(bytes, await network.Client.ReadAsync(blob));
     }

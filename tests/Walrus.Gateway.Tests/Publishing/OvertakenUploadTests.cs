@@ -67,11 +67,17 @@ public sealed class OvertakenUploadTests
     public async Task Epochs_that_end_one_after_the_other_are_all_followed()
     {
         await using WalrusNetwork network = await StartAsync(seed: 214);
-        int changes = 0;
+        Lazy<Task> first = new(() => network.Clock.AdvanceEpochsAsync(1, Test));
+        Lazy<Task> second = new(async () =>
+        {
+            await first.Value;
+            await network.Clock.AdvanceEpochsAsync(1, Test);
+        });
+        // In the first two epochs, no node is asked to confirm until the epoch has ended.
         TestPublisher publisher = new(network, async request =>
         {
-            if (IsConfirmation(request) && Interlocked.Increment(ref changes) is 3 or 12)
-                await network.Clock.AdvanceEpochsAsync(1, Test);
+            if (IsConfirmation(request))
+                await (network.Clock.Read().Epoch.Value == 1 ? first : second).Value;
             return null;
         });
         await AssertStoredOnceAsync(network, publisher, certifiedIn: 3);
@@ -116,17 +122,19 @@ public sealed class OvertakenUploadTests
 
     private static TestPublisher PublisherWithChangeAt(WalrusNetwork network, Moment moment, Func<WalrusNetwork, Task> change)
     {
-        int confirmations = 0, requests = 0;
+        int confirmations = 0;
+        Lazy<Task> changing = new(() => change(network));
         return new TestPublisher(network, async request =>
         {
-            bool isNow = moment switch
+            bool isReached = moment switch
             {
-                Moment.Registered => Interlocked.Increment(ref requests) == 1,
-                Moment.SomeConfirmed => IsConfirmation(request) && Interlocked.Increment(ref confirmations) == 4,
+                Moment.Registered => true,
+                Moment.SomeConfirmed => IsConfirmation(request) && Interlocked.Increment(ref confirmations) >= 4,
                 _ => false,
             };
-            if (isNow)
-                await change(network);
+            // All later requests wait as well, or they could make a quorum first.
+            if (isReached)
+                await changing.Value;
             return null;
         })
         {

@@ -27,7 +27,7 @@ public sealed class UploadBodyTests : IAsyncDisposable
             // Twice this is still short of the limit, should the clock be faster than the reader.
             _time.Advance(0.4 * Silence);
             await _client.Writer.WriteAsync(new byte[10], TestContext.Current.CancellationToken);
-            Assert.True(SpinWait.SpinUntil(() => _spool.Length == piece * 10, TimeSpan.FromSeconds(30)));
+            await Until("the bytes are spooled", () => _spool.Length == piece * 10);
         }
 
         await _client.Writer.CompleteAsync();
@@ -40,7 +40,7 @@ public sealed class UploadBodyTests : IAsyncDisposable
     {
         Task receiving = ReceiveAsync();
         await _client.Writer.WriteAsync(new byte[10], TestContext.Current.CancellationToken);
-        Assert.True(SpinWait.SpinUntil(() => _spool.Length == 10, TimeSpan.FromSeconds(30)));
+        await Until("the bytes are spooled", () => _spool.Length == 10);
         _time.Advance(Silence);
         _time.Advance(Silence);
         RefusalException refused = await Assert.ThrowsAsync<RefusalException>(() => receiving);

@@ -152,7 +152,7 @@ public sealed class RelayTests(GatewayFixture fixture)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Epochs)]
     public async Task Nodes_that_refuse_connections_are_not_waited_for()
     {
         RegisteredBlob blob =

@@ -41,7 +41,7 @@ public sealed class ResumableUploadTests(GatewayFixture fixture)
         long before = space.DiskInUse;
         using PausingContent half = new(bytes[..1_500]);
         Task<HttpResponseMessage> lost = AppendAsync(upload, half, 0, isLast: true);
-        Assert.True(SpinWait.SpinUntil(() => space.DiskInUse == before + 1_500, TimeSpan.FromSeconds(30)));
+        await Until("the bytes are spooled", () => space.DiskInUse == before + 1_500);
         using HttpResponseMessage state = await HeadAsync(upload);
         Assert.Equal("1500", Header(state, "Upload-Offset"));
         half.GoOn();

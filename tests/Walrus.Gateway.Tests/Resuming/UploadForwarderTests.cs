@@ -50,7 +50,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
         using PausingContent half = new(new byte[100_000]);
         Task<HttpResponseMessage> lost = _second.Http.SendAsync(Part(upload, half, 0, isLast: true), Test);
         // The last bytes may be on their way between the gateways.
-        Assert.True(SpinWait.SpinUntil(() => space.DiskInUse > before + 90_000, TimeSpan.FromSeconds(30)));
+        await Until("the bytes are spooled", () => space.DiskInUse > before + 90_000);
         Assert.InRange(int.Parse((await OffsetAsync(_second, upload))!, CultureInfo.InvariantCulture), 90_000, 100_000);
         half.GoOn();
         await Assert.ThrowsAnyAsync<HttpRequestException>(async () => (await lost).EnsureSuccessStatusCode());

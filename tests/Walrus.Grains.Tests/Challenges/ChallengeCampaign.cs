@@ -5,7 +5,7 @@ using Walrus.Testing;
 namespace Walrus.Grains.Tests.Challenges;
 
 /// <summary>Twenty epochs in a row, each with a storage challenge, while clients store and read.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Epochs)]
 public sealed class ChallengeCampaign
 {
     private const int Epochs = 20;

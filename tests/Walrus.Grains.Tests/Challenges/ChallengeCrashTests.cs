@@ -28,7 +28,7 @@ public sealed class ChallengeCrashTests
             ChallengeSchedule schedule = network.Ledger.Read(static machine => machine.ChallengeSchedule)!;
             await MoveToAsync(network, schedule.PauseMs(0));
             Task round = MoveToAsync(network, schedule.RevealMs(0) + 1);
-            await NodeWatch.EventuallyAsync(() => network.Ledger.Read(machine => isReached(machine.Challenge)), when);
+            await Until(when, () => network.Ledger.Read(machine => isReached(machine.Challenge)));
             await network.KillSiloAsync(victim);
             await round;
             await network.RestartSiloAsync(victim);

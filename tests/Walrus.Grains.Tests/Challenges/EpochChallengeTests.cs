@@ -29,9 +29,9 @@ public sealed class EpochChallengeTests
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(44), Test);
         await network.Nodes[3].Store.DropAllAsync(Test);
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(14), Test);
-        await NodeWatch.EventuallyAsync(
-            () => network.Ledger.Read(static machine => machine.CountUnproven("node-3")) == network.Nodes[3].Weight,
-            "the wiped node has proven nothing");
+        await Until(
+            "the wiped node has proven nothing",
+            () => network.Ledger.Read(static machine => machine.CountUnproven("node-3")) == network.Nodes[3].Weight);
         Assert.Equal(0, network.Ledger.Read(static machine => machine.CountUnproven("node-4")));
         ChallengeAuditReport report = await AuditAsync(network);
         await network.Clock.AdvanceEpochsAsync(1, Test);

@@ -3,11 +3,12 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
 using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Storage.Checkpoints;
+using Walrus.Support.Ledgers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Grains.Tests.Checkpoints;
 

@@ -53,14 +53,7 @@ internal sealed class FollowingProcess : IAsyncDisposable
         return _keeper;
     }
 
-    /// <summary>Waits until no change of epoch is open any more.</summary>
-    public async Task SettleAsync()
-    {
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(50));
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(60));
-        while (Replica.Headers.OpenTurns().Count > 0)
-            await look.WaitForNextTickAsync(limit.Token);
-    }
+    public Task SettleAsync() => Until("no change of epoch is open", () => Replica.Headers.OpenTurns().Count == 0);
 
     /// <summary>Stops as a process does: with a last snapshot.</summary>
     public async ValueTask DisposeAsync()

@@ -14,8 +14,11 @@ public sealed class EpochStepsTests
 {
     private static readonly TimeSpan Half = TimeSpan.FromMinutes(30);
 
+    [Fact]
+    public Task The_loss_of_the_second_silo_loses_no_step() => A_silo_lost_at_any_step_of_an_epoch_loses_no_step(victim: 1);
+
     [Theory]
-    [InlineData(1)]
+    [Suite(Suite.Epochs)]
     [InlineData(2)]
     [InlineData(3)]
     public async Task A_silo_lost_at_any_step_of_an_epoch_loses_no_step(int victim)

@@ -27,7 +27,7 @@ public sealed class FiftyEpochsTests
     public Task The_committee_follows_stake_while_blobs_come_and_go() => RunAsync(epochs: 22);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Epochs)]
     public Task It_does_so_for_fifty_epochs() => RunAsync(epochs: 50);
 
     private async Task RunAsync(int epochs)
@@ -50,10 +50,10 @@ public sealed class FiftyEpochsTests
         Assert.Equal(3, _joined.Count);
         Assert.NotEmpty(_left);
         // Members attest also after a quorum has: until all have, the ledger moves.
-        await Networks.NodeWatch.EventuallyAsync(
+        await Until(
+            "every member has attested",
             () => network.Ledger.Read(static machine =>
-                machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)),
-            "every member has attested");
+                machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)));
         LedgerMachine replayed =
             await AccountStatements.CheckAsync(network.Journal, new LedgerMachine(network.Genesis, new CertificateVerifier()));
         await network.Ledger.CatchUpAsync();

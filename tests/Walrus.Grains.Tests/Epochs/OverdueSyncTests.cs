@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Events;
 using Walrus.Testing;
@@ -41,7 +40,7 @@ public sealed class OverdueSyncTests
         for (int alarms = 1; alarms <= 2; alarms++)
         {
             await PassAsync(network, Hour);
-            await NodeWatch.EventuallyAsync(async () => (await AlarmsAsync(network)).Count == alarms, $"alarm {alarms} is raised");
+            await Until($"alarm {alarms} is raised", async () => (await AlarmsAsync(network)).Count == alarms);
         }
 
         Assert.Equal(EpochPhaseKind.ChangeSync, Status(network).Phase.Kind);
@@ -67,10 +66,10 @@ public sealed class OverdueSyncTests
     }
 
     private static Task AttestedAsync(WalrusNetwork network, int weight) =>
-        NodeWatch.EventuallyAsync(() => Status(network).Phase.SyncedWeight == weight, $"{weight} nodes have attested");
+        Until($"{weight} nodes have attested", () => Status(network).Phase.SyncedWeight == weight);
 
     private static Task SyncEndsAsync(WalrusNetwork network) =>
-        NodeWatch.EventuallyAsync(() => Status(network).Phase.Kind == EpochPhaseKind.ChangeDone, "the sync has ended");
+        Until("the sync has ended", () => Status(network).Phase.Kind == EpochPhaseKind.ChangeDone);
 
     /// <summary>Lets time pass, whatever the epoch waits for.</summary>
     private static async Task PassAsync(WalrusNetwork network, TimeSpan time) =>

@@ -5,12 +5,12 @@ using Walrus.Core.Messages;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Epochs;
 

@@ -12,6 +12,7 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Ledger;
 

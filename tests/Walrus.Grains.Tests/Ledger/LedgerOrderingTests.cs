@@ -4,12 +4,13 @@ using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
+using Walrus.Support.Ledgers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Grains.Tests.Ledger;
 
@@ -61,7 +62,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
             return isAway ? throw new IOException("The database is away.") : Task.CompletedTask;
         };
         await using LedgerOrdering ordering = Start();
-        await NodeWatch.EventuallyAsync(() => _replica.Trouble is not null, "the first try failed");
+        await Until("the first try failed", () => _replica.Trouble is not null);
         TimeoutException notYet = await Assert.ThrowsAsync<TimeoutException>(ordering.GetAsync);
         Assert.Contains("The database is away.", notYet.Message, StringComparison.Ordinal);
         Assert.Contains("The database is away.", _replica.Trouble, StringComparison.Ordinal);
@@ -129,13 +130,13 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
             _journal.BeforeRead = () => Task.WhenAll(Task.FromResult(asked.TrySetResult()), answered.Task);
             await Assert.ThrowsAsync<JournalUnknownOutcomeException>(() => sequencer.SubmitAsync(Pay(nonce: 0)));
             await asked.Task;
-            await NodeWatch.EventuallyAsync(
+            await Until(
+                "the orderer has left",
                 () =>
                 {
                     time.Advance(TimeSpan.FromSeconds(3));
                     return first.Completion.IsCompleted;
-                },
-                "the orderer has left");
+                });
         }
 
         // The probe's clock stands still now.
@@ -147,7 +148,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
 
         _journal.BeforeAppend = static () => Task.CompletedTask;
         answered.SetResult();
-        await NodeWatch.EventuallyAsync(() => probe.FindFailureAsync(Cancel) is { IsCompleted: true, Result: null }, "the journal answers");
+        await Until("the journal answers", () => probe.FindFailureAsync(Cancel) is { IsCompleted: true, Result: null });
         await using LedgerOrdering third = Start(probe);
         Assert.Null((await (await ReadyAsync(third)).SubmitAsync(Pay(nonce: 0))).Refusal);
     }

@@ -4,6 +4,7 @@ using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Storage.Journals;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Ledger;
 

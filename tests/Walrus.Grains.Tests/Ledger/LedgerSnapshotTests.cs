@@ -156,12 +156,8 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
     }
 
     /// <summary>Snapshots are written beside the blocks.</summary>
-    private async Task WaitForSnapshotAsync()
-    {
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(10));
-        while ((await Store().ListAsync(Cancel)).Count == 0)
-            await look.WaitForNextTickAsync(Cancel);
-    }
+    private async Task WaitForSnapshotAsync() =>
+        await Until("a snapshot is written", async () => (await Store().ListAsync(Cancel)).Count > 0);
 
     private async Task RequireAsJournalAsync(LedgerReplica replica)
     {

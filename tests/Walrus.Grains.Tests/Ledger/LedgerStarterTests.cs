@@ -2,8 +2,9 @@ using Walrus.Client.Founding;
 using Walrus.Core.Messages;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Grains.Time;
+using Walrus.Support.Ledgers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Grains.Tests.Ledger;
 
@@ -26,7 +27,7 @@ public sealed class LedgerStarterTests
         using LedgerStarter starter =
             new(orderer, replica, clock, new LedgerSequencerOptions { IdleBlock = TimeSpan.FromMilliseconds(20) });
         await starter.StartAsync(Cancel);
-        await NodeWatch.EventuallyAsync(() => orderer.Starts > 3, "another orderer was asked for");
+        await Until("another orderer was asked for", () => orderer.Starts > 3);
         Assert.Contains("no block came", replica.Trouble, StringComparison.Ordinal);
         await starter.StopAsync(Cancel);
         Assert.Single(warnings.Lines);

@@ -56,7 +56,8 @@ public sealed class NodeLossTests
         Assert.Equal(during, await network.Client.ReadAsync(now.BlobId));
     }
 
-    internal static Task EventuallyHoldsAsync(WalrusNetwork network, BlobId blob, int[] nodes) => NodeWatch.EventuallyAsync(
-        () => nodes.All(index => network.Nodes[index].Store.ListSlivers(blob).Count == 2), "the nodes rebuilt what they missed",
+    internal static Task EventuallyHoldsAsync(WalrusNetwork network, BlobId blob, int[] nodes) => Until(
+        "the nodes rebuilt what they missed",
+        () => nodes.All(index => network.Nodes[index].Store.ListSlivers(blob).Count == 2),
         () => string.Join(' ', nodes.Select(index => NodeWatch.Describe(network.Nodes[index], blob))));
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
@@ -17,9 +16,6 @@ namespace Walrus.Grains.Tests.Networks;
 /// <summary>Looks at what single nodes of a network hold and answer.</summary>
 internal static class NodeWatch
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
-
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     /// <summary>Stores blobs of these lengths.</summary>
@@ -29,22 +25,6 @@ internal static class NodeWatch
         foreach (int length in lengths)
             stored.Add(await network.Client.StoreAsync(Content.Of(length, length), epochs: 5));
         return stored;
-    }
-
-    /// <summary>Waits until something holds. A failure says what was found instead.</summary>
-    public static Task EventuallyAsync(Func<bool> holds, string what, Func<string>? found = null) =>
-        EventuallyAsync(() => Task.FromResult(holds()), what, found);
-
-    /// <summary>Waits until something holds. A failure says what was found instead.</summary>
-    public static async Task EventuallyAsync(Func<Task<bool>> holds, string what, Func<string>? found = null)
-    {
-        long begun = Stopwatch.GetTimestamp();
-        using PeriodicTimer look = new(Look);
-        while (!await holds())
-        {
-            Assert.True(Stopwatch.GetElapsedTime(begun) < Limit, $"Not within {Limit.TotalSeconds} s: {what}. {found?.Invoke()}");
-            await look.WaitForNextTickAsync(Test);
-        }
     }
 
     /// <summary>What a node's process knows of a blob and has to do about it.</summary>
@@ -58,10 +38,10 @@ internal static class NodeWatch
     }
 
     /// <summary>Waits until the node holds what it owes of a blob.</summary>
-    public static Task EventuallyHoldsAsync(WalrusNetwork network, int index, BlobId blob) => EventuallyAsync(
+    public static Task EventuallyHoldsAsync(WalrusNetwork network, int index, BlobId blob) => Until(
+        $"node {index} holds what it owes of blob {blob}",
         () => network.Nodes[index].Store.ContainsMetadata(blob)
-            && Member(network, index).Shards.All(shard => network.Nodes[index].Store.HoldsPair(blob, shard)),
-        $"node {index} holds what it owes of blob {blob}");
+            && Member(network, index).Shards.All(shard => network.Nodes[index].Store.HoldsPair(blob, shard)));
 
     /// <summary>What the node answers verifies, sliver by sliver.</summary>
     public static async Task AssertServesAsync(WalrusNetwork network, int index, BlobId blob)

@@ -9,8 +9,11 @@ namespace Walrus.Grains.Tests.Networks;
 
 public sealed class SiloLossTests
 {
+    [Fact]
+    public Task The_loss_of_the_second_silo_costs_nothing() => A_killed_silo_costs_nothing_that_was_acknowledged(victim: 1);
+
     [Theory]
-    [InlineData(1)]
+    [Suite(Suite.Epochs)]
     [InlineData(2)]
     [InlineData(3)]
     public async Task A_killed_silo_costs_nothing_that_was_acknowledged(int victim)

@@ -60,9 +60,10 @@ public sealed class StoreAndReadTests(NetworkFixture fixture) : IClassFixture<Ne
         await _network.Holder.SubmitAsync(new DeleteBlob(first.Object!.Value));
         Assert.Equal(bytes, await _network.Client.ReadAsync(first.BlobId));
         await _network.Holder.SubmitAsync(new DeleteBlob(second.Object!.Value));
-        await NodeWatch.EventuallyAsync(
-            () => _network.Nodes.All(node => !node.Store.ContainsMetadata(first.BlobId) && node.Store.ListSlivers(first.BlobId).Count == 0),
-            "every node dropped it");
+        await Until(
+            "every node dropped it",
+            () => _network.Nodes.All(node => !node.Store.ContainsMetadata(first.BlobId)
+                && node.Store.ListSlivers(first.BlobId).Count == 0));
     }
 
     [Fact]

@@ -7,9 +7,9 @@ using Walrus.Core.Parameters;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Storage.Journals;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Grains.Tests.Time;
 

@@ -34,10 +34,7 @@ public sealed class DeadSilosTests
     [Fact]
     public async Task Two_machines_must_find_it_gone_where_there_are_two()
     {
-        using TcpListener closed = new(IPAddress.Loopback, 0);
-        closed.Start();
-        SiloAddress refused = Silo(Port(closed)), other = SiloAddress.New(IPAddress.Parse("127.0.0.2"), 1, 1), neighbour = Silo(2);
-        closed.Stop();
+        SiloAddress refused = Silo(FreePorts.Take()), other = SiloAddress.New(IPAddress.Parse("127.0.0.2"), 1, 1), neighbour = Silo(2);
         MembersInMemory table = new(Silo(1), refused, other, neighbour);
         Membership membership = new(refused);
         using DeadSilos watch = Watch(membership, table);
@@ -46,8 +43,7 @@ public sealed class DeadSilosTests
         // A process of the same machine is behind the same firewall.
         table.Suspect(refused, neighbour);
         int looks = table.Reads;
-        while (table.Reads < looks + 3)
-            await Task.Yield();
+        await Until("the table is read three more times", () => table.Reads >= looks + 3);
         Assert.Empty(membership.All);
         table.Suspect(refused, other);
         Assert.Equal(refused, await membership.Killed.WaitAsync(TimeSpan.FromSeconds(30), Test));

@@ -5,7 +5,6 @@ using System.Security.Authentication;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Founding;
 using Walrus.Core.Signatures;
-using Walrus.Hosting.Process;
 
 namespace Walrus.Hosting.Tests;
 
@@ -20,10 +19,10 @@ public sealed class SiloTlsTests
     [Fact]
     public async Task A_silo_talks_only_to_peers_with_its_secret()
     {
-        int port = LocalPorts.FindFree();
+        int port = FreePorts.Take();
         using IHost first = await StartAsync(port, port);
         // It reads the table of members from the first one.
-        using IHost second = await StartAsync(LocalPorts.FindFree(), port);
+        using IHost second = await StartAsync(FreePorts.Take(), port);
 
         Assert.True(await IsGreetedAsync(port, Secret));
         Assert.False(await IsGreetedAsync(port, Other));

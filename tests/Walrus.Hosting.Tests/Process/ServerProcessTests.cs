@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
@@ -16,9 +15,9 @@ public sealed class ServerProcessTests
         using ConfigurationManager configuration = new();
         configuration["Walrus:Data"] = folder.Path;
         configuration["Walrus:Shards"] = "1000";
-        configuration["Walrus:GatewayPort"] = $"{LocalPorts.FindFree()}";
+        configuration["Walrus:GatewayPort"] = $"{FreePorts.Take()}";
         configuration["Walrus:Nodes"] = "1";
-        configuration["Walrus:NodeBasePort"] = $"{LocalPorts.FindFree()}";
+        configuration["Walrus:NodeBasePort"] = $"{FreePorts.Take()}";
         await using ServerProcess process =
             await ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
         ulong capacity = process.Parts.Founding.Genesis.Nodes.Aggregate(0UL, static (sum, node) => sum + node.Votes.NodeCapacity);
@@ -40,7 +39,7 @@ public sealed class ServerProcessTests
         configuration["Walrus:Shards"] = "10";
         configuration["Walrus:Nodes"] = "2";
         configuration["Walrus:Roles"] = "node";
-        configuration["Walrus:NodeBasePort"] = $"{FindTwoPorts()}";
+        configuration["Walrus:NodeBasePort"] = $"{FreePorts.Take(2)}";
         Task<ServerProcess> opening =
             ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
         if (lost == 2)
@@ -57,22 +56,5 @@ public sealed class ServerProcessTests
             "Storage node node-0 is not running: "
                 + $"its folder {slivers}/node-0 is a link to {folder.Path}/not mounted, which does not exist.",
             fault, StringComparison.Ordinal);
-    }
-
-    private static int FindTwoPorts()
-    {
-        while (true)
-        {
-            int first = LocalPorts.FindFree();
-            try
-            {
-                LocalPorts.RequireFree(new IPEndPoint(IPAddress.Loopback, first + 1), "");
-                return first;
-            }
-            catch (OptionException)
-            {
-                // Somebody has the second.
-            }
-        }
     }
 }

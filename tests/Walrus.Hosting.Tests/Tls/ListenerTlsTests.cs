@@ -10,7 +10,7 @@ using Walrus.Grains.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Hosting.Tests.Tls;
 

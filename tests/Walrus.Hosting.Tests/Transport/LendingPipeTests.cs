@@ -60,8 +60,9 @@ public sealed class LendingPipeTests
 
     [Fact]
     public Task What_is_written_in_any_pieces_is_read_in_any_pieces() =>
-        Gen.Select(Gen.Int[0, 3 * Large].Array[0, 12], Gen.Int[1, 2 * Large].Array[1, 20]).SampleAsync(async (writes, reads) =>
+        Gen.Select(Gen.Int[0, 3 * Large].Array[0, 12], Gen.Int[1, 2 * Large].Array[1, 20]).ForAllAsync(async drawn =>
         {
+            var (writes, reads) = drawn;
             LendingPipe pipe = new();
             byte[] expected = RandomNumberGenerator.GetBytes(writes.Sum());
             Task writing = Task.Run(async () =>
@@ -87,7 +88,7 @@ public sealed class LendingPipeTests
                     break;
             }
             await writing;
-            return received.SequenceEqual(expected);
+            Assert.True(received.SequenceEqual(expected));
         }, iter: 200);
 
     [Fact]

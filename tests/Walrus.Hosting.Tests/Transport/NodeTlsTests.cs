@@ -10,7 +10,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Nodes;
-using Walrus.Hosting.Process;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Storage.Slivers;
@@ -24,7 +23,7 @@ public sealed class NodeTlsTests : IAsyncDisposable
     private static readonly NetworkKey OtherKey = NetworkKey.FromSeed(SHA256.HashData("other"u8));
     private static readonly TimeSpan Patient = TimeSpan.FromSeconds(30);
 
-    private readonly IPEndPoint _endpoint = new(IPAddress.Loopback, LocalPorts.FindFree());
+    private readonly IPEndPoint _endpoint = new(IPAddress.Loopback, FreePorts.Take());
     private readonly SocketTransport _transport = new();
     private readonly List<string> _warnings = [];
     private readonly SocketNodeConnector _connector;

@@ -10,6 +10,7 @@ using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Accounting;
 

@@ -4,7 +4,7 @@ using Walrus.Core.Messages;
 using Walrus.Ledger.Availability;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Availability;
 

@@ -2,7 +2,7 @@ using CsCheck;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Availability;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Availability;
 
@@ -15,7 +15,7 @@ public sealed class SparseMerkleMapTests
         Gen.Byte[0, 3]).Array[0, 40];
 
     [Fact]
-    public void The_root_depends_on_the_contents_alone() => Changes.Sample(changes =>
+    public void The_root_depends_on_the_contents_alone() => Changes.ForAll(changes =>
     {
         SortedDictionary<Bytes32, AvailabilityValue> contents = [];
         SparseMerkleMap map = SparseMerkleMap.Empty;
@@ -37,7 +37,7 @@ public sealed class SparseMerkleMapTests
     }, iter: 300);
 
     [Fact]
-    public void Paths_show_what_is_there_and_what_is_not() => Gen.Select(Changes, Keys).Sample((changes, stranger) =>
+    public void Paths_show_what_is_there_and_what_is_not() => Gen.Select(Changes, Keys).ForAll((changes, stranger) =>
     {
         Dictionary<Bytes32, AvailabilityValue> contents = [];
         SparseMerkleMap map = SparseMerkleMap.Empty;

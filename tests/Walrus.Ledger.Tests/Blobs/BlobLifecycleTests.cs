@@ -5,6 +5,7 @@ using Walrus.Ledger.Events;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Blobs;
 

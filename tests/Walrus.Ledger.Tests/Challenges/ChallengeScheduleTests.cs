@@ -1,7 +1,7 @@
 using CsCheck;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Challenges;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Challenges;
 
@@ -19,7 +19,7 @@ public sealed class ChallengeScheduleTests
 
     [Fact]
     public void A_round_is_over_before_the_next_and_before_the_end() =>
-        Gen.Select(_settings, Gen.ULong[0, 1_000_000]).Sample((settings, eligible) =>
+        Gen.Select(_settings, Gen.ULong[0, 1_000_000]).ForAll((settings, eligible) =>
         {
             ChallengeSchedule schedule = new(settings, 17);
             for (int round = 0; round < schedule.Rounds; round++)

@@ -4,7 +4,7 @@ using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Epochs;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Challenges;
 
@@ -14,7 +14,7 @@ public sealed class ChallengeSelectionTests
 
     [Fact]
     public void A_selection_is_what_lies_less_than_the_length_behind_a_start() =>
-        Gen.Select(_ids, Gen.Int[0, 60], Gen.Int[1, 12]).Sample((seed, count, windows) =>
+        Gen.Select(_ids, Gen.Int[0, 60], Gen.Int[1, 12]).ForAll((seed, count, windows) =>
         {
             BlobId[] eligible = [.. Enumerable.Range(0, count).Select(static k => Make.Blob((ulong)k + 1, 1)).Order()];
             ChallengeSelection selection = new(new ChallengeSeed(seed), new Epoch(3), new ChallengeLane(1), windows);
@@ -23,7 +23,7 @@ public sealed class ChallengeSelectionTests
 
     [Fact]
     public void A_window_holds_as_many_ids_as_it_is_long() =>
-        Gen.Select(_ids, _ids, Gen.ULong[1, 1_000_000]).Sample((start, id, eligible) =>
+        Gen.Select(_ids, _ids, Gen.ULong[1, 1_000_000]).ForAll((start, id, eligible) =>
         {
             BigInteger length = ChallengeWindow.LengthFor(eligible);
             Assert.Equal(Distance(id, start) < length, ChallengeWindow.From(start, length).Contains(id));

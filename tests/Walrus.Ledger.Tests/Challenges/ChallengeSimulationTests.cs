@@ -23,7 +23,7 @@ public sealed class ChallengeSimulationTests(ITestOutputHelper output)
     public void Nodes_without_some_data_are_found_out() => RunLacking(networks: 1, epochs: 40);
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Simulations)]
     public void Of_a_hundred_thousand_honest_node_epochs_none_is_unpaid()
     {
         SimulatedNode[][] others = [[Liar, Liar, Liar], [Silent, Liar, Liar], [Silent, Silent, Honest], [Honest, Honest, Honest]];
@@ -34,7 +34,7 @@ public sealed class ChallengeSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Simulations)]
     public void Nodes_without_some_data_are_found_out_as_often_as_computed() => RunLacking(networks: 5, epochs: 300);
 
     private static int RunHonest(int seed, int epochs, SimulatedNode[] others)

@@ -7,6 +7,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Challenges;
 

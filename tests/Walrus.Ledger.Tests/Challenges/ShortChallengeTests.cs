@@ -1,7 +1,7 @@
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Challenges;
 

@@ -2,6 +2,7 @@ using CsCheck;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Committees;
 
@@ -34,7 +35,7 @@ public sealed class ActiveSetTests
     }
 
     [Fact]
-    public void The_set_stays_within_its_bounds() => Gen.Select(Gen.ULong[0, 12], Gen.ULong[0, 20]).Array[0, 60].Sample(ops =>
+    public void The_set_stays_within_its_bounds() => Gen.Select(Gen.ULong[0, 12], Gen.ULong[0, 20]).Array[0, 60].ForAll(ops =>
     {
         ActiveSet set = ActiveSet.Empty;
         foreach ((ulong node, ulong stake) in ops)

@@ -3,6 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Committees;
 

@@ -7,6 +7,7 @@ using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Staking;
 using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Epochs;
 

@@ -2,10 +2,11 @@ using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
-using Walrus.Ledger.Events;
 using Walrus.Ledger.EventBlobs;
+using Walrus.Ledger.Events;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.EventBlobs;
 

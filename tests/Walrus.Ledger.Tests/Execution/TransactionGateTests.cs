@@ -5,8 +5,8 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Execution;
 

@@ -10,8 +10,8 @@ using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Proofs;
 using Walrus.Ledger.Reads;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Formats;
 
@@ -96,7 +96,7 @@ public sealed class DecoderFuzzTests
         Gen<byte[]> random = Gen.Byte.Array[0, 200];
         Gen<byte[]> damaged =
             Gen.Select(Gen.Int[0, samples.Length - 1].Select(i => samples[i]), Gen.Int[0, int.MaxValue], Gen.Byte, Gen.Int[0, 3], Damage);
-        Gen.OneOf(random, damaged).Sample(bytes =>
+        Gen.OneOf(random, damaged).ForAll(bytes =>
         {
             try
             {

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Formats;
 

@@ -10,6 +10,7 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Formats;
 

@@ -1,9 +1,8 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
-using Walrus.Ledger.Invariants;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Invariants;
 

@@ -5,9 +5,9 @@ using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.Reads;
-using Walrus.Ledger.State;
 using Walrus.Ledger.Staking;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Ledger.State;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Invariants;
 

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Networks;
 

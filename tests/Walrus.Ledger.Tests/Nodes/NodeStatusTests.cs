@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Nodes;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Nodes;
 

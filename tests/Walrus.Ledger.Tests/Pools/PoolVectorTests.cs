@@ -6,6 +6,7 @@ using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Pools;
 

@@ -6,7 +6,7 @@ using Walrus.Core.Messages;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Proofs;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Proofs;
 

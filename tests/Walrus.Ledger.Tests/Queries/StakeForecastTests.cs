@@ -2,7 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Queries;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Queries;
 

@@ -4,7 +4,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Reads;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Reads;
 
@@ -117,7 +117,7 @@ public sealed class ReadMeterTests
 
     [Fact]
     public void Whatever_a_reader_does_one_batch_is_the_most_that_is_lost() =>
-        Gen.Select(Gen.Int[0, 3], Gen.ULong[0, 6 * MiB]).Array[1, 40].Sample(steps =>
+        Gen.Select(Gen.Int[0, 3], Gen.ULong[0, 6 * MiB]).Array[1, 40].ForAll(steps =>
         {
             ReadChannel channel = Channel with { Balance = 1_000_000 };
             ReadMeter meter = new(Network, channel, Batch);

@@ -9,8 +9,8 @@ using Walrus.Ledger.Execution;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Snapshots;
-using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Snapshots;
 
@@ -124,37 +124,38 @@ public sealed class LedgerSnapshotTests
         Assert.Throws<InvalidSnapshotException>(() => Make.Restored(Machine.Genesis, []));
     }
 
-    /// <summary>With the seeds that once found something: a key that was there twice, a count beyond all numbers.</summary>
-    [Theory]
-    [InlineData(null, 1000)]
-    [InlineData("b0CubXufTwy2", 1)]
-    [InlineData("63fJGZU9pZY1", 1)]
-    public void Damaged_bytes_give_an_error_of_the_protocol_or_the_same_state(string? seed, long times)
+    [Fact]
+    public void Damaged_bytes_give_an_error_of_the_protocol_or_the_same_state()
     {
         Fill();
         byte[][] frames = Make.Frames(Machine.BeginSnapshot());
         Bytes32 hash = Machine.StateHash();
-        Gen.Select(Gen.Int[0, frames.Length - 1], Gen.Int[0, int.MaxValue], Gen.Byte, Gen.Int[0, 2])
-            .Sample((frame, position, value, kind) =>
+        var damages = Gen.Select(Gen.Int[0, frames.Length - 1], Gen.Int[0, int.MaxValue], Gen.Byte, Gen.Int[0, 2]);
+        damages.ForAll(Restore, iter: 1000);
+        // These seeds once found a duplicate key, and a count that overflows.
+        damages.Sample(Restore, seed: "b0CubXufTwy2", iter: 1);
+        damages.Sample(Restore, seed: "63fJGZU9pZY1", iter: 1);
+
+        void Restore(int frame, int position, byte value, int kind)
+        {
+            byte[] whole = frames[frame];
+            int at = position % whole.Length;
+            byte[] damaged = kind switch
             {
-                byte[] whole = frames[frame];
-                int at = position % whole.Length;
-                byte[] damaged = kind switch
-                {
-                    0 => whole[..at],
-                    1 => [.. whole[..at], value, .. whole[at..]],
-                    _ => [.. whole[..at], value, .. whole[(at + 1)..]],
-                };
-                try
-                {
-                    // The effects that are remembered are no part of the state.
-                    Assert.Equal(hash, Make.Restored(Machine.Genesis, [.. frames[..frame], damaged, .. frames[(frame + 1)..]]).StateHash());
-                }
-                catch (ProtocolException)
-                {
-                    // Refused, which is what damaged bytes deserve.
-                }
-            }, seed: seed, iter: times);
+                0 => whole[..at],
+                1 => [.. whole[..at], value, .. whole[at..]],
+                _ => [.. whole[..at], value, .. whole[(at + 1)..]],
+            };
+            try
+            {
+                // The effects that are remembered are no part of the state.
+                Assert.Equal(hash, Make.Restored(Machine.Genesis, [.. frames[..frame], damaged, .. frames[(frame + 1)..]]).StateHash());
+            }
+            catch (ProtocolException)
+            {
+                // Refused, which is what damaged bytes deserve.
+            }
+        }
     }
 
     /// <summary>The change of epoch that a block made, by executing all up to it.</summary>

@@ -43,7 +43,7 @@ public sealed class ExchangeRateTests
 
     [Fact]
     public void Nothing_is_won_by_converting_there_and_back() => Gen.Select(Gen.ULong[1, 5_000_000_000_000_000_000], Gen.ULong, Gen.ULong)
-        .Sample((wal, shares, amount) =>
+        .ForAll((wal, shares, amount) =>
         {
             ExchangeRate rate = ExchangeRate.Of(wal, shares % wal);
             ulong held = amount % (wal + 1);

@@ -7,6 +7,7 @@ using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Staking;
 

@@ -4,6 +4,7 @@ using Walrus.Ledger.Errors;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Staking;
 using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Staking;
 

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Staking;
-using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Staking;
 
@@ -14,7 +14,7 @@ public sealed class StakingPropertyTests
         Gen.Select(Gen.Int[0, 5], Gen.Int[0, 100], Gen.ULong[1, 50_000_000_000]).Array[1, 80];
 
     [Fact]
-    public void Stakers_get_their_principal_and_no_reward_is_lost() => Histories.Sample(history =>
+    public void Stakers_get_their_principal_and_no_reward_is_lost() => Histories.ForAll(history =>
     {
         Scenario scenario = new();
         foreach ((int kind, int which, ulong amount) in history)

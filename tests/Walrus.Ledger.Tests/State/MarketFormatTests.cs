@@ -5,6 +5,7 @@ using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
 using Walrus.Ledger.Tests.Support;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.State;
 
@@ -16,7 +17,7 @@ public sealed class MarketFormatTests
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
     [Fact]
-    public void Everything_is_read_back() => Operations.Array[60, 100].Sample(operations =>
+    public void Everything_is_read_back() => Operations.Array[60, 100].ForAll(operations =>
     {
         TestLedger ledger = new(shards: 10, capacity: 30_000_000);
         for (int i = 0; i < operations.Length; i++)

@@ -7,6 +7,7 @@ using Walrus.Ledger.Staking;
 using Walrus.Ledger.Subsidies;
 using Walrus.Ledger.Tests.Support;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Subsidies;
 

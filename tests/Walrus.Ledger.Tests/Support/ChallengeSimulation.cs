@@ -7,6 +7,7 @@ using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 

@@ -7,6 +7,7 @@ using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 

@@ -1,5 +1,6 @@
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 

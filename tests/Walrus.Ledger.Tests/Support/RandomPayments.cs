@@ -5,6 +5,7 @@ using Walrus.Ledger.Objects;
 using Walrus.Ledger.Reads;
 using Walrus.Ledger.Subsidies;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 

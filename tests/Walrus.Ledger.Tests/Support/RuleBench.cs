@@ -12,6 +12,7 @@ using Walrus.Ledger.Pools;
 using Walrus.Ledger.Staking;
 using Walrus.Ledger.State;
 using Walrus.Ledger.Transactions;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 

@@ -1,5 +1,7 @@
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Invariants;
+using Walrus.Ledger.Tests.Invariants;
+using Walrus.Support.Ledgers;
 
 namespace Walrus.Ledger.Tests.Support;
 

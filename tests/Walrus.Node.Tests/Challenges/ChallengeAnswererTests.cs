@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using Walrus.Core.Challenges;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Tests.Vectors;
 using Walrus.Grains.Challenges;
 using Walrus.Node.Tests.Support;
 using Walrus.Storage;
 using Walrus.Storage.Slivers;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Node.Tests.Challenges;
 

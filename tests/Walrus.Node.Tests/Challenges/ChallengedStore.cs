@@ -4,10 +4,10 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
-using Walrus.Core.Tests.Vectors;
 using Walrus.Grains.Challenges;
 using Walrus.Storage;
 using Walrus.Storage.Slivers;
+using Walrus.Support.Vectors;
 
 namespace Walrus.Node.Tests.Challenges;
 

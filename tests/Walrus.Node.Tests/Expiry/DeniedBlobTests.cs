@@ -38,9 +38,9 @@ public sealed class DeniedBlobTests
             Assert.IsType<BlobStatus.Nonexistent>(await node.GetBlobStatusAsync(denied, Test));
         }
 
-        await NodeWatch.EventuallyAsync(
-            () => network.Nodes.All(node => !node.Store.ContainsMetadata(denied) && node.Store.ListSlivers(denied).Count == 0),
-            "every node dropped it");
+        await Until(
+            "every node dropped it",
+            () => network.Nodes.All(node => !node.Store.ContainsMetadata(denied) && node.Store.ListSlivers(denied).Count == 0));
         Assert.Equal(Content.Of(5_001, 5_001), await network.Client.ReadAsync(blobs[1].BlobId));
     }
 

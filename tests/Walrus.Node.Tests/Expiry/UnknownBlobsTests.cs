@@ -21,8 +21,7 @@ public sealed class UnknownBlobsTests
         await store.PutMetadataAsync(Unknown, Content.Of(3, 100), Test);
 
         await network.Clock.AdvanceEpochsAsync(1, Test);
-        await NodeWatch.EventuallyAsync(
-            () => store.FindEnd(Unknown) is not null && store.ListSlivers(expiring).Count == 0, "the node swept its store");
+        await Until("the node swept its store", () => store.FindEnd(Unknown) is not null && store.ListSlivers(expiring).Count == 0);
         Epoch noticed = network.Clock.Read().Epoch;
         Assert.Equal(noticed.Plus(2), store.FindEnd(Unknown));
         Assert.True(store.ContainsMetadata(Unknown));
@@ -30,6 +29,6 @@ public sealed class UnknownBlobsTests
         await network.Clock.AdvanceEpochsAsync(1, Test);
         Assert.True(store.ContainsMetadata(Unknown));
         await network.Clock.AdvanceEpochsAsync(1, Test);
-        await NodeWatch.EventuallyAsync(() => !store.ContainsMetadata(Unknown), "the node deleted it");
+        await Until("the node deleted it", () => !store.ContainsMetadata(Unknown));
     }
 }

@@ -39,12 +39,13 @@ public sealed class InconsistentBlobTests
 
         victim.Services.GetRequiredService<NodeHealers>()
             .For(victim.Services.GetRequiredService<LocalNodes>().Get($"node-{victim.Index}")).Add(blob);
-        await NodeWatch.EventuallyAsync(
+        await Until(
+            "the blob is invalid",
             () => network.Ledger.Read(machine => machine.FindBlob(blob)?.Invalid is not null),
-            "the blob is invalid", () => NodeWatch.Describe(victim, blob));
-        await NodeWatch.EventuallyAsync(
-            () => network.Nodes.All(node => !node.Store.ContainsMetadata(blob) && node.Store.ListSlivers(blob).Count == 0),
+            () => NodeWatch.Describe(victim, blob));
+        await Until(
             "every node dropped it",
+            () => network.Nodes.All(node => !node.Store.ContainsMetadata(blob) && node.Store.ListSlivers(blob).Count == 0),
             () => string.Join(' ', network.Nodes.Select(node => NodeWatch.Describe(node, blob))));
 
         Assert.False(network.Ledger.Read(machine => machine.IsCertified(blob)));

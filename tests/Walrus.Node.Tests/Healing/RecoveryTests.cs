@@ -38,7 +38,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Epochs)]
     public async Task A_wiped_node_reads_hardly_more_than_theory_for_20_MB_blobs()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 100, Silos = 1, Seed = 45 });

@@ -37,8 +37,9 @@ public sealed class ScrubTests
                 await network.Gateway.PostAsync(new Uri($"/admin/v1/nodes/{Node}/scrub", UriKind.Relative), content: null);
             Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
         });
-        await NodeWatch.EventuallyAsync(
-            async () => (await ReadScrubAsync(network)).GetProperty("ended").ValueKind == JsonValueKind.String, "the walk has ended");
+        await Until(
+            "the walk has ended",
+            async () => (await ReadScrubAsync(network)).GetProperty("ended").ValueKind == JsonValueKind.String);
         JsonElement ended = await ReadScrubAsync(network);
         Assert.False(ended.GetProperty("running").GetBoolean());
         Assert.InRange(ended.GetProperty("damaged").GetInt64(), 1, ended.GetProperty("entries").GetInt64());
@@ -58,9 +59,9 @@ public sealed class ScrubTests
         Assert.NotEmpty(held);
         await network.Nodes[Node].InjectAsync(new NodeFault(NodeFaultKind.BitRot, Rate: 1, Seed: 3));
         await askForScrub();
-        await NodeWatch.EventuallyAsync(
-            () => store.GetStatistics().DamagedRecords >= held.Count && held.SequenceEqual(store.ListSlivers(blob.BlobId)),
+        await Until(
             "all that was damaged is healed",
+            () => store.GetStatistics().DamagedRecords >= held.Count && held.SequenceEqual(store.ListSlivers(blob.BlobId)),
             () => NodeWatch.Describe(network.Nodes[Node], blob.BlobId));
         foreach (SliverKey key in held)
         {

@@ -37,16 +37,16 @@ public sealed class NodeProblemTests : IAsyncLifetime
     {
         (WalrusTestNode newcomer, HealthBoard board) = (_network.Nodes[4], CreateBoard());
         using NodeProblems problems = await WatchAsync(board, Local(4));
-        Assert.StartsWith("Node node-4 is not registered", await UntilAsync(board, "node_idle"), StringComparison.Ordinal);
+        Assert.StartsWith("Node node-4 is not registered", await ReportedAsync(board, "node_idle"), StringComparison.Ordinal);
         await newcomer.RegisterAsync(new NodeVotes(100, 2000, 0, 1L << 38));
         await _network.Holder.StakeAsync(newcomer, 1_000_000_000);
-        Assert.StartsWith("Node node-4 has too little stake", await UntilAsync(board, "node_idle"), StringComparison.Ordinal);
+        Assert.StartsWith("Node node-4 has too little stake", await ReportedAsync(board, "node_idle"), StringComparison.Ordinal);
         await _network.Holder.StakeAsync(newcomer, 400_000_000_000_000_000);
         Assert.Empty(board.Check());
 
         ulong balance = _network.Ledger.Read(machine => machine.FindAccount(Local(4).Account.Address)!.Balance);
         await newcomer.SubmitAsync(new TransferWal(_network.Holder.Address, balance));
-        Assert.Contains("its account is empty", await UntilAsync(board, "node_funds"), StringComparison.Ordinal);
+        Assert.Contains("its account is empty", await ReportedAsync(board, "node_funds"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,9 +66,9 @@ public sealed class NodeProblemTests : IAsyncLifetime
         };
         HealthBoard board = CreateBoard();
         using NodeProblems problems = await WatchAsync(board, broken);
-        Assert.Contains("refuses uploads: No space left on device.", await UntilAsync(board, "node_disk"), StringComparison.Ordinal);
+        Assert.Contains("refuses uploads: No space left on device.", await ReportedAsync(board, "node_disk"), StringComparison.Ordinal);
         foreach (string name in (string[])["node_stopped", "node_stalled", "node_foreign_data"])
-            await UntilAsync(board, name);
+            await ReportedAsync(board, name);
         Assert.All(board.Check(), static active =>
             Assert.Equal((ListenerRoles.None, "node-0"), (active.Problem.Stops, active.Problem.Node)));
     }
@@ -100,7 +100,8 @@ public sealed class NodeProblemTests : IAsyncLifetime
         // The problem shows between the end of a round and the end of its epoch.
         for (int steps = 0; steps < 240 && !Has(board, "node_unproven"); steps++)
             await _network.Clock.AdvanceAsync(TimeSpan.FromSeconds(3), Cancel);
-        Assert.StartsWith("Node node-3 has not proven 3 of its shards", await UntilAsync(board, "node_unproven"), StringComparison.Ordinal);
+        string reason = await ReportedAsync(board, "node_unproven");
+        Assert.StartsWith("Node node-3 has not proven 3 of its shards", reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -109,16 +110,13 @@ public sealed class NodeProblemTests : IAsyncLifetime
         HealthBoard board = CreateBoard();
         using NodeProblems problems = await WatchAsync(board, Local(3));
         await _network.Nodes[3].StopAsync();
-        await UntilAsync(board, "node_stopped");
+        await ReportedAsync(board, "node_stopped");
         Assert.False(Has(board, "node_repairs"));
         Services.GetRequiredService<NodeHealers>().For(Local(3)).Add(new BlobId(new byte[32]));
-        Assert.Contains("lacked parts of blobs for an hour (1 now)", await UntilAsync(board, "node_repairs"), StringComparison.Ordinal);
+        Assert.Contains("lacked parts of blobs for an hour (1 now)", await ReportedAsync(board, "node_repairs"), StringComparison.Ordinal);
 
         await _network.Nodes[3].StartAsync();
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(10));
-        while (Has(board, "node_repairs"))
-            await look.WaitForNextTickAsync(limit.Token);
+        await Until("node_repairs has ended", () => !Has(board, "node_repairs"));
     }
 
     private static bool Has(HealthBoard board, string name) => board.Check().Any(active => active.Problem.Name == name);
@@ -126,16 +124,13 @@ public sealed class NodeProblemTests : IAsyncLifetime
     private static Task<Walrus.Ledger.Transactions.TransactionEffects> MoveAsync(WalrusTestNode node, string url) =>
         node.SubmitAsync(new ChangeNodeProfile(node.Id, new NodeProfile(node.Name, url, default, NodeMetadata.Empty)));
 
-    private static async Task<string> UntilAsync(HealthBoard board, string name)
+    private static async Task<string> ReportedAsync(HealthBoard board, string name)
     {
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(10));
-        while (true)
-        {
-            if (board.Check().FirstOrDefault(active => active.Problem.Name == name) is { } found)
-                return found.Reason;
-            await look.WaitForNextTickAsync(limit.Token);
-        }
+        string? reason = null;
+        await Until($"{name} is reported", () => (reason = ReasonOf(name)) is not null);
+        return reason!;
+
+        string? ReasonOf(string problem) => board.Check().FirstOrDefault(active => active.Problem.Name == problem)?.Reason;
     }
 
     private LocalNode Local(int index) => Services.GetRequiredService<LocalNodes>().All[index];

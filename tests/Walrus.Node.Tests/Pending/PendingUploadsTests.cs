@@ -46,8 +46,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         Assert.Equal(202, (await PutMetadataAsync(node, blob)).Code);
         await fixture.RegisterAsync(blob);
         // Asking for the status moves nothing.
-        while (await MetadataStatusAsync(node, blob) != "\"stored\"")
-            await Task.Yield();
+        await Until("the metadata is stored", async () => await MetadataStatusAsync(node, blob) == "\"stored\"");
     }
 
     [Fact]
@@ -60,8 +59,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         time.Advance(Keeping.Retention - TimeSpan.FromSeconds(1));
         Assert.Equal("\"buffered\"", await MetadataStatusAsync(node, blob));
         time.Advance(TimeSpan.FromSeconds(1));
-        while (await MetadataStatusAsync(node, blob) != "\"nonexistent\"")
-            await Task.Yield();
+        await Until("the metadata is dropped", async () => await MetadataStatusAsync(node, blob) == "\"nonexistent\"");
         Assert.Equal(202, (await PutMetadataAsync(node, fixture.NewBlob())).Code);
     }
 
@@ -132,8 +130,7 @@ public sealed class PendingUploadsTests(NodeFixture fixture)
         (await again)
             .AssertRefused(503, "UNAVAILABLE", "UNAVAILABLE", "the node's store takes no writes", """{"cause":"STORE_UNWRITABLE"}""");
         string expected = $"Warning: What came of blob {blob.Id} before its registration could not be stored.";
-        while (!node.Log.Any(line => line.StartsWith(expected, StringComparison.Ordinal)))
-            await Task.Yield();
+        await Until("the failure is logged", () => node.Log.Any(line => line.StartsWith(expected, StringComparison.Ordinal)));
     }
 
     private Task<ServedNode> ServeAsync(PendingUploadOptions pending, TimeProvider? time = null) =>

@@ -61,14 +61,14 @@ public sealed class ShardMovesTests
             Assert.All(locked[node], shard => Assert.True(network.Nodes[node].Store.HoldsPair(blob.BlobId, shard)));
 
         // The epoch goes on when a quorum has attested; whose shards are wanted may be among the others.
-        await NodeWatch.EventuallyAsync(
+        await Until(
+            "every member has attested",
             () => network.Ledger.Read(static machine =>
-                machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)),
-            "every member has attested");
+                machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)));
         await network.Clock.AdvanceEpochsAsync(1, Test);
-        await NodeWatch.EventuallyAsync(
-            () => locked.Index().All(node => node.Item.All(shard => !network.Nodes[node.Index].Store.HoldsPair(blob.BlobId, shard))),
-            "old shards are gone");
+        await Until(
+            "old shards are gone",
+            () => locked.Index().All(node => node.Item.All(shard => !network.Nodes[node.Index].Store.HoldsPair(blob.BlobId, shard))));
         Assert.All(
             await Task.WhenAll(network.Nodes.Select(static node => node.ReportAsync())), static report => Assert.Empty(report.ReadOnly));
     }
@@ -124,8 +124,9 @@ public sealed class ShardMovesTests
         foreach (StoredBlob blob in blobs)
             await NodeWatch.EventuallyHoldsAsync(network, 2, blob.BlobId);
         Assert.Equal(0, network.Services(0).GetRequiredService<RecoveryTally>().TransferSlivers);
-        await NodeWatch.EventuallyAsync(
-            async () => (await network.Nodes[2].ReportAsync()) is { Status: "Active", Backlog: 0, Epoch.Value: 3 }, "it is active");
+        await Until(
+            "it is active",
+            async () => (await network.Nodes[2].ReportAsync()) is { Status: "Active", Backlog: 0, Epoch.Value: 3 });
     }
 
     private static async Task AssertSaysReadOnlyAsync(WalrusNetwork network, int index, ShardIndex[] locked)

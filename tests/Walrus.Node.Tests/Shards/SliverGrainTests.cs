@@ -29,9 +29,9 @@ public sealed class SliverGrainTests : IAsyncLifetime
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Seed = 62 });
         _node = _network.Services(0).GetRequiredService<LocalNodes>().Get("node-0");
         // The network starts with a quorum of attestations, which need not include every node.
-        await NodeWatch.EventuallyAsync(
-            () => _network.Ledger.Read(static machine => machine.Nodes().All(node => node.LastSyncDone >= machine.Epoch)),
-            "every member has attested");
+        await Until(
+            "every member has attested",
+            () => _network.Ledger.Read(static machine => machine.Nodes().All(node => node.LastSyncDone >= machine.Epoch)));
         BlobId blob = (await _network.Client.StoreAsync(new byte[3000], epochs: 5, permanent: true)).BlobId;
         await NodeWatch.EventuallyHoldsAsync(_network, 0, blob);
         _sliver = new SliverKey(blob, NodeWatch.Member(_network, 0).Shards[0], Axis.Primary);
@@ -66,7 +66,7 @@ public sealed class SliverGrainTests : IAsyncLifetime
 
         await _network.Nodes[0].StartAsync();
 
-        await NodeWatch.EventuallyAsync(() => _node.Shards.Lacking(_sliver.Blob).Length == 0, "the shard has recovered");
+        await Until("the shard has recovered", () => _node.Shards.Lacking(_sliver.Blob).Length == 0);
         await NodeWatch.AssertServesAsync(_network, 0, _sliver.Blob);
     }
 

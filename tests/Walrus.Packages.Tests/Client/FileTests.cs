@@ -1,6 +1,5 @@
 using System.Net;
 using Walrus.Core.Identifiers;
-using Walrus.Server.Tests;
 using Walrus.Testing;
 
 namespace Walrus.Packages.Tests;

@@ -1,9 +1,6 @@
 using System.Diagnostics;
 using System.IO.Compression;
-using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
-using Walrus.Architecture.Tests;
-using Walrus.Server.Tests;
 
 namespace Walrus.Packages.Tests;
 
@@ -51,25 +48,13 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _user.Dispose();
 
     [Fact]
-    [Trait("Category", "Cluster")]
-    public async Task The_packages_of_this_build_serve_every_kind_of_user()
-    {
-        await _user.PackAsync(Repository.Root, "--no-build", "--platform", RuntimeInformation.RuntimeIdentifier);
-        await UsePackagesAsync();
-    }
-
-    [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task The_packages_of_a_fresh_clone_work_without_it()
+    [Suite(Suite.Packages)]
+    public async Task The_packages_of_a_fresh_clone_serve_every_kind_of_user()
     {
         await _user.CloneAsync();
         await _user.PackAsync(_user["clone"]);
         Directory.Delete(_user["clone"], recursive: true);
-        await UsePackagesAsync();
-    }
 
-    private async Task UsePackagesAsync()
-    {
         Assert.All(Directory.GetFiles(_user["feed"], "*.nupkg"), AssertComplete);
         await Task.WhenAll(BuildProjectsAsync(), UseToolAsync());
         Assert.DoesNotContain("Walrus.Client", File.ReadLines(_user["Hello/inputs.txt"]));
@@ -114,7 +99,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         string walrus = _user["tools/walrus"];
         Process up = _user.Start(
             walrus,
-            ["up", "--json", "--", .. ServerProcessHandle.Arguments(_ports, "data", "--dashboard-port", $"{ServerPorts.FindRow(1)}")]);
+            ["up", "--json", "--", .. ServerProcessHandle.Arguments(_ports, "data", "--dashboard-port", $"{FreePorts.Take()}")]);
         Task<string> errors = up.StandardError.ReadToEndAsync();
         if (await up.StandardOutput.ReadLineAsync() is null)
             Assert.Fail(await errors);
@@ -130,14 +115,14 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
 
     private async Task BuildProjectsAsync()
     {
-        string hello = UserFolder.Example("dotnet.md", 0, ("http://127.0.0.1:31415", Gateway));
+        string hello = UserFolder.Example("use/dotnet.md", 0, ("http://127.0.0.1:31415", Gateway));
         Assert.InRange(hello.AsSpan().Count('\n'), 1, 10);
         string host = UserFolder.Example(
-            "aspire-integration.md", 0, ("(args)", "(new DistributedApplicationOptions { DisableDashboard = true })"),
-            ("builder.Build().Run();", UserFolder.Example("aspire-integration.md", 2) + AppHostDriver));
+            "use/aspire.md", 0, ("(args)", "(new DistributedApplicationOptions { DisableDashboard = true })"),
+            ("builder.Build().Run();", UserFolder.Example("use/aspire.md", 2) + AppHostDriver));
         _user.WriteProject("Hello", "Microsoft.NET.Sdk", "Walrus", hello);
-        _user.CopySample(UserFolder.Example("testing.md", 0), UserFolder.Example("testing.md", 1));
-        _user.WriteProject("Api", "Microsoft.NET.Sdk.Web", "Walrus.Aspire.Client", UserFolder.Example("aspire-integration.md", 1));
+        _user.CopySample(UserFolder.Example("use/testing.md", 0), UserFolder.Example("use/testing.md", 1));
+        _user.WriteProject("Api", "Microsoft.NET.Sdk.Web", "Walrus.Aspire.Client", UserFolder.Example("use/aspire.md", 1));
         _user.WriteProject("Host", $"Aspire.AppHost.Sdk/{UserFolder.VersionOf("Aspire.Hosting")}", "Walrus.Aspire.Hosting", host,
             """<ProjectReference Include="../Api/Api.csproj;../sample/Gallery/Gallery.csproj" />""");
         IEnumerable<string> projects = new[] { "Hello", "Api", "Host", "sample/Gallery", "sample/Gallery.AppHost", "sample/Gallery.Tests" }

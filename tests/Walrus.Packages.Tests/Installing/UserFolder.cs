@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using Walrus.Architecture.Tests;
-using Walrus.Server.Tests;
 
 namespace Walrus.Packages.Tests;
 

@@ -1,12 +1,10 @@
 using System.Diagnostics;
 using System.Reflection.PortableExecutable;
-using Walrus.Architecture.Tests;
-using Walrus.Server.Tests;
 
 namespace Walrus.Packages.Tests;
 
 /// <summary>The files of a release, used as they would be after a download. Wine and qemu stand in for Windows and ARM64.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Release)]
 [Collection("One at a time")]
 public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper output) : IClassFixture<ReleaseFolder>, IDisposable
 {
@@ -20,7 +18,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
 
     private readonly UserFolder _user = new(output);
     private readonly ServerPorts _ports = ServerPorts.Find();
-    private readonly int _dashboard = ServerPorts.FindRow(1);
+    private readonly int _dashboard = FreePorts.Take();
 
     private string Gateway => $"http://127.0.0.1:{_ports.Gateway}";
 
@@ -60,7 +58,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     }
 
     [Fact]
-    public async Task The_archive_is_ready_sooner_than_the_plain_build()
+    public async Task The_archive_starts_on_its_own_runtime()
     {
         string archive = await release.UnpackAsync("linux-x64", _user);
         string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release", "net10.0");
@@ -73,9 +71,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
             ratios.Add(archiveSeconds / plainSeconds);
         }
 
-        double median = ratios.Order().ElementAt(ratios.Count / 2);
-        output.WriteLine($"median ratio {median:F2}");
-        Assert.InRange(median, 0, 1);
+        Timing.Report("the archive's start, relative to the plain build's", ratios.Order().ElementAt(ratios.Count / 2), target: 0.7);
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Xml.Linq;
-using Walrus.Architecture.Tests;
 
 namespace Walrus.Packages.Tests;
 

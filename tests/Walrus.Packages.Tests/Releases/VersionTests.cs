@@ -1,6 +1,4 @@
-using Walrus.Architecture.Tests;
 using Walrus.Pack;
-using Walrus.Server.Tests;
 
 namespace Walrus.Packages.Tests;
 

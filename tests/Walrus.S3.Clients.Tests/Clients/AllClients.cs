@@ -1,9 +1,9 @@
 namespace Walrus.S3.Clients.Tests;
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Clients)]
 public sealed class OneServerClientTests(OneServer place) : AllClients(place), IClassFixture<OneServer>;
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Clients)]
 public sealed class TwoGatewaysClientTests(TwoGateways place) : AllClients(place), IClassFixture<TwoGateways>;
 
 /// <summary>The campaign: the common clients at full size, and the others.</summary>

@@ -1,9 +1,9 @@
 namespace Walrus.S3.Clients.Tests;
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Clients)]
 public sealed class OneServerApplicationTests(OneServer place) : Applications(place), IClassFixture<OneServer>;
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Clients)]
 public sealed class TwoGatewaysApplicationTests(TwoGateways place) : Applications(place), IClassFixture<TwoGateways>;
 
 /// <summary>Web applications and administration tools, with their default settings.</summary>

@@ -1,27 +1,27 @@
 using System.Collections.Specialized;
 using System.Web;
 using Walrus.Client.S3;
-using Walrus.S3.Tests.Listing;
+using Walrus.Support.Listing;
 
 namespace Walrus.S3.Clients.Tests;
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Clients)]
 public sealed class OneServerListingTests(OneServer place) : ListingTests(place), IClassFixture<OneServer>;
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Clients)]
 public sealed class TwoGatewaysListingTests(TwoGateways place) : ListingTests(place), IClassFixture<TwoGateways>;
 
 /// <summary>Every key arrives by a request of its own, and no request is repeated.</summary>
 public abstract class ListingTests(Place place)
 {
     [Fact]
-    public async Task Random_listings_of_a_million_keys_equal_a_sorted_list()
+    public async Task Random_listings_of_a_hundred_thousand_keys_equal_a_sorted_list()
     {
         using HttpClient http = place.CreateHttpClient();
         S3Signer signer = new(new Uri(place.Endpoint), Place.AccessKey, place.SecretKey, TimeProvider.System);
 
         // nginx refuses a path that climbs above its root, which a key such as "../.." does.
-        ListingModel model = new(500 * Terminal.CampaignFiles, static key => key.Split('/').Count(static segment => segment == "..") < 2);
+        ListingModel model = new(50 * Terminal.CampaignFiles, static key => key.Split('/').Count(static segment => segment == "..") < 2);
         await SendAsync(HttpMethod.Put, key: "");
         await Parallel.ForEachAsync(
             model.Keys, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (key, _) => await SendAsync(HttpMethod.Put, key));

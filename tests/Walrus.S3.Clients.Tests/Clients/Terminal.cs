@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Walrus.Server.Tests;
 
 namespace Walrus.S3.Clients.Tests;
 

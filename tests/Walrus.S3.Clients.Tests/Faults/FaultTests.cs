@@ -3,7 +3,7 @@ using Walrus.Client.Http;
 namespace Walrus.S3.Clients.Tests;
 
 /// <summary>Gateway, database and nodes are one process here, and die together.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Faults)]
 public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4, Day = "4s" })
 {
     protected override string[][] Victims => [[OneServer.Name]];
@@ -11,7 +11,7 @@ public sealed class OneServerFaultTests() : FaultTests(new OneServer { Nodes = 4
     protected override string[] GatewayDatabaseAndNodes => [OneServer.Name];
 }
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Faults)]
 public sealed class TwoGatewaysFaultTests() : FaultTests(new TwoGateways { Nodes = 4, SeparatesNodes = true, Day = "4s" })
 {
     // Without two of four nodes there is no quorum.
@@ -37,11 +37,8 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
     [Fact]
     public async Task Ten_thousand_changes_under_random_kills_lose_no_object_and_leave_no_blob_behind()
     {
-        int seed = int.TryParse(Environment.GetEnvironmentVariable("WALRUS_TEST_SEED"), out int given)
-            ? given
-            : Random.Shared.Next(1_000_000);
-        Report($"WALRUS_TEST_SEED={seed}");
-        Random dice = new(seed);
+        Report($"{TestSeed.Variable}={TestSeed.Value}");
+        Random dice = new(TestSeed.Value);
         string[][] rounds = [.. Enumerable.Range(0, 8).Select(round => Victims[round % Victims.Length])];
         dice.Shuffle(rounds);
         using ChangeLoad load = await ChangeLoad.CreateAsync(place, dice);
@@ -119,9 +116,7 @@ public abstract class FaultTests(Place place) : IAsyncLifetime
 
     private static async Task WaitAsync(Task work, Func<bool> hasProgressed)
     {
-        using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(10));
-        while (!work.IsCompleted && !hasProgressed())
-            await poll.WaitForNextTickAsync();
+        await Until("the work has progressed", () => work.IsCompleted || hasProgressed(), limit: TimeSpan.FromMinutes(10));
         if (!work.IsCompleted)
             return;
         await work;

@@ -1,14 +1,13 @@
 using System.Globalization;
 using Walrus.Client.Ledger;
 using Walrus.Core.Parameters;
-using Walrus.Server.Tests;
 
 namespace Walrus.S3.Clients.Tests;
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Faults)]
 public sealed class OneServerLifetimeTests() : LifetimeTests(new OneServer { Nodes = 4 });
 
-[Trait("Category", "Campaign")]
+[Suite(Suite.S3Faults)]
 public sealed class TwoGatewaysLifetimeTests() : LifetimeTests(new TwoGateways { Nodes = 4 });
 
 /// <summary>Objects outlive the longest lifetime that the ledger sells.</summary>

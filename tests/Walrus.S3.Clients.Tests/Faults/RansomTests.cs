@@ -10,12 +10,11 @@ using Walrus.Core.Messages;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
-using Walrus.Server.Tests;
 
 namespace Walrus.S3.Clients.Tests;
 
 /// <summary>An intruder has the disk and the keys of the S3 host. Versions in compliance mode survive all that this allows.</summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Backups)]
 public sealed class RansomTests : IAsyncLifetime
 {
     private const string Bucket = "vault", Note = "pay.txt";
@@ -167,7 +166,7 @@ public sealed class RansomTests : IAsyncLifetime
         }
 
         // All the account's WAL buys less than a shard, so no certificate of the intruder's node has any weight.
-        ObjectId node = await _network.RegisterAsync(stolen, keys, "intruder", ServerPorts.FindRow(1));
+        ObjectId node = await _network.RegisterAsync(stolen, keys, "intruder", FreePorts.Take());
         await _network.SubmitAsync(stolen, new StakeWal(node, (await _network.Ledger.GetAccountAsync(stolen.Address)).Balance - 1));
         await _network.AdvanceAsync(epochs: 2);
         Epoch epoch = (await _network.Ledger.GetInfoAsync()).Epoch;

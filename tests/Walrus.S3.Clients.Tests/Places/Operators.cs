@@ -12,7 +12,6 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
-using Walrus.Server.Tests;
 
 namespace Walrus.S3.Clients.Tests;
 
@@ -72,7 +71,7 @@ internal sealed class Operators : IAsyncDisposable
     /// <summary>Starts S3 in an empty folder, with a copy of a key or with a new one. Its account has only what it is sent.</summary>
     public async Task<S3Host> StartS3Async(string name, string? keyFile = null)
     {
-        (string folder, int port) = (PathOf(name), ServerPorts.FindRow(1));
+        (string folder, int port) = (PathOf(name), FreePorts.Take());
         if (keyFile is not null)
             File.Copy(keyFile, Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "keys")).FullName, "buckets.key"));
         _processes.Add(
@@ -132,7 +131,7 @@ internal sealed class Operators : IAsyncDisposable
 
     private async Task JoinAsync(string name)
     {
-        int port = ServerPorts.FindRow(1);
+        int port = FreePorts.Take();
         _processes.Add(await ServerProcessHandle.StartAsync(
             [
                 "--roles", "node", "--node-name", name, "--public-url", $"http://127.0.0.1:{port}", "--node-base-port",

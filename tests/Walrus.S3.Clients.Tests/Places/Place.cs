@@ -6,7 +6,6 @@ using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
-using Walrus.Server.Tests;
 
 namespace Walrus.S3.Clients.Tests;
 
@@ -127,7 +126,7 @@ public sealed class OneServer : Place
 
     public override async ValueTask InitializeAsync()
     {
-        int port = ServerPorts.FindRow(2 + Nodes);
+        int port = FreePorts.Take(2 + Nodes);
         (Gateway.BaseAddress, Endpoint) = (new Uri($"http://127.0.0.1:{port}"), $"http://127.0.0.1:{port + 1}");
         await AddServerAsync(
             Name,

@@ -1,7 +1,6 @@
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
-using Walrus.Server.Tests;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.S3.Clients.Tests;
 
@@ -23,7 +22,7 @@ public sealed class TwoGateways : Place
     public override async ValueTask InitializeAsync()
     {
         (int nodePort, int gatewayPort, int s3Port, int proxyPort) =
-            (ServerPorts.FindRow(Nodes), ServerPorts.FindRow(2), ServerPorts.FindRow(2), ServerPorts.FindRow(1));
+            (FreePorts.Take(Nodes), FreePorts.Take(2), FreePorts.Take(2), FreePorts.Take());
         (Gateway.BaseAddress, Endpoint) = (new Uri($"http://127.0.0.1:{gatewayPort}"), $"https://127.0.0.1:{proxyPort}");
         NetworkPlan plan = new()
         {
@@ -74,7 +73,7 @@ public sealed class TwoGateways : Place
             ["ConnectionStrings__walrusdb"] = await _postgres.GetConnectionStringAsync(),
             ["Orleans__ClusterId"] = "s3",
             ["Orleans__ServiceId"] = "s3",
-            ["Orleans__Endpoints__SiloPort"] = $"{ServerPorts.FindRow(1)}",
+            ["Orleans__Endpoints__SiloPort"] = $"{FreePorts.Take()}",
         };
         foreach (string section in new[] { "Clustering", "GrainStorage__Default", "Reminders" })
         {

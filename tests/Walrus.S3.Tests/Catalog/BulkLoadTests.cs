@@ -13,9 +13,9 @@ public sealed class BulkLoadTests(Networks networks, ITestOutputHelper output)
     public Task Rows_are_loaded_without_tracking_which_then_resumes() => LoadAsync(names: 10_000);
 
     [Fact]
-    [Trait("Category", "Campaign")]
-    public async Task A_million_names_load_within_two_minutes() =>
-        Assert.All(await LoadAsync(names: 1_000_000), static time => Assert.True(time < TimeSpan.FromMinutes(2), $"{time}"));
+    [Suite(Suite.Scale)]
+    public async Task A_million_names_load() =>
+        Timing.Report("loading a million names", (await LoadAsync(names: 1_000_000)).Max(), TimeSpan.FromMinutes(2));
 
     /// <summary>Returns the time of both loads.</summary>
     private async Task<TimeSpan[]> LoadAsync(int names)

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Npgsql;
 using Walrus.S3.Catalog;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Catalog;

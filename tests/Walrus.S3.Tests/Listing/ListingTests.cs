@@ -1,4 +1,5 @@
 using Walrus.S3.Catalog;
+using Walrus.Support.Listing;
 using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Listing;

@@ -88,7 +88,7 @@ public sealed class MultipartTests(Networks networks)
     [Fact]
     public Task The_transfer_utility_works_in_memory() => TransferAsync(17_000_000);
 
-    [Fact, Trait("Category", "Campaign")]
+    [Fact, Suite(Suite.Scale)]
     public Task The_transfer_utility_moves_100_MB_in_memory() => TransferAsync(100_000_000);
 
     private async Task TransferAsync(int size)

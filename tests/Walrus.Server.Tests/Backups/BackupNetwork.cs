@@ -10,7 +10,7 @@ namespace Walrus.Server.Tests.Backups;
 internal sealed class BackupNetwork : IAsyncDisposable
 {
     private readonly DataFolder _folder = new();
-    private readonly int _s3Port = ServerPorts.FindRow(1);
+    private readonly int _s3Port = FreePorts.Take();
     private readonly SocketsHttpHandler _connections = new();
     private HostedServer? _server;
 

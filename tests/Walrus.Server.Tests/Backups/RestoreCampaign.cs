@@ -9,7 +9,7 @@ namespace Walrus.Server.Tests.Backups;
 /// Mixes stores, overwrites and deletes with backups, restores, restarts and 120 epochs, on a network with little capacity. Every key
 /// reads back, or <c>walrus s3 verify</c> names it and the restore did not promise it. <c>WALRUS_TEST_SEEDS=4,5</c> chooses other seeds.
 /// </summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Backups)]
 public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
 {
     private const int Epochs = 120, KeysPerBucket = 20;
@@ -68,7 +68,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
         string genesis = _network.PathOf("genesis.bin");
         IEnumerable<string> nodes = Enumerable.Range(_network.Ports.NodeBase, 4)
             .SelectMany(static port => new[] { "--node-url", $"http://127.0.0.1:{port}" });
-        CommandRun founded = await CommandRun.OfAsync(
+        CommandRun founded = await HostedCommand.RunAsync(
         [
             "genesis", "--out", genesis, "--keys", Path.Combine(_network.Data, "keys"), "--n-shards", "10", "--epoch", "1d",
             "--capacity", "30MB", "--development", .. nodes,

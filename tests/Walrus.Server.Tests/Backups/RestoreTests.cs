@@ -1,6 +1,6 @@
 using System.Net;
 using Walrus.Hosting.Options;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Backups;
 
@@ -40,6 +40,7 @@ public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
     }
 
     [Fact]
+    [Suite(Suite.Backups)]
     public async Task A_network_moves_from_files_to_PostgreSQL_and_Azure()
     {
         await using AzuriteServer azure = new();

@@ -10,9 +10,13 @@ public sealed class CrashTests
     private const int Uploads = 24;
     private static readonly string[] SmallNetwork = ["--nodes", "10", "--shards", "10"];
 
+    [Fact]
+    public Task Killed_after_six_uploads_it_keeps_them() =>
+        Killed_in_the_middle_of_uploads_it_keeps_what_it_acknowledged_and_claims_nothing_else(6);
+
     [Theory]
+    [Suite(Suite.Crashes)]
     [InlineData(1)]
-    [InlineData(6)]
     [InlineData(11)]
     public async Task Killed_in_the_middle_of_uploads_it_keeps_what_it_acknowledged_and_claims_nothing_else(int acknowledgedBeforeKill)
     {
@@ -23,9 +27,7 @@ public sealed class CrashTests
         await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, SmallNetwork))
         {
             Task uploads = UploadAsync(server, contents, acknowledged);
-            using PeriodicTimer look = new(TimeSpan.FromMilliseconds(2));
-            while (acknowledged.Count < acknowledgedBeforeKill)
-                await look.WaitForNextTickAsync(TestContext.Current.CancellationToken);
+            await Until("enough stores are acknowledged", () => acknowledged.Count >= acknowledgedBeforeKill);
             await server.KillAsync();
             await uploads;
         }
@@ -35,24 +37,6 @@ public sealed class CrashTests
             await StoredBlobs.AssertWholeOrAbsentAsync(again, contents[i], mustBeThere: acknowledged.ContainsKey(i));
         await again.StopAsync();
         await StoredBlobs.AssertMoneyAddsUpAsync(data.Path);
-    }
-
-    [Fact]
-    public async Task What_was_stored_reads_back_after_a_restart()
-    {
-        using DataFolder data = new();
-        ServerPorts ports = ServerPorts.Find();
-        byte[] bytes = Bytes(77);
-        BlobId id;
-        await using (ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, SmallNetwork))
-        {
-            id = (await new WalrusTestClient(server.Gateway).StoreAsync(bytes, epochs: 5)).BlobId;
-            Assert.Contains(server.Output, static line => line.Contains("development account", StringComparison.Ordinal));
-            Assert.Equal(0, await server.TerminateAsync());
-        }
-
-        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
-        Assert.Equal(bytes, await new WalrusTestClient(again.Gateway).ReadAsync(id));
     }
 
     private static async Task UploadAsync(ServerProcessHandle server, byte[][] contents, ConcurrentDictionary<int, BlobId> acknowledged)

@@ -13,12 +13,17 @@ public sealed class KillPointTests
     private const string ThisProgram = "Walrus.Server.Tests.dll";
 
     [Theory]
+    [InlineData(ServerKillPoint.Appended, 5)]
+    [InlineData(ServerKillPoint.Signed, 14)]
+    public Task A_server_killed_before_it_answers_keeps_what_it_acknowledged(string place, int count) =>
+        A_server_killed_here_keeps_what_it_acknowledged(place, count);
+
+    [Theory]
+    [Suite(Suite.Crashes)]
     [InlineData(ServerKillPoint.Received, 3)]
     [InlineData(ServerKillPoint.Ordered, 5)]
-    [InlineData(ServerKillPoint.Appended, 5)]
     [InlineData(ServerKillPoint.Registered, 3)]
     [InlineData(ServerKillPoint.AskedToConfirm, 14)]
-    [InlineData(ServerKillPoint.Signed, 14)]
     [InlineData(ServerKillPoint.Confirmed, 3)]
     [InlineData(ServerKillPoint.Certified, 3)]
     public async Task A_server_killed_here_keeps_what_it_acknowledged(string place, int count)

@@ -13,6 +13,7 @@ public sealed class ResumedUploadTests
     private const int Part = 18_000_000;
 
     [Fact]
+    [Suite(Suite.Crashes)]
     public async Task An_upload_goes_on_where_a_killed_server_left_it()
     {
         using DataFolder data = new();

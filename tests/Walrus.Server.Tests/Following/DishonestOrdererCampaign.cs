@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
-using static Walrus.Server.Tests.Following.TwoOperators;
 
 namespace Walrus.Server.Tests.Following;
 
@@ -11,7 +10,7 @@ namespace Walrus.Server.Tests.Following;
 /// The founder orders alone and has one of four nodes. Its clock is ten days behind, and it lets epochs of a day pass in seconds. The
 /// other nodes are processes of their own, with the right time.
 /// </summary>
-[Trait("Category", "Campaign")]
+[Suite(Suite.Operators)]
 public sealed class DishonestOrdererCampaign : IDisposable
 {
     private const int Shards = 12;
@@ -52,17 +51,23 @@ public sealed class DishonestOrdererCampaign : IDisposable
     private async Task RunAsync(HostedServer founder, ServerProcessHandle[] nodes)
     {
         WalrusTestClient client = new(founder.Gateway);
-        await UntilAsync(async () => (await new LedgerClient(founder.Gateway).GetInfoAsync()).EpochState != "ChangeSync");
+        await Until(
+            "the epoch change is done",
+            async () => (await new LedgerClient(founder.Gateway).GetInfoAsync()).EpochState != "ChangeSync");
         BlobId oneDay = (await client.StoreAsync(new byte[] { 1 }, epochs: 1)).BlobId;
         BlobId fiveDays = (await client.StoreAsync(new byte[] { 5 }, epochs: 5)).BlobId;
         BlobId fiftyDays = (await client.StoreAsync(new byte[] { 5, 0 }, epochs: 50)).BlobId;
-        await UntilAsync(() => AllAsync(node => ServesAsync(node, oneDay)));
-        await UntilAsync(() => AllAsync(node => ServesAsync(node, fiveDays)));
+        await Until("all nodes serve the blob of one day", () => AllAsync(node => ServesAsync(node, oneDay)));
+        await Until("all nodes serve the blob of five days", () => AllAsync(node => ServesAsync(node, fiveDays)));
 
         // Behind: the ledger ends both blobs. Only the one whose promise is over goes.
         (await AdvanceAsync(founder, epochs: 7)).EnsureSuccessStatusCode();
-        await UntilAsync(() => AllAsync(node => SaysAsync(node, $"/v1/blobs/{fiveDays}/status", "nonexistent")));
-        await UntilAsync(() => AllAsync(node => SaysAsync(node, $"/v1/blobs/{oneDay}/metadata/status", "nonexistent")));
+        await Until(
+            "all nodes see that the blob has ended",
+            () => AllAsync(node => SaysAsync(node, $"/v1/blobs/{fiveDays}/status", "nonexistent")));
+        await Until(
+            "all nodes have dropped the blob of one day",
+            () => AllAsync(node => SaysAsync(node, $"/v1/blobs/{oneDay}/metadata/status", "nonexistent")));
         await nodes[0].KillAsync();
         await nodes[0].DisposeAsync();
         nodes[0] = await StartNodeAsync(Independent[0]);
@@ -71,7 +76,7 @@ public sealed class DishonestOrdererCampaign : IDisposable
 
         // Ahead: the nodes stop at the present. The request never ends, because the founder has no quorum without them.
         Task leap = AdvanceAsync(founder, epochs: 50);
-        await UntilAsync(() => AllAsync(node => SaysAsync(node, "/health", "ledger_ahead")));
+        await Until("all nodes report ledger_ahead", () => AllAsync(node => SaysAsync(node, "/health", "ledger_ahead")));
         await founder.DisposeAsync();
         await leap.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await nodes[1].KillAsync();

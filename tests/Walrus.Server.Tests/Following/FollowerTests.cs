@@ -15,7 +15,7 @@ public sealed class FollowerTests
         await using TwoOperators operators = await TwoOperators.StartAsync();
         BlobId blob = await operators.StoreAsync([1, 2, 3]);
         await operators.AdvanceAsync(epochs: 1);
-        string nobody = $"http://127.0.0.1:{ServerPorts.FindRow(1)}";
+        string nobody = $"http://127.0.0.1:{FreePorts.Take()}";
 
         HostedServer follower = await operators.StartFollowerAsync(nobody, "--dev", "true");
         ulong height = await operators.ReachedAsync(follower);
@@ -26,7 +26,9 @@ public sealed class FollowerTests
 
         follower = await operators.StartFollowerAsync(operators.GatewayUrl);
         Assert.Equal(last.Header, (await new LedgerClient(follower.Gateway).GetBlockAsync(height)).Header);
-        await UntilAsync(async () => (await HealthAsync(follower)).Contains("ledger_stalled", StringComparison.Ordinal));
+        await Until(
+            "the follower reports ledger_stalled",
+            async () => (await HealthAsync(follower)).Contains("ledger_stalled", StringComparison.Ordinal));
         await follower.StopAsync();
     }
 
@@ -34,13 +36,15 @@ public sealed class FollowerTests
     public async Task A_follower_waits_for_blocks_that_are_dated_ahead_until_its_operator_consents()
     {
         await using TwoOperators operators = await TwoOperators.StartAsync();
-        string contacts = $"http://127.0.0.1:{ServerPorts.FindRow(1)},{operators.NodeUrl(0)}";
+        string contacts = $"http://127.0.0.1:{FreePorts.Take()},{operators.NodeUrl(0)}";
         HostedServer follower = await operators.StartFollowerAsync(contacts);
         await operators.StoreAsync([1]);
         await operators.ReachedAsync(follower);
 
         await operators.AdvanceAsync(epochs: 1);
-        await UntilAsync(async () => (await HealthAsync(follower)).Contains("ledger_ahead", StringComparison.Ordinal));
+        await Until(
+            "the follower reports ledger_ahead",
+            async () => (await HealthAsync(follower)).Contains("ledger_ahead", StringComparison.Ordinal));
         Assert.Equal(new Epoch(1), (await new LedgerClient(follower.Gateway).GetInfoAsync()).Epoch);
         await follower.StopAsync();
 
@@ -53,7 +57,9 @@ public sealed class FollowerTests
         await operators.StoreAsync([2]);
         await operators.ReachedAsync(follower);
         await operators.AdvanceAsync(epochs: 1);
-        await UntilAsync(async () => (await HealthAsync(follower)).Contains("ledger_ahead", StringComparison.Ordinal));
+        await Until(
+            "the follower reports ledger_ahead",
+            async () => (await HealthAsync(follower)).Contains("ledger_ahead", StringComparison.Ordinal));
         Assert.Equal(new Epoch(2), (await new LedgerClient(follower.Gateway).GetInfoAsync()).Epoch);
         await follower.StopAsync();
     }

@@ -10,7 +10,6 @@ using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 using Walrus.Testing;
-using static Walrus.Server.Tests.Following.TwoOperators;
 
 namespace Walrus.Server.Tests.Following;
 
@@ -35,7 +34,7 @@ public sealed class JoiningTests
         BlobId before = await operators.StoreAsync([1, 2]);
         await operators.AdvanceAsync(epochs: 2);
         BlobId after = await operators.StoreAsync([3, 4]);
-        await UntilAsync(async () =>
+        await Until("the founder offers a certified snapshot", async () =>
         {
             using HttpResponseMessage answer = await operators.Founder.Gateway.GetAsync(new Uri("/v1/ledger/snapshot", UriKind.Relative));
             return answer.IsSuccessStatusCode

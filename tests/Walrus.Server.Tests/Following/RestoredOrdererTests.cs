@@ -28,7 +28,9 @@ public sealed class RestoredOrdererTests
         await operators.StartFounderAsync("--ledger-was-restored", "true");
         BlobId later = await operators.StoreAsync([3]);
 
-        await UntilAsync(async () => (await HealthAsync(follower)).Contains("--ledger-was-restored", StringComparison.Ordinal));
+        await Until(
+            "the follower asks for --ledger-was-restored",
+            async () => (await HealthAsync(follower)).Contains("--ledger-was-restored", StringComparison.Ordinal));
         Assert.Equal((true, false), (await KnowsAsync(follower, lost), await KnowsAsync(follower, later)));
         await follower.StopAsync();
 

@@ -14,7 +14,7 @@ internal sealed class TwoOperators : IAsyncDisposable
 
     public ServerPorts Ports { get; } = ServerPorts.Find();
 
-    public int FollowerPort { get; } = ServerPorts.FindRow(1);
+    public int FollowerPort { get; } = FreePorts.Take();
 
     public HostedServer Founder { get; private set; } = null!;
 
@@ -41,14 +41,6 @@ internal sealed class TwoOperators : IAsyncDisposable
     {
         using HttpResponseMessage answer = await server.Gateway.GetAsync(new Uri("/health", UriKind.Relative));
         return await answer.Content.ReadAsStringAsync();
-    }
-
-    public static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(2));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(50));
-        while (!await holds())
-            await look.WaitForNextTickAsync(limit.Token);
     }
 
     public string NodeUrl(int index) => $"http://127.0.0.1:{Ports.NodeBase + index}";
@@ -78,7 +70,7 @@ internal sealed class TwoOperators : IAsyncDisposable
     public async Task<ulong> ReachedAsync(HostedServer follower)
     {
         ulong height = await HeightAsync(Founder);
-        await UntilAsync(async () => await HeightAsync(follower) >= height);
+        await Until("the follower has caught up", async () => await HeightAsync(follower) >= height);
         return height;
     }
 

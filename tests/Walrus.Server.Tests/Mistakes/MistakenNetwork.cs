@@ -31,11 +31,9 @@ internal sealed class MistakenNetwork(string data, LedgerPlace place)
     /// <summary>Starts the server with a ledger that is not its own.</summary>
     public async Task AssertRefusedAsync(string why, params string[] options)
     {
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(Arguments(options), place.Environment);
-        Assert.Equal(2, exitCode);
+        string output = await HostedServer.RefusalAsync(Arguments(options), place.Environment);
         Assert.Contains(why, output, StringComparison.Ordinal);
         Assert.EndsWith("Nothing was changed.", output, StringComparison.Ordinal);
-        Assert.DoesNotContain('\n', output);
     }
 
     public async Task AssertReadableAsync(IReadOnlyList<BlobId> blobs, params string[] options)

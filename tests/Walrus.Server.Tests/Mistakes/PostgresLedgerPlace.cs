@@ -1,5 +1,5 @@
 using Npgsql;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 

@@ -1,5 +1,5 @@
 using Walrus.Core.Identifiers;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
@@ -27,6 +27,7 @@ public sealed class WrongLedgerTests(PostgresServer postgres)
     }
 
     [Fact]
+    [Suite(Suite.Backups)]
     public async Task No_blob_is_lost_by_a_wrong_storage_account()
     {
         using DataFolder data = new();

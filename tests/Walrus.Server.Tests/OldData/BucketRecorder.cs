@@ -1,4 +1,4 @@
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 

@@ -3,8 +3,8 @@ using Walrus.Client.Founding;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
@@ -167,11 +167,8 @@ internal sealed class DataRecorder(string server, string output)
     /// <summary>Asks until the answer is another one than that it is not there yet.</summary>
     private static async Task<byte[]> GetAsync(ServerProcessHandle process, string path, HttpStatusCode notYet)
     {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(200));
-        HttpResponseMessage answer;
-        while ((answer = await process.Gateway.GetAsync(new Uri(path, UriKind.Relative), limit.Token)).StatusCode == notYet)
-            await look.WaitForNextTickAsync(limit.Token);
-        return await answer.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(limit.Token);
+        HttpResponseMessage answer = null!;
+        await Until($"{path} is there", async () => (answer = await process.Gateway.GetAsync(path)).StatusCode != notYet);
+        return await answer.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync();
     }
 }

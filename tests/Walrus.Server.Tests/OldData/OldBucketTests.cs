@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Backups;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
@@ -56,7 +56,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
         await OldLocks.AssertCompliantAsync(root);
         await server.StopAsync();
 
-        CommandRun receipt = await CommandRun.OfAsync(
+        CommandRun receipt = await HostedCommand.RunAsync(
             "verify", "receipt", Path.Combine(network.Root, OldLocks.ReceiptFile), "--genesis", Path.Combine(network.Root, "genesis.json"));
         Assert.True(receipt.ExitCode == 0, receipt.Error);
     }

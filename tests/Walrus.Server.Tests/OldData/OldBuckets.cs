@@ -5,7 +5,7 @@ namespace Walrus.Server.Tests;
 /// <summary>All recorded buckets: how they are filled, and what must hold for them.</summary>
 internal static class OldBuckets
 {
-    public static string[] ServerOptions() => ["--roles", "node,gateway,s3", "--dev", "true", "--s3-port", $"{ServerPorts.FindRow(1)}"];
+    public static string[] ServerOptions() => ["--roles", "node,gateway,s3", "--dev", "true", "--s3-port", $"{FreePorts.Take()}"];
 
     public static async Task FillAsync(OldNetwork network, HttpClient gateway)
     {

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
-using Walrus.Server.Tests.Following;
 
 namespace Walrus.Server.Tests;
 
@@ -29,7 +28,7 @@ public sealed class OldCommitteeTests
                 await (await start).DisposeAsync();
         }
 
-        CommandRun verified = await CommandRun.OfAsync("verify", "ledger", operators[1].Data);
+        CommandRun verified = await HostedCommand.RunAsync("verify", "ledger", operators[1].Data);
         Assert.True(verified.ExitCode == 0, verified.Error);
     }
 
@@ -38,7 +37,7 @@ public sealed class OldCommitteeTests
         ulong before = await HeightAsync(writer);
         await OldBlobs.KeepAsync(network, writer.Gateway, [.. "stored by a later version"u8]);
         ulong after = await HeightAsync(writer);
-        await TwoOperators.UntilAsync(async () => await HeightAsync(reader) >= after);
+        await Until("the reader has caught up", async () => await HeightAsync(reader) >= after);
         await OldBlobs.AssertReadsAsync(network, reader.Gateway);
 
         string json = await writer.Gateway.GetStringAsync(new Uri("/v1/ledger/consensus", UriKind.Relative));

@@ -122,11 +122,12 @@ public sealed class OldFormatTests
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
         string blob = Assert.Single(Directory.GetFiles(files.Stored)), decoded = Path.Combine(files.Root, "decoded");
-        CommandRun proof = await CommandRun.OfAsync(
+        CommandRun proof = await HostedCommand.RunAsync(
             "verify", "proof", Path.Combine(files.Root, "proof.json"), "--genesis",
             Path.Combine(files.Root, "genesis.json"), "--blob-id", Path.GetFileName(blob));
         Assert.True(proof.ExitCode == 0, proof.Error);
-        CommandRun decode = await CommandRun.OfAsync("decode", Path.Combine(files.Root, "encoded"), "--n-shards", "10", "--out", decoded);
+        CommandRun decode =
+            await HostedCommand.RunAsync("decode", Path.Combine(files.Root, "encoded"), "--n-shards", "10", "--out", decoded);
         Assert.True(decode.ExitCode == 0, decode.Error);
         Assert.Equal(await File.ReadAllBytesAsync(blob), await File.ReadAllBytesAsync(decoded));
     }
@@ -138,7 +139,7 @@ public sealed class OldFormatTests
     public async Task A_transcript_of_a_challenge_that_people_kept_is_good(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
-        CommandRun challenge = await CommandRun.OfAsync("verify", "challenge", Path.Combine(files.Root, "challenge.json"));
+        CommandRun challenge = await HostedCommand.RunAsync("verify", "challenge", Path.Combine(files.Root, "challenge.json"));
         Assert.True(challenge.ExitCode == 0, challenge.Error);
     }
 

@@ -5,11 +5,11 @@ using Walrus.Ledger;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
-using Walrus.Servers;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 

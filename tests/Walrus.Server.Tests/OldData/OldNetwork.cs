@@ -104,7 +104,8 @@ internal sealed class OldNetwork : IDisposable
     }
 
     public Task PackAsync(string folder) => Tool.RunAsync(
-        "tar", "-czSf", Path.Combine(folder, Name + ".tar.gz"), "-C", Root, "--sort=name", "--owner=0", "--group=0", "--numeric-owner", ".");
+        "tar", "-czSf", Path.Combine(folder, Name + ".tar.gz"), "-C", Root, "--sort=name", "--owner=0", "--group=0",
+        "--numeric-owner", ".");
 
     public void Dispose() => _folder.Dispose();
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Npgsql;
 using Walrus.Core.Identifiers;
 using Walrus.Server.Tests.Crashes;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
@@ -16,15 +16,12 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     [InlineData("v1", OldNetwork.Stopped)]
     [InlineData("v1", OldNetwork.Killed)]
     [InlineData("v1", OldNetwork.Postgres)]
-    [InlineData("v1", OldNetwork.Azure)]
     [InlineData("v2", OldNetwork.Stopped)]
     [InlineData("v2", OldNetwork.Killed)]
     [InlineData("v2", OldNetwork.Postgres)]
-    [InlineData("v2", OldNetwork.Azure)]
     [InlineData("v3", OldNetwork.Stopped)]
     [InlineData("v3", OldNetwork.Killed)]
     [InlineData("v3", OldNetwork.Postgres)]
-    [InlineData("v3", OldNetwork.Azure)]
     [InlineData("v4", OldNetwork.Stopped)]
     [InlineData("v4", OldNetwork.Killed)]
     [InlineData("v4", OldNetwork.Postgres)]
@@ -50,13 +47,22 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
         await using HostedServer again = await StartAsync();
         await OldBlobs.AssertPaidReadsAsync(network, again.Gateway);
         string ledger = File.Exists(Path.Combine(network.Data, "ledger", "lock")) ? network.Data : $"http://127.0.0.1:{ports.Gateway}";
-        CommandRun verified = await CommandRun.OfAsync("verify", "ledger", ledger);
+        CommandRun verified = await HostedCommand.RunAsync("verify", "ledger", ledger);
         Assert.True(verified.ExitCode == 0, verified.Error);
         await again.StopAsync();
 
         Task<HostedServer> StartAsync() =>
             HostedServer.StartAsync(ServerProcessHandle.Arguments(ports, network.Data, options), environment);
     }
+
+    /// <summary>Each starts an Azurite.</summary>
+    [Theory]
+    [Suite(Suite.Upgrades)]
+    [InlineData("v1")]
+    [InlineData("v2")]
+    [InlineData("v3")]
+    public Task So_do_the_older_ones_in_Azure(string version) =>
+        Every_blob_of_an_earlier_version_reads_back_and_the_network_goes_on(version, OldNetwork.Azure);
 
     public ValueTask DisposeAsync() => _azure.DisposeAsync();
 

@@ -15,7 +15,7 @@ internal sealed class OldOperator(OldNetwork network, string name, int nodePort)
 
     public string NodeUrl => $"https://127.0.0.1:{nodePort}";
 
-    public int GatewayPort { get; } = ServerPorts.FindRow(1);
+    public int GatewayPort { get; } = FreePorts.Take();
 
     public string[] Arguments =>
     [

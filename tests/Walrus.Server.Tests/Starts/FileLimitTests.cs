@@ -9,6 +9,7 @@ public sealed class FileLimitTests
     private const int MaxFiles = 1024;
 
     [Fact]
+    [Suite(Suite.Crashes)]
     public async Task It_stores_after_more_idle_connections_than_it_may_open_files()
     {
         using DataFolder data = new();

@@ -1,44 +1,64 @@
+using Walrus.Core.Identifiers;
+using Walrus.Testing;
+
 namespace Walrus.Server.Tests;
 
-/// <summary>The first screen is the product's own.</summary>
+/// <summary>An ordinary run of the server, from its first screen to its stop.</summary>
 public sealed class FirstScreenTests
 {
     private static readonly string[] Noise = ["warn:", "fail:", "crit:", "Orleans", "Microsoft"];
 
     [Fact]
-    public async Task Libraries_say_nothing_before_the_server_is_ready()
+    public async Task A_server_prints_only_its_own_words_watches_no_folder_and_keeps_its_blobs()
     {
         using DataFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        int dashboard = FreePorts.Take();
+        byte[] bytes = [1, 2, 3];
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
-            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}");
-        Assert.DoesNotContain(
-            server.Output.Concat(server.Errors), static line => Noise.Any(word => line.Contains(word, StringComparison.Ordinal)));
-    }
+            ports, data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{dashboard}");
 
-    /// <summary>A browser sends such a cookie when the server was started again while a page was open.</summary>
-    [Fact]
-    public async Task A_browser_that_knows_the_previous_process_leaves_no_trace_in_the_log()
-    {
-        using DataFolder data = new();
-        int port = ServerPorts.FindRow(1);
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
-            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{port}");
-        using HttpClient browser = new(new HttpClientHandler { UseCookies = false }) { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
-        using HttpResponseMessage first = await browser.GetAsync(new Uri("/", UriKind.Relative));
-        string cookie = Assert.Single(first.Headers.GetValues("Set-Cookie")).Split(';')[0];
-        browser.DefaultRequestHeaders.Add("Cookie", $"{cookie[..^8]}AAAAAAAA");
-        await browser.GetStringAsync(new Uri("/", UriKind.Relative));
+        BlobId blob = (await new WalrusTestClient(server.Gateway).StoreAsync(bytes, epochs: 5)).BlobId;
+        await BrowseWithStaleCookieAsync(dashboard);
+        Assert.Equal(0, CountWatches(server.Id));
         Assert.Equal(0, await server.TerminateAsync());
+
+        Assert.Contains(server.Output, static line => line.Contains("development account", StringComparison.Ordinal));
         Assert.DoesNotContain(server.Output, static line => Noise.Any(word => line.Contains(word, StringComparison.Ordinal)));
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
+        Assert.Equal(bytes, await new WalrusTestClient(again.Gateway).ReadAsync(blob));
     }
 
     [Fact]
     public async Task The_store_to_paste_has_a_token_where_stores_need_one()
     {
         using DataFolder data = new();
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
+        await using HostedServer server = await HostedServer.StartAsync(
             ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--jwt-verify-upload", "true");
-        Assert.Contains(server.Output, static line =>
-            line.Contains("curl -T hello.txt -H \"Authorization: Bearer $TOKEN\" 'http://", StringComparison.Ordinal));
+        Assert.Contains("curl -T hello.txt -H \"Authorization: Bearer $TOKEN\" 'http://", server.PrintBanner(), StringComparison.Ordinal);
     }
+
+    /// <summary>A browser sends such a cookie if the server was restarted while a page was open.</summary>
+    private static async Task BrowseWithStaleCookieAsync(int port)
+    {
+        using HttpClient browser = new(new HttpClientHandler { UseCookies = false }) { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
+        using HttpResponseMessage first = await browser.GetAsync(new Uri("/", UriKind.Relative));
+        string cookie = Assert.Single(first.Headers.GetValues("Set-Cookie")).Split(';')[0];
+        browser.DefaultRequestHeaders.Add("Cookie", $"{cookie[..^8]}AAAAAAAA");
+        await browser.GetStringAsync(new Uri("/", UriKind.Relative));
+    }
+
+    /// <summary>Linux lists the folders that a process watches, one a line.</summary>
+    private static int CountWatches(int process) => Directory.EnumerateFiles($"/proc/{process}/fdinfo").Sum(static file =>
+    {
+        try
+        {
+            return File.ReadLines(file).Count(static line => line.StartsWith("inotify wd", StringComparison.Ordinal));
+        }
+        catch (IOException)
+        {
+            // Closed meanwhile.
+            return 0;
+        }
+    });
 }

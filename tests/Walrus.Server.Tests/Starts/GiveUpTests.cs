@@ -1,6 +1,6 @@
 using Npgsql;
 using StackExchange.Redis;
-using Walrus.Servers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
@@ -27,6 +27,7 @@ public sealed class GiveUpTests(PostgresServer postgres)
     }
 
     [Fact]
+    [Suite(Suite.Crashes)]
     public async Task A_lost_table_of_members_ends_it_with_code_1()
     {
         const string Table = "walrus/members/walrus";

@@ -32,7 +32,7 @@ public sealed class NodeTlsTests : IDisposable
         {
             await AssertServesAsync(server, blob, "https");
             firstKey = KeyOf("node-0");
-            CommandRun health = await CommandRun.OfAsync("health", "--url", $"{server.Gateway.BaseAddress}");
+            CommandRun health = await HostedCommand.RunAsync("health", "--url", $"{server.Gateway.BaseAddress}");
             Assert.Matches($@"node-0 +Active .* https://127\.0\.0\.1:{_ports.NodeBase}", health.Out);
         }
 
@@ -52,9 +52,8 @@ public sealed class NodeTlsTests : IDisposable
     {
         await (await StartAsync("--node-tls")).StopAsync();
 
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync([.. ServerProcessHandle.Arguments(_ports, _data.Path)]);
+        string output = await HostedServer.RefusalAsync(ServerProcessHandle.Arguments(_ports, _data.Path));
 
-        Assert.Equal(2, exitCode);
         Assert.Contains("has a network key on the ledger, so clients reach it only over TLS. Start it with --node-tls true", output);
     }
 

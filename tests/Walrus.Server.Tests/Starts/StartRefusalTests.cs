@@ -52,12 +52,10 @@ public sealed class StartRefusalTests : IDisposable
     [Fact]
     public async Task A_provider_that_does_not_exist()
     {
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(
+        string refusal = await HostedServer.RefusalAsync(
             [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size)],
             new Dictionary<string, string> { ["Orleans__GrainStorage__Default__ProviderType"] = "Tape" });
-        Assert.Equal(2, exitCode);
-        Assert.Contains("'Tape'", output, StringComparison.Ordinal);
-        Assert.DoesNotContain('\n', output);
+        Assert.Contains("'Tape'", refusal, StringComparison.Ordinal);
     }
 
     /// <summary>After a power failure the database may be up later than this server.</summary>
@@ -95,6 +93,7 @@ public sealed class StartRefusalTests : IDisposable
     }
 
     [Fact]
+    [Suite(Suite.Crashes)]
     public async Task A_second_server_on_the_folder_where_files_have_no_locks()
     {
         Dictionary<string, string> unlocked = new() { ["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1" };
@@ -108,11 +107,6 @@ public sealed class StartRefusalTests : IDisposable
         Assert.Equal(0, await server.TerminateAsync());
     }
 
-    private static async Task AssertRefusedAsync(string said, params string[] arguments)
-    {
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(arguments);
-        Assert.StartsWith(said, output, StringComparison.Ordinal);
-        Assert.Equal(2, exitCode);
-        Assert.DoesNotContain('\n', output);
-    }
+    private static async Task AssertRefusedAsync(string said, params string[] arguments) =>
+        Assert.StartsWith(said, await HostedServer.RefusalAsync(arguments), StringComparison.Ordinal);
 }

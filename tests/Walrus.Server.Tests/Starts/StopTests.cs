@@ -15,7 +15,7 @@ public sealed class StopTests
         watcher.Created += (_, entry) => _ = entry.Name == reached && seen.TrySetResult();
         watcher.EnableRaisingEvents = true;
         await using ServerProcessHandle server = ServerProcessHandle.Begin(ServerProcessHandle.Arguments(
-            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}"));
+            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{FreePorts.Take()}"));
         await seen.Task.WaitAsync(TimeSpan.FromMinutes(1));
         await AssertStopsAsync(server);
         Assert.DoesNotContain("ready", server.Output);
@@ -26,7 +26,7 @@ public sealed class StopTests
     {
         using DataFolder data = new();
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
-            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{ServerPorts.FindRow(1)}");
+            ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10", "--dashboard-port", $"{FreePorts.Take()}");
         int said = server.Output.Count;
         using HalfContent half = new();
         Task<HttpResponseMessage> upload = server.Gateway.PutAsync("/v1/blobs", half);

@@ -22,7 +22,8 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
         await network.StoreAndReadAsync(seed: 1);
         await network.UseS3Async();
         string[] missing = [];
-        await WatchedNetwork.EventuallyAsync(
+        await Until(
+            "all metrics are published",
             async () =>
             {
                 HashSet<string> exported = [.. (await Scrape.TakeAsync(network.Gateway)).Names];
@@ -100,7 +101,8 @@ public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<W
     private async Task RequireAlertsAsync(Scrape before, params string[] expected)
     {
         string difference = "";
-        await WatchedNetwork.EventuallyAsync(
+        await Until(
+            "the expected alerts fire",
             async () =>
                 (difference = await AlertRules.CompareAsync(Rules, before, await Scrape.TakeAsync(network.Gateway), expected)).Length == 0,
             () => difference);

@@ -42,9 +42,14 @@ public sealed class ClockLeapTests
 
     private static async Task UntilHealthAsync(ServerProcessHandle server, string start)
     {
-        while (!(await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel))
-            .StartsWith(start, StringComparison.Ordinal))
-            Cancel.ThrowIfCancellationRequested();
+        string health = "";
+        await Until($"/health says {start}", IsReachedAsync, () => health);
+
+        async Task<bool> IsReachedAsync()
+        {
+            health = await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), Cancel);
+            return health.StartsWith(start, StringComparison.Ordinal);
+        }
     }
 
     private static string FindFakeTime() =>

@@ -36,7 +36,7 @@ public sealed class DiskProblemTests
         await using HostedServer server = await StartAsync(data, new SettlementOptions { Interval = TimeSpan.FromDays(40) });
         BlobId blob = (await new WalrusTestClient(server.Gateway).StoreAsync(new byte[500], epochs: 20)).BlobId;
         await DevelopmentControls.SetReadPriceAsync(server.Gateway, new KeyRing(keys, seed: null), price: 1000);
-        CommandRun read = await CommandRun.OfAsync(
+        CommandRun read = await HostedCommand.RunAsync(
             "read", $"{blob}", "--out", Path.Combine(data.Path, "read.bin"), "--pay-up-to", "0.000001",
             "--url", $"{server.Gateway.BaseAddress}", "--wallet", Path.Combine(keys, "development.account.key"));
         Assert.True(read.ExitCode == 0, read.Error);
@@ -50,7 +50,8 @@ public sealed class DiskProblemTests
         Directory.Delete(obstacle);
         await WaitAsync(isReported: false);
 
-        Task WaitAsync(bool isReported) => WatchedNetwork.EventuallyAsync(
+        Task WaitAsync(bool isReported) => Until(
+            "/health shows the change",
             async () => (await AskLaterAsync()).Contains("reads_unsettled", StringComparison.Ordinal) == isReported,
             () => $"reads_unsettled did not {(isReported ? "begin" : "end")}.");
 

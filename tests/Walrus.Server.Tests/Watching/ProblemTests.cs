@@ -75,12 +75,12 @@ public sealed class ProblemTests : IAsyncLifetime
         NetworkClock later = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow().AddDays(1));
         (HealthBoard board, NetworkProblems problems) = Observe("node", later);
         await problems.StartAsync(Cancel);
-        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(NamesOn(board) == "epoch_overdue ledger_behind"), () => NamesOn(board));
+        await Until("the epoch is overdue", () => NamesOn(board) == "epoch_overdue ledger_behind", () => NamesOn(board));
 
         await Task.WhenAll(_network.Nodes.Skip(1).Select(static node => node.StopAsync()));
         using CancellationTokenSource seen = new();
         Task advancing = _network.Clock.AdvanceEpochsAsync(1, seen.Token);
-        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(NamesOn(board) == "ledger_behind shards_overdue"), () => NamesOn(board));
+        await Until("the shards are overdue", () => NamesOn(board) == "ledger_behind shards_overdue", () => NamesOn(board));
         string late = Assert.Single(board.Check(), static active => active.Problem.Name == "shards_overdue").Reason;
         Assert.Contains("node-3", late, StringComparison.Ordinal);
         await seen.CancelAsync();
@@ -123,7 +123,7 @@ public sealed class ProblemTests : IAsyncLifetime
         using LedgerScrub scrub = new(
             journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, board, NullLogger<LedgerScrub>.Instance);
         await scrub.StartAsync(Cancel);
-        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(NamesOn(board) == "journal_damaged"), () => NamesOn(board));
+        await Until("the journal is reported as damaged", () => NamesOn(board) == "journal_damaged", () => NamesOn(board));
         Assert.Contains(segment, Assert.Single(board.Check()).Reason, StringComparison.Ordinal);
     }
 
@@ -136,7 +136,7 @@ public sealed class ProblemTests : IAsyncLifetime
         HealthBoard board = CreateBoard();
         using NetworkProblems problems = ActivatorUtilities.CreateInstance<NetworkProblems>(Services, board, replica);
         await Task.WhenAll(replica.StartAsync(Cancel), problems.StartAsync(Cancel));
-        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(NamesOn(board) == "ledger_history"), () => NamesOn(board));
+        await Until("the history is reported as failing", () => NamesOn(board) == "ledger_history", () => NamesOn(board));
         Assert.Contains(board.Check(), static active => active.Reason.Contains("written: No space left.", StringComparison.Ordinal));
 
         await _network.Holder.PayAsync(_network.Holder.Address, 1);

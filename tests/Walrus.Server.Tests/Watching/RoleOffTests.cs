@@ -7,13 +7,13 @@ public sealed class RoleOffTests
     {
         using DataFolder data = new();
         ServerPorts ports = ServerPorts.Find();
-        string[] options = ["--nodes", "4", "--shards", "10", "--s3-port", $"{ServerPorts.FindRow(1)}"];
-        await using (ServerProcessHandle first = await ServerProcessHandle.StartAsync(ports, data.Path, options))
-            Assert.Equal(0, await first.TerminateAsync());
+        string[] options = ["--nodes", "4", "--shards", "10", "--s3-port", $"{FreePorts.Take()}"];
+        await using (HostedServer first = await HostedServer.StartAsync(ports, data.Path, options))
+            await first.StopAsync();
         Directory.CreateDirectory(Path.Combine(data.Path, "s3"));
         File.Delete(Path.Combine(data.Path, "keys", "buckets.key"));
 
-        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(ports, data.Path, options);
+        await using HostedServer server = await HostedServer.StartAsync(ports, data.Path, options);
         string health = await server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative), TestContext.Current.CancellationToken);
         Assert.Matches("^Degraded\ns3_off: .*buckets.key' is missing", health);
     }

@@ -33,7 +33,7 @@ internal sealed class TraceCollector : IAsyncDisposable
 
     public static async Task<TraceCollector> StartAsync()
     {
-        TraceCollector collector = new(ServerPorts.FindRow(1));
+        TraceCollector collector = new(FreePorts.Take());
         await collector._application.StartAsync();
         return collector;
     }

@@ -12,8 +12,9 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     {
         await network.StoreAndReadAsync(seed: 5);
         string[] lacking = [];
-        await WatchedNetwork.EventuallyAsync(
-            () => Task.FromResult((lacking = Lacking()).Length == 0),
+        await Until(
+            "a store is traced",
+            () => (lacking = Lacking()).Length == 0,
             () => $"The trace lacks {string.Join(", ", lacking)}. It has:\n"
                 + $"{string.Join('\n', Store().Select(static span => $"{span.Source}: {span.Name}").Distinct())}");
     }
@@ -22,7 +23,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     public async Task Each_call_of_an_actor_is_traced_once()
     {
         await network.StoreAndReadAsync(seed: 8);
-        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(Lacking().Length == 0), () => "No store was traced.");
+        await Until("a store is traced", () => Lacking().Length == 0);
         TracedSpan[] store = Store();
         Dictionary<ByteString, TracedSpan> known = store.ToDictionary(static span => span.Id);
         Assert.DoesNotContain(store, span =>
@@ -35,7 +36,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     {
         await network.Gateway.GetStringAsync(new Uri("/metrics", UriKind.Relative));
         await network.StoreAndReadAsync(seed: 6);
-        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(Store().Length > 0), () => "No store was traced.");
+        await Until("a store is traced", () => Store().Length > 0);
         Assert.DoesNotContain(network.Collector.Spans, static span => span.Text("url.path") is "/v1/health" or "/metrics");
     }
 
@@ -43,7 +44,7 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     public async Task Traces_begin_with_a_request()
     {
         await network.StoreAndReadAsync(seed: 7);
-        await WatchedNetwork.EventuallyAsync(() => Task.FromResult(Lacking().Length == 0), () => "No store was traced.");
+        await Until("a store is traced", () => Lacking().Length == 0);
         Assert.Empty(network.Collector.Spans.Where(static span => span.Parent.IsEmpty && span.Text("url.path") is null)
             .Select(static span => $"{span.Source}: {span.Name}").Distinct());
     }

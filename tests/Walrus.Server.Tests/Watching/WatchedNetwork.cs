@@ -26,7 +26,7 @@ public sealed class WatchedNetwork : IAsyncLifetime
         };
         _server = await ServerProcessHandle.StartAsync(
             ServerProcessHandle.Arguments(
-                ports, _data.Path, "--shards", "10", "--roles", "node,gateway,s3", "--s3-port", $"{ServerPorts.FindRow(1)}"),
+                ports, _data.Path, "--shards", "10", "--roles", "node,gateway,s3", "--s3-port", $"{FreePorts.Take()}"),
             environment, ports.Gateway);
     }
 
@@ -54,14 +54,5 @@ public sealed class WatchedNetwork : IAsyncLifetime
         await new S3Probe(_data.Path).SendAsync(HttpMethod.Get, "/");
         using HttpResponseMessage answer = await Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 1 });
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
-    }
-
-    /// <summary>Looks again until something is so.</summary>
-    internal static async Task EventuallyAsync(Func<Task<bool>> isSo, Func<string> whatIs)
-    {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
-        using PeriodicTimer looks = new(TimeSpan.FromMilliseconds(250));
-        while (!await isSo())
-            Assert.True(!limit.IsCancellationRequested && await looks.WaitForNextTickAsync(), whatIs());
     }
 }

@@ -8,9 +8,9 @@ using Walrus.Core.Bcs;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
-using Walrus.Servers;
 using Walrus.Storage.Clusters;
 using Walrus.Storage.Journals;
+using Walrus.Support.Servers;
 
 namespace Walrus.Storage.Servers.Tests.Clusters;
 

@@ -1,6 +1,6 @@
 using Npgsql;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
+using Walrus.Support.Servers;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 

@@ -1,9 +1,10 @@
 using Azure.Core;
+using Azure.Core.Pipeline;
 using Azure.Identity;
 using Azure.Storage.Blobs;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Tests;
+using Walrus.Support.Servers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
@@ -26,8 +27,8 @@ public sealed class AzureFailureTests(AzuriteServer server)
         int port = new BlobServiceClient(direct).Uri.Port;
         await using TestLink link = new(port);
         string connection = direct.Replace($":{port}/", $":{link.Port}/", StringComparison.Ordinal);
-        BlobClientOptions options =
-            new() { Retry = { MaxRetries = retries, Delay = TimeSpan.FromMilliseconds(1), NetworkTimeout = TimeSpan.FromSeconds(1) } };
+        BlobClientOptions options = new() { Retry = { MaxRetries = retries, Delay = TimeSpan.FromMilliseconds(1) } };
+        options.AddPolicy(new ImpatientWhileSilent(link), HttpPipelinePosition.PerCall);
         await using AzureLedgerJournal journal =
             new(new BlobContainerClient(connection, $"away-{state}-{retries}".ToLowerInvariant(), options));
         await journal.AcquireWriterAsync(Cancel);
@@ -92,6 +93,13 @@ public sealed class AzureFailureTests(AzuriteServer server)
         await Assert.ThrowsAsync<IOException>(async () => await journal.GetHeadAsync(Cancel));
         await Assert.ThrowsAsync<IOException>(async () => await journal.FindAsync(0, Cancel));
         await Assert.ThrowsAsync<IOException>(async () => await journal.WaitForAppendAsync(5, Cancel));
+    }
+
+    /// <summary>Calls that the link swallows time out at once. The others may take as long as the machine needs.</summary>
+    private sealed class ImpatientWhileSilent(TestLink link) : HttpPipelineSynchronousPolicy
+    {
+        public override void OnSendingRequest(HttpMessage message) =>
+            message.NetworkTimeout = link.State == LinkState.Silent ? TimeSpan.FromMilliseconds(100) : null;
     }
 
     private sealed class NoToken(Exception reason) : TokenCredential

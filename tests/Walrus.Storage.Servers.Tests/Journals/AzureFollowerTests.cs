@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using Azure.Core;
 using Azure.Core.Pipeline;
 using Azure.Storage.Blobs;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Tests;
+using Walrus.Support.Servers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 
@@ -47,8 +47,7 @@ public sealed class AzureFollowerTests(AzuriteServer server) : IAsyncLifetime
     {
         await using AzureLedgerJournal follower = new(_container, new AzureJournalOptions { Time = _time });
         ValueTask waiting = follower.WaitForAppendAsync(1, Cancel);
-        while (_time.Waits.Count < 7)
-            await Task.Yield();
+        await Until("the follower has waited seven times", () => _time.Waits.Count >= 7);
         Assert.Equal([200, 400, 800, 1600, 3200, 5000, 5000], _time.Waits.Take(7).Select(static wait => wait.TotalMilliseconds));
         await _writer.AppendAsync(1, [Bytes.Of("b")], Cancel);
         await waiting;

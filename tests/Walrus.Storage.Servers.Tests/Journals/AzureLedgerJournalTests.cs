@@ -1,10 +1,9 @@
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Tests;
-using Walrus.Storage.Tests.Journals;
+using Walrus.Support.Servers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 

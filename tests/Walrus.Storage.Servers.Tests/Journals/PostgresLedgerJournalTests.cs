@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using Npgsql;
-using Walrus.Servers;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Tests;
-using Walrus.Storage.Tests.Journals;
+using Walrus.Support.Servers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Journals;
 

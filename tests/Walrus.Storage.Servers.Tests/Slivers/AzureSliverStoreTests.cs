@@ -1,10 +1,9 @@
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Walrus.Core.Identifiers;
-using Walrus.Servers;
 using Walrus.Storage.Slivers;
-using Walrus.Storage.Tests;
-using Walrus.Storage.Tests.Slivers;
+using Walrus.Support.Servers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Servers.Tests.Slivers;
 

@@ -1,4 +1,5 @@
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Devices;
 

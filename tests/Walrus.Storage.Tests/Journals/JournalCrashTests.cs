@@ -1,6 +1,7 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Tests.Devices;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Journals;
 

@@ -1,5 +1,6 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Journals;
 

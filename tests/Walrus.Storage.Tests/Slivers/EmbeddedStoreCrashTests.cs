@@ -2,6 +2,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Tests.Devices;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 

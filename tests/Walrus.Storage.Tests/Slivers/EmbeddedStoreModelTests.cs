@@ -1,6 +1,7 @@
 using CsCheck;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
@@ -18,7 +19,7 @@ public sealed class EmbeddedStoreModelTests
 
     [Fact]
     public async Task It_behaves_like_a_dictionary() =>
-        await Steps.Array[1, 60].SampleAsync(RunAsync, iter: 150, threads: 2);
+        await Steps.Array[1, 60].ForAllAsync(RunAsync, iter: 150);
 
     private static async Task RunAsync(Step[] steps)
     {

@@ -1,6 +1,7 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Log;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 

@@ -3,6 +3,7 @@ using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Log;
 using Walrus.Storage.Tests.Devices;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 

@@ -1,4 +1,5 @@
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Snapshots;
 

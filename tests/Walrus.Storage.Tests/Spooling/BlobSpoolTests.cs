@@ -1,4 +1,5 @@
 using Walrus.Storage.Spooling;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Spooling;
 

@@ -12,12 +12,12 @@ public sealed class PointEncodingTests
     [Fact]
     public void Points_come_back_as_they_were_written()
     {
-        Points.InG1.Sample(p =>
+        Points.InG1.ForAll(p =>
         {
             Assert.Null(PointEncoding.ReadG1(PointEncoding.Write(p.ToAffine()), out AffinePoint<Fp> read));
             Assert.True(p.IsSameAs(new Point<Fp, G1>(read)));
         }, iter: 20);
-        Points.InG2.Sample(p =>
+        Points.InG2.ForAll(p =>
         {
             Assert.Null(PointEncoding.ReadG2(PointEncoding.Write(p.ToAffine()), out AffinePoint<Fp2> read));
             Assert.True(p.IsSameAs(new Point<Fp2, G2>(read)));
@@ -27,8 +27,8 @@ public sealed class PointEncodingTests
     [Fact]
     public void Points_outside_the_subgroup_are_refused()
     {
-        Points.OnCurve.Sample(p => Assert.Contains("subgroup", PointEncoding.ReadG1(PointEncoding.Write(p.ToAffine()), out _)));
-        Points.OnTwist.Sample(p =>
+        Points.OnCurve.ForAll(p => Assert.Contains("subgroup", PointEncoding.ReadG1(PointEncoding.Write(p.ToAffine()), out _)));
+        Points.OnTwist.ForAll(p =>
         {
             byte[] bytes = PointEncoding.Write(p.ToAffine());
             Assert.Contains("subgroup", PointEncoding.ReadG2(bytes, out _));
@@ -40,9 +40,9 @@ public sealed class PointEncodingTests
     [Fact]
     public void Coordinates_without_a_point_are_refused()
     {
-        Numbers.Fp.Where(x => !SquareRoot.TryOf(x.Square() * x + G1.B, out _)).Sample(x =>
+        Numbers.Fp.Where(x => !SquareRoot.TryOf(x.Square() * x + G1.B, out _)).ForAll(x =>
             Assert.Contains("no point", PointEncoding.ReadG1(PointEncoding.Write(new AffinePoint<Fp>(x, Fp.One)), out _)));
-        Numbers.Fp2.Where(x => !SquareRoot.TryOf(x.Square() * x + G2.B, out _)).Sample(x =>
+        Numbers.Fp2.Where(x => !SquareRoot.TryOf(x.Square() * x + G2.B, out _)).ForAll(x =>
             Assert.Contains("no point", PointEncoding.ReadG2(PointEncoding.Write(new AffinePoint<Fp2>(x, Fp2.One)), out _)));
     }
 
@@ -100,7 +100,7 @@ public sealed class PointEncodingTests
     }
 
     [Fact]
-    public void Any_bytes_are_read_or_refused_but_never_misread() => Gen.Byte.Array[PointEncoding.G1Length].Sample(bytes =>
+    public void Any_bytes_are_read_or_refused_but_never_misread() => Gen.Byte.Array[PointEncoding.G1Length].ForAll(bytes =>
     {
         bytes[0] = (byte)(bytes[0] & 0x3f | Compressed);
         if (PointEncoding.ReadG1(bytes, out AffinePoint<Fp> point) is null)

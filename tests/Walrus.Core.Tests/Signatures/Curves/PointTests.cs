@@ -20,27 +20,27 @@ public sealed class PointTests
     }
 
     [Fact]
-    public void Sums_and_doubles_are_those_of_chord_and_tangent() => Gen.Select(Points.OnCurve, Points.OnCurve).Sample((p, q) =>
+    public void Sums_and_doubles_are_those_of_chord_and_tangent() => Gen.Select(Points.OnCurve, Points.OnCurve).ForAll((p, q) =>
     {
         Assert.True((p + q).IsSameAs(ChordAndTangent(p.ToAffine(), q.ToAffine())));
         Assert.True(p.Double().IsSameAs(ChordAndTangent(p.ToAffine(), p.ToAffine())));
     });
 
     [Fact]
-    public void On_the_twist_as_well() => Gen.Select(Points.OnTwist, Points.OnTwist).Sample((p, q) =>
+    public void On_the_twist_as_well() => Gen.Select(Points.OnTwist, Points.OnTwist).ForAll((p, q) =>
     {
         Assert.True((p + q).IsSameAs(ChordAndTangent(p.ToAffine(), q.ToAffine())));
         Assert.True(p.Double().IsSameAs(ChordAndTangent(p.ToAffine(), p.ToAffine())));
     });
 
     [Fact]
-    public void Sums_have_no_exceptions() => Points.OnTwist.Sample(AssertNoExceptions);
+    public void Sums_have_no_exceptions() => Points.OnTwist.ForAll(AssertNoExceptions);
 
     [Fact]
-    public void Nor_have_those_on_the_curve() => Points.OnCurve.Sample(AssertNoExceptions);
+    public void Nor_have_those_on_the_curve() => Points.OnCurve.ForAll(AssertNoExceptions);
 
     [Fact]
-    public void Multiples_add_up() => Gen.Select(Numbers.BelowR, Numbers.BelowR, Points.OnCurve).Sample(
+    public void Multiples_add_up() => Gen.Select(Numbers.BelowR, Numbers.BelowR, Points.OnCurve).ForAll(
         (a, b, p) =>
         {
             Point<Fp, G1> sum = p.Multiply(Numbers.ToWords(a)) + p.Multiply(Numbers.ToWords(b));
@@ -53,7 +53,7 @@ public sealed class PointTests
     {
         Gen<(UInt128 Factor, Point<Fp, G1> Point)> term =
             Gen.Select(Gen.ULong, Gen.ULong, Points.OnCurve, (high, low, p) => (new UInt128(high, low), p));
-        term.Array[0, 4].Sample(
+        term.Array[0, 4].ForAll(
             terms =>
             {
                 Point<Fp, G1> expected = Point<Fp, G1>.Infinity;

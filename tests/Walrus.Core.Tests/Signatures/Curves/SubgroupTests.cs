@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Numerics;
-using CsCheck;
 using Walrus.Core.Signatures.Curves;
 using Walrus.Core.Signatures.Fields;
 using Walrus.Core.Tests.Signatures.Fields;
@@ -23,24 +22,24 @@ public sealed class SubgroupTests
     [Fact]
     public void Points_of_the_curve_are_in_G1_just_if_their_order_says_so()
     {
-        Points.OnCurve.Sample(p =>
+        Points.OnCurve.ForAll(p =>
         {
             Assert.True(p.IsOnCurve);
             Assert.Equal(p.TimesOrder().IsInfinity, G1.Contains(p));
             Assert.True(G1.Contains(p.Multiply(Numbers.ToWords(CofactorOfG1))));
         }, iter: 20);
-        Points.InG1.Sample(p => Assert.True(p.TimesOrder().IsInfinity && G1.Contains(p)), iter: 20);
+        Points.InG1.ForAll(p => Assert.True(p.TimesOrder().IsInfinity && G1.Contains(p)), iter: 20);
     }
 
     [Fact]
     public void Points_of_the_twist_are_in_G2_just_if_their_order_says_so()
     {
-        Points.OnTwist.Sample(p =>
+        Points.OnTwist.ForAll(p =>
         {
             Assert.True(p.IsOnCurve);
             Assert.Equal(p.TimesOrder().IsInfinity, G2.Contains(p));
         }, iter: 20);
-        Points.InG2.Sample(p => Assert.True(p.TimesOrder().IsInfinity && G2.Contains(p)), iter: 10);
+        Points.InG2.ForAll(p => Assert.True(p.TimesOrder().IsInfinity && G2.Contains(p)), iter: 10);
     }
 
     [Theory]
@@ -53,7 +52,7 @@ public sealed class SubgroupTests
     {
         Assert.Equal(BigInteger.Zero, CofactorOfG1 % order);
         // The group is not cyclic there: the order of its exponent's part suffices to reach points of order dividing `order`.
-        Points.OnCurve.Sample(
+        Points.OnCurve.ForAll(
             p =>
             {
                 Point<Fp, G1> small = p.Multiply(Numbers.ToWords(CofactorOfG1 * Numbers.R / BigInteger.Pow(order, order == 3 ? 1 : 2)));
@@ -72,7 +71,7 @@ public sealed class SubgroupTests
     {
         BigInteger cofactor = CofactorOfG2();
         Assert.Equal(BigInteger.Zero, cofactor % order);
-        Points.OnTwist.Sample(
+        Points.OnTwist.ForAll(
             p =>
             {
                 BigInteger rest = cofactor;
@@ -86,11 +85,11 @@ public sealed class SubgroupTests
     }
 
     [Fact]
-    public void Psi_multiplies_points_of_G2_by_the_parameter() => Points.InG2.Sample(p =>
+    public void Psi_multiplies_points_of_G2_by_the_parameter() => Points.InG2.ForAll(p =>
         Assert.True((-G2.Psi(p)).IsSameAs(p.Multiply(Numbers.ToWords(-Numbers.X)))), iter: 10);
 
     [Fact]
-    public void Clearing_the_cofactor_is_the_multiplication_of_RFC_9380() => Points.OnTwist.Sample(p =>
+    public void Clearing_the_cofactor_is_the_multiplication_of_RFC_9380() => Points.OnTwist.ForAll(p =>
     {
         Point<Fp2, G2> cleared = G2.ClearCofactor(p);
         Assert.True(cleared.IsSameAs(p.Multiply(Numbers.ToWords(EffectiveCofactorOfG2))));

@@ -20,7 +20,7 @@ public sealed class FpTests
 
     [Fact]
     public void Sums_differences_and_negatives_are_those_of_integers() =>
-        Gen.Select(Numbers.BelowP, Numbers.BelowP).Sample((a, b) =>
+        Gen.Select(Numbers.BelowP, Numbers.BelowP).ForAll((a, b) =>
         {
             Fp x = Numbers.ToFp(a), y = Numbers.ToFp(b);
             Assert.Equal((a + b) % Numbers.P, Numbers.ToInteger(x + y));
@@ -31,7 +31,7 @@ public sealed class FpTests
 
     [Fact]
     public void Products_are_those_of_integers() =>
-        Gen.Select(Numbers.BelowP, Numbers.BelowP).Sample((a, b) =>
+        Gen.Select(Numbers.BelowP, Numbers.BelowP).ForAll((a, b) =>
         {
             Fp x = Numbers.ToFp(a), y = Numbers.ToFp(b);
             Assert.Equal(a * b % Numbers.P, Numbers.ToInteger(x * y));
@@ -52,14 +52,14 @@ public sealed class FpTests
     }
 
     [Fact]
-    public void Reciprocals_multiply_to_one() => Numbers.BelowP.Sample(a =>
+    public void Reciprocals_multiply_to_one() => Numbers.BelowP.ForAll(a =>
     {
         Fp x = Numbers.ToFp(a);
         Assert.Equal(a.IsZero ? Fp.Zero : Fp.One, x * x.Invert());
     });
 
     [Fact]
-    public void Bytes_and_integers_convert_both_ways() => Numbers.BelowP.Sample(a =>
+    public void Bytes_and_integers_convert_both_ways() => Numbers.BelowP.ForAll(a =>
     {
         Fp x = Numbers.ToFp(a);
         Assert.Equal(a, Numbers.ToInteger(x));
@@ -72,18 +72,18 @@ public sealed class FpTests
     public void Integers_from_p_on_are_refused()
     {
         Gen.Byte.Array[48].Select(bytes => new BigInteger(bytes, isUnsigned: true))
-            .Sample(a => Assert.Equal(a < Numbers.P, Fp.TryRead(Numbers.ToBytes(a, 48), out _)));
+            .ForAll(a => Assert.Equal(a < Numbers.P, Fp.TryRead(Numbers.ToBytes(a, 48), out _)));
         Assert.False(Fp.TryRead(Numbers.ToBytes(Numbers.P, 48), out _));
         Assert.True(Fp.TryRead(Numbers.ToBytes(Numbers.P - 1, 48), out _));
         Assert.Throws<ArgumentException>(() => Fp.FromHex(Numbers.P.ToString("x")));
     }
 
     [Fact]
-    public void Sixty_four_bytes_give_their_residue() => Gen.Byte.Array[64].Sample(bytes =>
+    public void Sixty_four_bytes_give_their_residue() => Gen.Byte.Array[64].ForAll(bytes =>
         Assert.Equal(new BigInteger(bytes, isUnsigned: true, isBigEndian: true) % Numbers.P, Numbers.ToInteger(Fp.FromWideBytes(bytes))));
 
     [Fact]
-    public void Limbs_join_to_the_number_they_were_split_from() => Numbers.Fp.Sample(Rejoins);
+    public void Limbs_join_to_the_number_they_were_split_from() => Numbers.Fp.ForAll(Rejoins);
 
     private static unsafe void Rejoins(Fp x)
     {
@@ -106,7 +106,7 @@ public sealed class FpTests
 
     private static void AgreesWithIntegers(Multiplication multiply, SumOfProducts multiplyAdd)
     {
-        Gen.Select(Numbers.BelowP, Numbers.BelowP, Numbers.BelowP, Numbers.BelowP).Sample((a, b, c, d) =>
+        Gen.Select(Numbers.BelowP, Numbers.BelowP, Numbers.BelowP, Numbers.BelowP).ForAll((a, b, c, d) =>
         {
             Fp x = Numbers.ToFp(a), y = Numbers.ToFp(b), z = Numbers.ToFp(c), w = Numbers.ToFp(d);
             Assert.Equal(a * b % Numbers.P, Numbers.ToInteger(multiply(x, y)));

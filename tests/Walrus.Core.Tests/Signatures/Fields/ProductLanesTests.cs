@@ -12,7 +12,7 @@ public class ProductLanesTests
 
     [Fact]
     public void Two_products_at_once_equal_two_single_ones() =>
-        Gen.Select(Elements, Elements, Elements, Elements).Sample(Check, iter: 20_000);
+        Gen.Select(Elements, Elements, Elements, Elements).ForAll(Check, iter: 20_000);
 
     [Fact]
     public void The_largest_and_smallest_limbs_neither_overflow_nor_go_negative()
@@ -30,7 +30,7 @@ public class ProductLanesTests
         Gen<Fp> runs = Gen.Select(word.Array[5], Gen.OneOf(0UL, 1UL, Fp.P5 / 2, Fp.P5 - 1), static (low, top) =>
             new Fp(low[0], low[1], low[2], low[3], low[4], top));
         Gen<Fp2> elements = Gen.OneOf(Elements, Gen.Select(runs, runs, static (c0, c1) => new Fp2(c0, c1)));
-        Gen.Select(elements, elements).Sample(static (a, b) =>
+        Gen.Select(elements, elements).ForAll(static (a, b) =>
         {
             Fp2 sum = new(a.C0 + b.C0, a.C1 + b.C1), difference = new(a.C0 - b.C0, a.C1 - b.C1);
             Assert.True((sum, difference, a, a) == (a + b, a - b, sum - b, difference + b));

@@ -9,7 +9,7 @@ public sealed class TowerTests
     private static readonly Fp2 Xi = Fp2.One.TimesXi();
 
     [Fact]
-    public void Elements_of_Fp2_multiply_as_polynomials() => Gen.Select(Numbers.Fp2, Numbers.Fp2).Sample((a, b) =>
+    public void Elements_of_Fp2_multiply_as_polynomials() => Gen.Select(Numbers.Fp2, Numbers.Fp2).ForAll((a, b) =>
     {
         Assert.Equal(new Fp2(a.C0 * b.C0 - a.C1 * b.C1, a.C0 * b.C1 + a.C1 * b.C0), a * b);
         Assert.Equal(a * a, a.Square());
@@ -21,7 +21,7 @@ public sealed class TowerTests
     });
 
     [Fact]
-    public void Elements_of_Fp6_multiply_as_polynomials() => Gen.Select(Numbers.Fp6, Numbers.Fp6).Sample((a, b) =>
+    public void Elements_of_Fp6_multiply_as_polynomials() => Gen.Select(Numbers.Fp6, Numbers.Fp6).ForAll((a, b) =>
     {
         Assert.Equal(Product(new Fp12(a, Fp6.Zero), new Fp12(b, Fp6.Zero)), new Fp12(a * b, Fp6.Zero));
         Assert.Equal(a * new Fp6(b.C0, b.C1, Fp2.Zero), a.TimesSparse(b.C0, b.C1));
@@ -31,7 +31,7 @@ public sealed class TowerTests
     });
 
     [Fact]
-    public void Elements_of_Fp12_multiply_as_polynomials() => Gen.Select(Numbers.Fp12, Numbers.Fp12).Sample((a, b) =>
+    public void Elements_of_Fp12_multiply_as_polynomials() => Gen.Select(Numbers.Fp12, Numbers.Fp12).ForAll((a, b) =>
     {
         Assert.Equal(Product(a, b), a * b);
         Assert.Equal(Product(a, a), a.Square());
@@ -49,11 +49,11 @@ public sealed class TowerTests
     }
 
     [Fact]
-    public void Frobenius_raises_to_the_power_p() => Numbers.Fp12.Sample(
+    public void Frobenius_raises_to_the_power_p() => Numbers.Fp12.ForAll(
         a => Assert.Equal(Power(a, Numbers.P, Fp12.One, static (x, y) => x * y), a.Frobenius()), iter: 5);
 
     [Fact]
-    public void Squares_in_the_cyclotomic_subgroup_are_squares() => Numbers.Fp12.Sample(
+    public void Squares_in_the_cyclotomic_subgroup_are_squares() => Numbers.Fp12.ForAll(
         a =>
         {
             Fp12 easy = a.Conjugate() * a.Invert();

@@ -1,4 +1,3 @@
-using CsCheck;
 using Walrus.Core.Signatures.Curves;
 using Walrus.Core.Signatures.Fields;
 using Walrus.Core.Signatures.Hashing;
@@ -28,7 +27,7 @@ public sealed class HashToG2Tests
     }
 
     [Fact]
-    public void The_map_reaches_the_isogenous_curve_with_the_sign_of_its_argument() => Numbers.Fp2.Sample(u =>
+    public void The_map_reaches_the_isogenous_curve_with_the_sign_of_its_argument() => Numbers.Fp2.ForAll(u =>
     {
         (Fp2 numerator, Fp2 denominator, Fp2 y) = SimplifiedSwu.Map(u);
         Fp2 x = numerator * denominator.Invert();
@@ -46,7 +45,7 @@ public sealed class HashToG2Tests
     }
 
     [Fact]
-    public void Images_and_hashes_lie_where_they_shall() => Numbers.Fp2.Sample(u =>
+    public void Images_and_hashes_lie_where_they_shall() => Numbers.Fp2.ForAll(u =>
     {
         Point<Fp2, G2> image = HashToG2.MapToCurve(u);
         Assert.True(image.IsOnCurve && !image.IsInfinity);

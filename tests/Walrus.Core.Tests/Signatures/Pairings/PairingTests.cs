@@ -13,7 +13,7 @@ public sealed class PairingTests
     private static readonly Point<Fp2, G2> Q = new(Points.GeneratorOfG2);
 
     [Fact]
-    public void Factors_move_from_point_to_point_and_to_the_exponent() => Gen.Select(Numbers.BelowR, Numbers.BelowR).Sample(
+    public void Factors_move_from_point_to_point_and_to_the_exponent() => Gen.Select(Numbers.BelowR, Numbers.BelowR).ForAll(
         (a, b) =>
         {
             Fp12 expected = Power(Pairing(P, Q), a * b % Numbers.R);
@@ -31,11 +31,11 @@ public sealed class PairingTests
     }
 
     [Fact]
-    public void Products_of_pairings_are_pairings_of_sums() => Gen.Select(Points.InG1, Points.InG1, Points.InG2).Sample(
+    public void Products_of_pairings_are_pairings_of_sums() => Gen.Select(Points.InG1, Points.InG1, Points.InG2).ForAll(
         (p1, p2, q) => Assert.Equal(Pairing(p1 + p2, q), Pairing(p1, q) * Pairing(p2, q)), iter: 4);
 
     [Fact]
-    public void A_product_is_one_just_if_its_exponents_cancel() => Gen.Select(Points.InG1, Points.InG2).Sample(
+    public void A_product_is_one_just_if_its_exponents_cancel() => Gen.Select(Points.InG1, Points.InG2).ForAll(
         (p, q) =>
         {
             Assert.True(PairingProduct.IsOne([Pair(p, q), Pair(-p, q)]));
@@ -49,7 +49,7 @@ public sealed class PairingTests
     public void The_empty_product_is_one() => Assert.True(PairingProduct.IsOne([]));
 
     [Fact]
-    public void The_final_exponentiation_raises_to_three_times_the_quotient_of_the_orders() => Numbers.Fp12.Sample(
+    public void The_final_exponentiation_raises_to_three_times_the_quotient_of_the_orders() => Numbers.Fp12.ForAll(
         value =>
         {
             Fp12 expected = Power(value, 3 * (System.Numerics.BigInteger.Pow(Numbers.P, 12) - 1) / Numbers.R);

@@ -26,7 +26,7 @@ public sealed class MovingShardsTests
             new LoadPlan { WritesPerSecond = 3, ReadsPerSecond = 15, Writers = 2, Readers = 4, Seed = 81 });
 
     [Fact]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Epochs)]
     public Task Ten_epochs_of_moving_shards_under_full_load_cost_no_read() =>
         RunAsync(epochs: 10, TimeSpan.FromSeconds(15), new LoadPlan { WritesPerSecond = 20, ReadsPerSecond = 100, Seed = 82 });
 

@@ -14,7 +14,7 @@ public sealed class RequestCostTests
     private const int AtATime = 8;
 
     [Theory]
-    [Trait("Category", "Campaign")]
+    [Suite(Suite.Epochs)]
     [InlineData(64 << 10)]
     [InlineData(1 << 20)]
     public async Task Costs_of_writes_and_reads_are_told(int length)

@@ -1,2 +1,0 @@
-// Tests share their servers, and some stop nodes.
-[assembly: Xunit.v3.Parallelization(Mode = Xunit.Sdk.ParallelMode.None)]

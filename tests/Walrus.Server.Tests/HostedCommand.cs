@@ -1,0 +1,20 @@
+using Walrus.Cli;
+using Walrus.Cli.Output;
+
+namespace Walrus.Server.Tests;
+
+/// <summary>The <c>walrus</c> command inside the test's process. A process of its own would spend a second compiling it.</summary>
+internal static class HostedCommand
+{
+    /// <summary>The command blocks, so it gets a thread of its own.</summary>
+    public static Task<CommandRun> RunAsync(params string[] arguments) =>
+        Task.Factory.StartNew(() => Run(arguments), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private static CommandRun Run(string[] arguments)
+    {
+        using StringWriter output = new(), error = new();
+        using CommandConsole console = new(output, error, errorIsTerminal: false, TimeProvider.System);
+        int exitCode = CommandLine.Run(arguments, console);
+        return new CommandRun(exitCode, output.ToString(), error.ToString());
+    }
+}

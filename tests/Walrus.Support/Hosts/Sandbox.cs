@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Walrus.Support.Hosts;
+
+/// <summary>
+/// Linux namespaces for the network, processes, mounts and the host name. They have no names, so test runs cannot collide. Their first
+/// process waits for the end of its input: when the test ends, even by SIGKILL, the kernel removes them with everything in them.
+/// </summary>
+internal sealed class Sandbox : IAsyncDisposable
+{
+    private const string SearchPath = "/usr/local/sbin:/usr/sbin:/sbin";
+
+    private readonly Process _owner;
+    private readonly SafeFileHandle _network;
+
+    private Sandbox(Process owner) => (_owner, _network) = (owner, File.OpenHandle($"/proc/{owner.Id}/ns/net"));
+
+    /// <summary>The process whose network namespace this is.</summary>
+    public int ProcessId => _owner.Id;
+
+    public static async Task<Sandbox> CreateAsync()
+    {
+        string[] namespaces = ["--net", "--pid", "--mount-proc", "--uts", "--ipc", "--fork", "--kill-child"];
+        Process owner = Process.Start(Redirect(new ProcessStartInfo("unshare", [.. namespaces, "sh", "-c", "echo created; exec cat"])))!;
+        if (await owner.StandardOutput.ReadLineAsync() is not null)
+            return new Sandbox(owner);
+        using (owner)
+            throw new InvalidOperationException($"Hosts need Linux and root: {await owner.StandardError.ReadToEndAsync()}");
+    }
+
+    /// <summary>Starts a program inside, with all three streams redirected.</summary>
+    public Process Start(IEnumerable<string> command, IReadOnlyDictionary<string, string>? environment = null)
+    {
+        string processes = $"--pid=/proc/{ProcessId}/ns/pid_for_children";
+        ProcessStartInfo start = new("nsenter", ["--target", $"{ProcessId}", "--net", "--mount", "--uts", "--ipc", processes, .. command]);
+        start.Environment["PATH"] += $":{SearchPath}";
+        // No proxy can be reached from here.
+        string[] proxies = [.. start.Environment.Keys.Where(static name => name.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase))];
+        foreach (string proxy in proxies)
+            start.Environment.Remove(proxy);
+        foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
+            start.Environment[name] = value;
+        return Process.Start(Redirect(start))!;
+    }
+
+    /// <summary>Runs a bash script inside, up to the first command that fails.</summary>
+    public async Task<ShellResult> TryRunAsync(string script, IReadOnlyDictionary<string, string>? environment = null)
+    {
+        using Process shell = Start(["bash", "-e", "-o", "pipefail", "-c", script], environment);
+        shell.StandardInput.Close();
+        Task<string> output = shell.StandardOutput.ReadToEndAsync(), errors = shell.StandardError.ReadToEndAsync();
+        await shell.WaitForExitAsync();
+        return new ShellResult(shell.ExitCode, await output, await errors);
+    }
+
+    /// <summary>Runs a script that must succeed, and returns its output.</summary>
+    public async Task<string> RunAsync(string script, IReadOnlyDictionary<string, string>? environment = null)
+    {
+        ShellResult result = await TryRunAsync(script, environment);
+        return result.ExitCode == 0
+            ? result.Output
+            : throw new InvalidOperationException($"Exit code {result.ExitCode} from: {script}\n{result.Output}{result.Errors}");
+    }
+
+    /// <summary>Creates a TCP socket inside. It stays there, whichever thread uses it.</summary>
+    public Socket CreateSocket()
+    {
+        const int NetworkNamespace = 0x4000_0000, Internet = 2, StreamClosedOnExec = 0x8_0001;
+        using SafeFileHandle outside = File.OpenHandle("/proc/thread-self/ns/net");
+        // Only system calls in between: a thread that the runtime started from this one would stay inside.
+        if (SetNamespace(_network, NetworkNamespace) != 0)
+            throw new IOException($"Cannot enter the network namespace: {Marshal.GetLastPInvokeErrorMessage()}");
+        int socket = OpenSocket(Internet, StreamClosedOnExec, 0), error = Marshal.GetLastPInvokeError();
+        if (SetNamespace(outside, NetworkNamespace) != 0)
+            Environment.FailFast("Cannot leave the network namespace.");
+        return socket >= 0
+            ? new Socket(new SafeSocketHandle(socket, ownsHandle: true))
+            : throw new IOException($"Cannot create a socket: {Marshal.GetPInvokeErrorMessage(error)}");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _owner.StandardInput.Close();
+        await _owner.WaitForExitAsync();
+        _owner.Dispose();
+        _network.Dispose();
+    }
+
+    private static ProcessStartInfo Redirect(ProcessStartInfo start)
+    {
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        return start;
+    }
+
+#pragma warning disable SYSLIB1054 // Generated marshalling needs unsafe code.
+    [DllImport("libc", EntryPoint = "setns", SetLastError = true)]
+    private static extern int SetNamespace(SafeFileHandle file, int kind);
+
+    [DllImport("libc", EntryPoint = "socket", SetLastError = true)]
+    private static extern int OpenSocket(int family, int type, int protocol);
+#pragma warning restore SYSLIB1054
+}
+
+/// <summary>The end of a shell script.</summary>
+public sealed record ShellResult(int ExitCode, string Output, string Errors);

@@ -1,0 +1,69 @@
+using System.Globalization;
+using CsCheck;
+
+namespace Walrus.Support;
+
+/// <summary>The seed of everything random in a run. It is fixed in the gate; the suite "seeds" draws new ones.</summary>
+internal static class TestSeed
+{
+    public const string Variable = "WALRUS_TEST_SEED";
+
+    public static int Value { get; } = int.Parse(Environment.GetEnvironmentVariable(Variable) ?? "1", CultureInfo.InvariantCulture);
+}
+
+/// <summary>
+/// Checks a property for generated values. Unlike CsCheck's <c>Sample</c>, it draws the same values for the same <see cref="TestSeed"/>.
+/// </summary>
+internal static class Properties
+{
+    private const long DefaultIterations = 100;
+
+    public static void ForAll<T>(this Gen<T> values, Action<T> assert, long iter = DefaultIterations, Func<T, string>? print = null)
+    {
+        try
+        {
+            new Seeded<T>(values).Sample(assert, iter: iter, threads: 1, print: print);
+        }
+        catch (CsCheckException failure)
+        {
+            throw WithOurSeed(failure);
+        }
+    }
+
+    public static void ForAll<T1, T2>(this Gen<(T1, T2)> values, Action<T1, T2> assert, long iter = DefaultIterations) =>
+        values.ForAll(value => assert(value.Item1, value.Item2), iter);
+
+    public static void ForAll<T1, T2, T3>(this Gen<(T1, T2, T3)> values, Action<T1, T2, T3> assert, long iter = DefaultIterations) =>
+        values.ForAll(value => assert(value.Item1, value.Item2, value.Item3), iter);
+
+    public static void ForAll<T1, T2, T3, T4>(
+        this Gen<(T1, T2, T3, T4)> values, Action<T1, T2, T3, T4> assert, long iter = DefaultIterations) =>
+        values.ForAll(value => assert(value.Item1, value.Item2, value.Item3, value.Item4), iter);
+
+    public static void ForAll<T1, T2, T3, T4, T5>(
+        this Gen<(T1, T2, T3, T4, T5)> values, Action<T1, T2, T3, T4, T5> assert, long iter = DefaultIterations) =>
+        values.ForAll(value => assert(value.Item1, value.Item2, value.Item3, value.Item4, value.Item5), iter);
+
+    public static async Task ForAllAsync<T>(this Gen<T> values, Func<T, Task> assert, long iter = DefaultIterations)
+    {
+        try
+        {
+            await new Seeded<T>(values).SampleAsync(assert, iter: iter, threads: 1);
+        }
+        catch (CsCheckException failure)
+        {
+            throw WithOurSeed(failure);
+        }
+    }
+
+    /// <summary>CsCheck's first line names a seed that was not used. The rest is the smallest value that failed.</summary>
+    private static Xunit.Sdk.XunitException WithOurSeed(CsCheckException failure) => new(
+        $"The property fails with {TestSeed.Variable}={TestSeed.Value}, for:\n{failure.Message.Split('\n', 2)[^1]}", failure.InnerException);
+
+    private sealed class Seeded<T>(Gen<T> values) : Gen<T>
+    {
+        private readonly PCG _random = new(stream: 1, (ulong)TestSeed.Value * 0x9E3779B97F4A7C15);
+
+        public override T Generate(PCG pcg, Size? min, out Size size) => values.Generate(_random, min, out size);
+    }
+}

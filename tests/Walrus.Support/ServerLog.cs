@@ -1,0 +1,51 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Xunit.v3;
+
+namespace Walrus.Support;
+
+/// <summary>What the servers of this test program have printed. Each test gets its part as output, which shows if it fails.</summary>
+internal static class ServerLog
+{
+    private const int LinesKept = 5_000, LinesShown = 200;
+
+    private static readonly ConcurrentQueue<Line> Lines = new();
+    private static int s_servers;
+
+    /// <summary>Adds a server, and returns the function that takes its lines.</summary>
+    public static Action<string> Open()
+    {
+        string server = $"server {Interlocked.Increment(ref s_servers)}";
+        string? owner = TestContext.Current.TestClass?.UniqueID;
+        return text =>
+        {
+            Lines.Enqueue(new Line(TimeProvider.System.GetUtcNow(), owner, $"{server}: {text}"));
+            if (Lines.Count > LinesKept)
+                Lines.TryDequeue(out _);
+        };
+    }
+
+    /// <summary>The latest lines of the servers that a test class has started, or that all classes share.</summary>
+    public static IEnumerable<string> Of(string testClass, DateTimeOffset since) => Lines
+        .Where(line => line.Time >= since && (line.Owner is null || line.Owner == testClass))
+        .TakeLast(LinesShown)
+        .Select(static line => $"{line.Time:HH:mm:ss.fff} {line.Text}");
+
+    private sealed record Line(DateTimeOffset Time, string? Owner, string Text);
+}
+
+/// <summary>Adds the <see cref="ServerLog"/> to the output of each test. Every test project has this attribute.</summary>
+[AttributeUsage(AttributeTargets.Assembly)]
+public sealed class ServerLogAttribute : BeforeAfterTestAttribute
+{
+    private static readonly ConcurrentDictionary<string, DateTimeOffset> Starts = new();
+
+    public override void Before(MethodInfo methodUnderTest, IXunitTest test) => Starts[test.UniqueID] = TimeProvider.System.GetUtcNow();
+
+    public override void After(MethodInfo methodUnderTest, IXunitTest test)
+    {
+        Starts.TryRemove(test.UniqueID, out DateTimeOffset start);
+        foreach (string line in ServerLog.Of(test.TestCase.TestClass.UniqueID, start))
+            TestContext.Current.TestOutputHelper?.WriteLine(line);
+    }
+}

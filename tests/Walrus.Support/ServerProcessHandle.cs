@@ -1,0 +1,157 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Walrus.Support;
+
+/// <summary>The server as a real process on loopback ports of its own, on a data folder that outlives it.</summary>
+internal sealed class ServerProcessHandle : IAsyncDisposable
+{
+    private const string Server = "Walrus.Server.dll";
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(3);
+
+    private readonly Process _process;
+    private readonly Action<string> _log = ServerLog.Open();
+    private readonly ConcurrentQueue<string> _output = new();
+    private readonly ConcurrentQueue<string> _errors = new();
+    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private ServerProcessHandle(
+        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null,
+        string assembly = Server, int? maxFiles = null)
+    {
+        ProcessStartInfo start = maxFiles is null ? new("dotnet") : new("sh", ["-c", $"ulimit -n {maxFiles} && exec dotnet \"$@\"", "sh"]);
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
+        // 2000 calls: a server that lives for seconds gains from optimising only its hottest code.
+        start.Environment["DOTNET_TC_CallCountThreshold"] = "7d0";
+        start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, assembly));
+        foreach (string argument in arguments)
+            start.ArgumentList.Add(argument);
+        foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
+            start.Environment[name] = value;
+        _process = new Process { StartInfo = start, EnableRaisingEvents = true };
+        _process.OutputDataReceived += (_, line) => Take(line.Data);
+        _process.ErrorDataReceived += (_, line) =>
+        {
+            if (line.Data is { } text)
+                _errors.Enqueue(text);
+            Take(line.Data);
+        };
+        _process.Exited += (_, _) => _ready.TrySetException(new InvalidOperationException("The server ended before it was ready."));
+        _process.Start();
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+    }
+
+    public HttpClient Gateway { get; } = new() { Timeout = TimeSpan.FromMinutes(2) };
+
+    /// <summary>The system's number of the process.</summary>
+    public int Id => _process.Id;
+
+    /// <summary>Every line it said.</summary>
+    public IReadOnlyCollection<string> Output => _output;
+
+    /// <summary>Whether it has a file open. Linux alone tells.</summary>
+    public bool HasOpen(string file) => Directory.EnumerateFiles($"/proc/{_process.Id}/fd")
+        .Any(descriptor => new FileInfo(descriptor).LinkTarget == file);
+
+    /// <summary>Those of them that it said to the error stream.</summary>
+    public IReadOnlyCollection<string> Errors => _errors;
+
+    /// <summary>Starts a server and waits for nothing.</summary>
+    public static ServerProcessHandle Begin(IEnumerable<string> arguments)
+    {
+        ServerProcessHandle server = new(arguments);
+        _ = server._ready.Task.ContinueWith(static task => task.Exception, TaskScheduler.Default);
+        return server;
+    }
+
+    /// <summary>Starts a whole network and waits for <c>ready</c>.</summary>
+    public static Task<ServerProcessHandle> StartAsync(ServerPorts ports, string data, params string[] more) =>
+        StartAsync(Arguments(ports, data, more), environment: null, ports.Gateway);
+
+    /// <summary>Starts a server and waits for <c>ready</c>.</summary>
+    public static async Task<ServerProcessHandle> StartAsync(
+        IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment,
+        int? gatewayPort = null, string assembly = Server, int? maxFiles = null)
+    {
+        ServerProcessHandle server = new(arguments, environment, assembly, maxFiles);
+        if (gatewayPort is { } port)
+            server.Gateway.BaseAddress = new Uri($"http://127.0.0.1:{port}");
+        try
+        {
+            await server._ready.Task.WaitAsync(StartLimit);
+            return server;
+        }
+        catch (Exception failure)
+        {
+            string said = string.Join('\n', server.Output);
+            await server.DisposeAsync();
+            throw new InvalidOperationException($"The server did not become ready. It said:\n{said}", failure);
+        }
+    }
+
+    /// <summary>Runs a server that is expected to end by itself.</summary>
+    public static Task<(int ExitCode, string Output)> RunToEndAsync(params string[] arguments) =>
+        RunToEndAsync(arguments, environment: null);
+
+    /// <summary>Runs a server that is expected to end by itself.</summary>
+    public static async Task<(int ExitCode, string Output)> RunToEndAsync(
+        string[] arguments, IReadOnlyDictionary<string, string>? environment)
+    {
+        await using ServerProcessHandle server = new(arguments, environment);
+        _ = server._ready.Task.ContinueWith(static task => task.Exception, TaskScheduler.Default);
+        return (await server.WaitForExitAsync(), string.Join('\n', server.Output));
+    }
+
+    /// <summary>Nodes and a gateway; all roles if <paramref name="more"/> names the port of another one.</summary>
+    public static IEnumerable<string> Arguments(ServerPorts ports, string data, params string[] more)
+    {
+        string[] otherPorts = ["--dashboard-port", "--s3-port"];
+        IEnumerable<string> roles = more.Contains("--roles") ? []
+            : more.Intersect(otherPorts).Any()
+                ? otherPorts.Except(more).SelectMany(static option => new[] { option, $"{FreePorts.Take()}" })
+            : ["--roles", "node,gateway"];
+        return ["--data", data, "--gateway-port", $"{ports.Gateway}", "--node-base-port", $"{ports.NodeBase}", .. roles, .. more];
+    }
+
+    /// <summary>SIGKILL: nothing is flushed, nothing is said goodbye to.</summary>
+    public async Task KillAsync()
+    {
+        _process.Kill();
+        await WaitForExitAsync();
+    }
+
+    /// <summary>SIGTERM: drains and stops. Returns the exit code.</summary>
+    public async Task<int> TerminateAsync()
+    {
+        using Process kill = Process.Start("kill", ["-TERM", $"{_process.Id}"]);
+        await kill.WaitForExitAsync();
+        return await WaitForExitAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (!_process.HasExited)
+            await KillAsync();
+        _process.Dispose();
+        Gateway.Dispose();
+    }
+
+    /// <summary>Waits until it has ended. Returns the exit code.</summary>
+    public async Task<int> WaitForExitAsync()
+    {
+        using CancellationTokenSource limit = new(StartLimit);
+        await _process.WaitForExitAsync(limit.Token);
+        return _process.ExitCode;
+    }
+
+    private void Take(string? line)
+    {
+        if (line is null)
+            return;
+        _output.Enqueue(line);
+        _log(line);
+        if (line == "ready")
+            _ready.TrySetResult();
+    }
+}

@@ -1,0 +1,55 @@
+using System.Diagnostics;
+using Npgsql;
+
+namespace Walrus.Support.Servers;
+
+/// <summary>
+/// A PgBouncer of its own on loopback, before the database of a connection string. It refuses to run as root, as PostgreSQL does.
+/// </summary>
+public sealed class PgBouncerServer : IAsyncDisposable
+{
+    private const string User = "postgres";
+    private readonly string _folder;
+    private readonly Process _process;
+
+    private PgBouncerServer(string folder, Process process, string connection) =>
+        (_folder, _process, ConnectionString) = (folder, process, connection);
+
+    /// <summary>How to reach the database through it.</summary>
+    public string ConnectionString { get; }
+
+    /// <summary>Starts one that gives clients a session each (<c>session</c>), or each transaction any (<c>transaction</c>).</summary>
+    public static async Task<PgBouncerServer> StartAsync(string connection, string mode)
+    {
+        string folder = Directory.CreateTempSubdirectory("walrus-pgbouncer-").FullName;
+        NpgsqlConnectionStringBuilder database = new(connection);
+        int port = FreePorts.Take();
+        string file = Path.Combine(folder, "pgbouncer.ini");
+        await File.WriteAllTextAsync(file, $"""
+            [databases]
+            {database.Database} = host={database.Host} port={database.Port} user={User}
+            [pgbouncer]
+            listen_addr = 127.0.0.1
+            listen_port = {port}
+            unix_socket_dir =
+            auth_type = any
+            pool_mode = {mode}
+            ignore_startup_parameters = extra_float_digits
+            """);
+        bool isRoot = Environment.UserName == "root";
+        if (isRoot)
+            await ServerProcess.RunAsync("chown", "-R", User, folder);
+        string program = ServerProcess.Find("pgbouncer", "PgBouncer", ["/usr/sbin"]);
+        Process process = isRoot
+            ? await ServerProcess.StartAsync("runuser", ["-u", User, "--", program, file], listens: "process up")
+            : await ServerProcess.StartAsync(program, [file], listens: "process up");
+        database.Port = port;
+        return new PgBouncerServer(folder, process, database.ConnectionString);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await ServerProcess.KillAsync(_process);
+        Directory.Delete(_folder, recursive: true);
+    }
+}

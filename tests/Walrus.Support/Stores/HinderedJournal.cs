@@ -1,0 +1,50 @@
+using System.Runtime.CompilerServices;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Support.Stores;
+
+/// <summary>A journal in memory that does what a test says before it takes the lock, appends, or is read: waits, or throws.</summary>
+internal sealed class HinderedJournal : ILedgerJournal
+{
+    private readonly MemoryLedgerJournal _inner = new();
+
+    public Func<Task> BeforeAcquire { get; set; } = static () => Task.CompletedTask;
+
+    public Func<Task> BeforeAppend { get; set; } = static () => Task.CompletedTask;
+
+    public Func<Task> BeforeRead { get; set; } = static () => Task.CompletedTask;
+
+    public async ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default)
+    {
+        await BeforeAcquire().WaitAsync(cancellationToken);
+        return await _inner.AcquireWriterAsync(cancellationToken);
+    }
+
+    public async ValueTask<long> AppendAsync(
+        long expectedPosition, IReadOnlyList<ReadOnlyMemory<byte>> records, CancellationToken cancellationToken = default)
+    {
+        await BeforeAppend();
+        return await _inner.AppendAsync(expectedPosition, records, cancellationToken);
+    }
+
+    public ValueTask ReleaseWriterAsync() => _inner.ReleaseWriterAsync();
+
+    public async IAsyncEnumerable<JournalRecord> ReadAsync(
+        long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await BeforeRead();
+        await foreach (JournalRecord record in _inner.ReadAsync(from, cancellationToken))
+            yield return record;
+    }
+
+    public async ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default)
+    {
+        await BeforeRead();
+        return await _inner.GetHeadAsync(cancellationToken);
+    }
+
+    public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) =>
+        _inner.WaitForAppendAsync(position, cancellationToken);
+
+    public ValueTask DisposeAsync() => _inner.DisposeAsync();
+}
