@@ -52,10 +52,11 @@ jobs:
   gate:
     name: All tests
     runs-on: ubuntu-latest
-    # The tests use Debian's packages. The option reaps the processes that they kill.
+    # The tests use Debian's packages. --init reaps the processes that they kill, and --privileged lets them create
+    # network namespaces.
     container:
       image: debian:12
-      options: --init --shm-size 2g
+      options: --init --privileged --shm-size 2g
     timeout-minutes: 60
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 procps
@@ -65,6 +66,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 10.0.x
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
 

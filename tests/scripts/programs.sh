@@ -1,0 +1,128 @@
+# shellcheck shell=bash
+# Builds and runs test programs. Each run leaves its report and its log in the folder $results.
+
+processors=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)
+hang_timeout=5m
+# Hundreds of short-lived programs share few processors. Remapping compiled code and spinning for work are a tenth of their time.
+export DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+export AWS_EC2_METADATA_DISABLED=true
+
+fail() {
+  echo "$1" >&2
+  exit 2
+}
+
+all_projects() {
+  basename -s .csproj tests/*/*.Tests.csproj
+}
+
+# sources_with PATTERN: the source files of test projects that match, in any case.
+sources_with() {
+  grep -rliE "$1" --include='*.cs' --exclude-dir={bin,obj} tests/*.Tests || true
+}
+
+projects_with() {
+  sources_with "$1" | cut -d/ -f2 | sort -u
+}
+
+# compile TARGET OPTION...
+compile() {
+  # The compiler does not run long enough to gain from profiling itself. Links save 3 GB of copies.
+  DOTNET_TieredPGO=0 dotnet build "$@" --configuration Release --no-restore --verbosity quiet -p:CreateHardLinksForCopyLocalIfPossible=true
+}
+
+# build TARGET OPTION...
+build() {
+  # A package source may fail for a moment; a second failure is real.
+  dotnet restore "$1" --verbosity quiet || dotnet restore "$1"
+  compile "$@"
+}
+
+# build_projects PROJECT...: these test projects, and what they refer to.
+build_projects() {
+  local project list=
+  for project; do
+    list+="${list:+, }\"tests/$project/$project.csproj\""
+  done
+  echo "{ \"solution\": { \"path\": \"$PWD/Walrus.Cloud.sln\", \"projects\": [$list] } }" >"$results/projects.slnf"
+  build "$results/projects.slnf"
+}
+
+# rebuild PROJECT: restores only if a project file has changed since the last time.
+rebuild() {
+  local stamp=tests/$1/obj/restored
+  if [ -e "$stamp" ] && [ -z "$(find ./*.props {src,tests}/*.props {src,tests}/*/*.csproj -newer "$stamp")" ]; then
+    compile "tests/$1"
+  else
+    build "tests/$1"
+    touch "$stamp"
+  fi
+}
+
+# run REPORT PROJECT OPTION...: one test program. Its log is printed if it fails.
+run() {
+  local report=$1 project=$2 program=("tests/$2/bin/Release/net10.0/$2") status=0
+  shift 2
+  # Its hosts are network namespaces.
+  [ "$project" != Walrus.Cluster.Tests ] || program=(as_root "${program[@]}")
+  timed "$report" "${program[@]}" --results-directory "$results" \
+    --report-trx --report-trx-filename "$report.trx" --hangdump --hangdump-timeout "$hang_timeout" --hangdump-type Mini \
+    --ignore-exit-code 8 "$@" >"$results/$report.log" 2>&1 || status=$?
+  # Exit code 8 means that the filter left no test. 2 means failed tests, which the report counts. Any other is a crash.
+  [ $status = 0 ] || [ $status = 2 ] || echo "FAILED $report ended with exit code $status" >>"$results/crashes"
+  if [ $status = 0 ]; then echo "Passed: $report"; else cat "$results/$report.log"; fi
+}
+
+# check NAME COMMAND...: a tool whose failure counts like that of a test.
+check() {
+  if timed "$@"; then echo "Passed: $1"; else echo "FAILED $1" >>"$results/crashes"; fi
+}
+
+# run_side_by_side PROJECT... -- OPTION...: one program for each processor at a time.
+run_side_by_side() (
+  local project projects=()
+  while [ "$1" != -- ]; do
+    projects+=("$1")
+    shift
+  done
+  for project in "${projects[@]}"; do
+    while [ "$(jobs -rp | wc -l)" -ge "$processors" ]; do wait -n || true; done
+    run "$project" "$project" "${@:2}" &
+  done
+  wait
+)
+
+# run_on_other_processors FILTER...: tests of the codec, with each set of vector instructions that another machine may have.
+run_on_other_processors() {
+  local tier settings
+  for tier in EnableAVX512=0 EnableGFNI=0 'EnableAVX512=0 EnableGFNI=0' EnableAVX2=0 EnableHWIntrinsic=0; do
+    # Switching off what the processor lacks would repeat another run.
+    if [[ $tier == *AVX512* ]] && lacks avx512f; then continue; fi
+    if [[ $tier == *GFNI* ]] && lacks gfni; then continue; fi
+    read -ra settings <<<"${tier//Enable/DOTNET_Enable}"
+    (
+      export "${settings[@]}"
+      run "tier-${tier// /-}" Walrus.Core.Tests "$@"
+    )
+  done
+}
+
+lacks() {
+  [ -r /proc/cpuinfo ] && ! grep -qw "$1" /proc/cpuinfo
+}
+
+# in_background COMMAND...: in a process group of its own, which ends with this script.
+in_background() {
+  set -m
+  "$@" </dev/null &
+  background=$!
+  set +m
+  trap 'kill -- -$background 2>/dev/null' EXIT
+}
+
+wait_for_background() {
+  local status=0
+  wait "$background" || status=$?
+  trap - EXIT
+  return $status
+}

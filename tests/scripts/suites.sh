@@ -1,0 +1,93 @@
+# shellcheck shell=bash
+# The campaign: the suites that tests/Walrus.Support/Suite.cs names. Each leaves its logs in artifacts/suites/NAME, and adds a line
+# "NAME RESULT COMMIT SECONDS DAY" to the record.
+
+record=artifacts/suites/record
+
+all_suites() {
+  sed -n 's/^    \([A-Z][A-Za-z0-9]*\),$/\L\1/p' tests/Walrus.Support/Suite.cs
+}
+
+# A result counts for a commit only if nothing was changed since.
+this_commit() {
+  git describe --always --dirty --abbrev=8 --exclude='*'
+}
+
+has_passed() {
+  local commit
+  commit=$(this_commit)
+  [[ $commit != *-dirty && $(last_result "$1") == "$1 passed $commit "* ]]
+}
+
+last_result() {
+  [ ! -e $record ] || awk -v suite="$1" '$1 == suite { last = $0 } END { print last }' $record
+}
+
+missing_suites() {
+  local suite
+  for suite in $(all_suites); do
+    has_passed "$suite" || echo "$suite"
+  done
+}
+
+list_suites() {
+  local suite result commit seconds day missing total=0
+  printf '%-12s %-8s %-15s %7s  %s\n' suite result commit minutes day
+  for suite in $(all_suites); do
+    read -r _ result commit seconds day <<<"$(last_result "$suite")"
+    printf '%-12s %-8s %-15s %7s  %s\n' "$suite" "${result:-not run}" "$commit" "${seconds:+$(((seconds + 59) / 60))}" "$day"
+    total=$((total + ${seconds:-0}))
+  done
+  missing=$(missing_suites | xargs)
+  echo "These runs took $(((total + 59) / 60)) minutes. Missing on $(this_commit): ${missing:-none}."
+}
+
+# campaign [SUITE...]
+campaign() {
+  local suite suites=("$@") failed=()
+  for suite; do
+    all_suites | grep -qxF "$suite" || fail "Unknown suite '$suite'. Choose from: $(all_suites | xargs)"
+  done
+  [ $# -gt 0 ] || read -ra suites <<<"$(missing_suites | xargs)"
+  for suite in "${suites[@]}"; do
+    echo "Suite $suite"
+    in_background run_suite "$suite"
+    wait_for_background || failed+=("$suite")
+  done
+  list_suites
+  [ ${#failed[@]} = 0 ] || { echo "FAILED: ${failed[*]}"; exit 1; }
+}
+
+run_suite() {
+  local suite=$1 commit started projects result=passed hang_timeout=30m
+  commit=$(this_commit)
+  install_for_suite "$suite"
+  open_results "artifacts/suites/$suite"
+  if [ "$suite" = seeds ]; then
+    read -ra projects <<<"$(projects_with '\.ForAll' | xargs)"
+  else
+    read -ra projects <<<"$(projects_with "Suite\.$suite\b" | xargs)"
+  fi
+  build_projects "${projects[@]}"
+  started=$SECONDS
+  if [ "$suite" = seeds ]; then
+    run_new_seeds "${projects[@]}"
+  else
+    run_side_by_side "${projects[@]}" -- --filter-trait "Suite=$suite"
+  fi
+  list_timings
+  report || result=failed
+  echo "$suite $result $commit $((SECONDS - started)) $(date -u +%F)" >>$record
+  [ $result = passed ]
+}
+
+# run_new_seeds PROJECT...: the classes that have properties, and all the codec's tests on the other processors.
+run_new_seeds() {
+  local classes
+  export WALRUS_TEST_SEED=${WALRUS_TEST_SEED:-$((RANDOM * 32768 + RANDOM))}
+  echo "WALRUS_TEST_SEED=$WALRUS_TEST_SEED"
+  mapfile -t classes < <(sources_with '\.ForAll' | sed 's|.*/\(.*\)\.cs|*.\1|')
+  run_on_other_processors --filter-class '*.BlobVectorTests' '*.ErasureCoding.*' '*.Merkle.*' &
+  run_side_by_side "$@" -- --filter-class "${classes[@]}" --filter-not-trait Category=Campaign
+  wait
+}
