@@ -3,7 +3,7 @@ using Aspire.Hosting.Orleans;
 using Walrus.AppHost;
 
 // The storage network as processes of its own: each storage node and the gateway are a resource, all in one Orleans cluster on one ledger.
-// "dotnet run --project AppHost" needs nothing but the .NET SDK; docs/aspire.md has the settings.
+// "dotnet run --project AppHost" needs nothing but the .NET SDK; docs/reference/apphost.md has the settings.
 IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions
 {
     Args = args,
