@@ -28,7 +28,18 @@ internal sealed partial class ChallengeOpener(
     {
         await replica.WaitForPositionAsync(1, stoppingToken);
         _chain = FindChain(replica.Read(static machine => machine.Genesis));
-        pace.OpensHere = _chain is not null;
+        try
+        {
+            await OpenRoundsAsync(stoppingToken);
+        }
+        finally
+        {
+            pace.OpensHere = false;
+        }
+    }
+
+    private async Task OpenRoundsAsync(CancellationToken stoppingToken)
+    {
         while (!stoppingToken.IsCancellationRequested)
         {
             Task moved = replica.NextMove();
@@ -52,7 +63,11 @@ internal sealed partial class ChallengeOpener(
     private async Task<TimeSpan?> TryOpenAsync(CancellationToken cancellationToken)
     {
         if (replica.Read(FindUnopened) is not { } round)
+        {
+            pace.OpensHere = _chain is not null;
             return null;
+        }
+
         ulong now = clock.GetUnixMilliseconds();
         Bytes32? found = FindPreimage(round, now);
         pace.OpensHere = found is not null;
@@ -68,6 +83,7 @@ internal sealed partial class ChallengeOpener(
         {
             // Another process opened it, or it is over: the next attempt shows which.
             Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
+            pace.OpensHere = false;
             return PauseAfterFailure;
         }
     }

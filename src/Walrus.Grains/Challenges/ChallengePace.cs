@@ -13,12 +13,12 @@ public sealed class ChallengePace(
 {
     private const ulong SecondMs = 1000;
 
-    // Another process may be down, and then the clock must go on without it. This one can only be slow.
-    private static readonly TimeSpan LimitForOthers = TimeSpan.FromSeconds(15), LimitForThisProcess = TimeSpan.FromMinutes(2);
+    // Other processes may be down, and then the clock must go on without them. Other operators also have to compute their answers.
+    private static readonly TimeSpan OpeningLimit = TimeSpan.FromSeconds(5), AnswerLimit = TimeSpan.FromSeconds(15);
 
     private bool _isWaiting;
 
-    /// <summary>Whether this process can open rounds.</summary>
+    /// <summary>Whether this process is about to open the next round, however long that takes.</summary>
     internal bool OpensHere { get; set; }
 
     /// <summary>When something can happen in the challenge after <paramref name="now"/>; null if nothing will.</summary>
@@ -42,7 +42,7 @@ public sealed class ChallengePace(
             _isWaiting = waiting.Any(static isWaiting => isWaiting);
             await replica.CatchUpAsync(cancellationToken);
             if (replica.OrdersByCommittee)
-                await WaitWhileAsync(AwaitsOthers, LimitForOthers, cancellationToken);
+                await WaitWhileAsync(AwaitsOthers, AnswerLimit, cancellationToken);
         }
         while (replica.Position != position);
     }
@@ -61,8 +61,12 @@ public sealed class ChallengePace(
     }
 
     /// <summary>A round that has its nonces is opened in a moment, unless the process that can open it is down.</summary>
-    private Task WaitForOpeningAsync(CancellationToken cancellationToken) =>
-        WaitWhileAsync(HasNonces, OpensHere && !replica.OrdersByCommittee ? LimitForThisProcess : LimitForOthers, cancellationToken);
+    private async Task WaitForOpeningAsync(CancellationToken cancellationToken)
+    {
+        do
+            await WaitWhileAsync(HasNonces, OpeningLimit, cancellationToken);
+        while (OpensHere && replica.Read(HasNonces));
+    }
 
     /// <summary>The nodes of other operators cannot be asked whether they are done, but the ledger shows it.</summary>
     private bool AwaitsOthers(LedgerMachine machine) => machine.RunningRound is { } round

@@ -1,9 +1,13 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Walrus.Client.Auditing;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Tests.Networks;
+using Walrus.Grains.Time;
 using Walrus.Ledger.Events;
 using Walrus.Testing;
 
@@ -46,6 +50,30 @@ public sealed class EpochChallengeTests
             report.Shards.Where(static finding => !finding.IsPaid).Select(static finding => finding.Shard));
         foreach (StoredBlob blob in blobs)
             await NodeWatch.EventuallyHoldsAsync(network, 3, blob.BlobId);
+    }
+
+    [Fact]
+    public async Task The_clock_waits_for_a_process_that_is_slow_to_open_the_round()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Seed = 73 });
+        await NodeWatch.StoreAsync(network, 300);
+        ChallengeOpener opener = network.Services(0).GetServices<IHostedService>().OfType<ChallengeOpener>().Single();
+        ChallengePace pace = network.Services(0).GetRequiredService<ChallengePace>();
+        Assert.True(pace.OpensHere);
+        await opener.StopAsync(Test);
+        Assert.False(pace.OpensHere);
+        pace.OpensHere = true;
+
+        Task advancing = network.Clock.AdvanceEpochsAsync(1, Test);
+        await Until("the round has its nonces", () => network.Ledger.Read(static machine => machine.RunningRound?.Nonces.Count == 4));
+        ClockReading waiting = network.Clock.Read();
+        // Longer than the clock waits for another process.
+        await Assert.ThrowsAsync<TimeoutException>(() => advancing.WaitAsync(TimeSpan.FromSeconds(7), Test));
+        Assert.Equal(waiting, network.Clock.Read());
+
+        await opener.StartAsync(Test);
+        await advancing;
+        Assert.All(Settlements.Of(network).Single().Members, static member => Assert.Empty(member.Unproven));
     }
 
     [Fact]
