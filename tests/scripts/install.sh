@@ -64,6 +64,11 @@ install_for_gate() {
   command -v helm >/dev/null || from_conda_forge helm helm kubernetes-helm
 }
 
+# The quick projects need only the SDK.
+install_for_project() {
+  grep -qF "/$1.csproj" tests/Quick.slnf || install_for_gate
+}
+
 install_for_suite() {
   install_certificates
   install_for_gate

@@ -65,17 +65,23 @@ run() {
   shift 2
   # Its hosts are network namespaces.
   [ "$project" != Walrus.Cluster.Tests ] || program=(as_root "${program[@]}")
-  timed "$report" "${program[@]}" --results-directory "$results" \
-    --report-trx --report-trx-filename "$report.trx" --hangdump --hangdump-timeout "$hang_timeout" --hangdump-type Mini \
-    --ignore-exit-code 8 "$@" >"$results/$report.log" 2>&1 || status=$?
-  # Exit code 8 means that the filter left no test. 2 means failed tests, which the report counts. Any other is a crash.
-  [ $status = 0 ] || [ $status = 2 ] || echo "FAILED $report ended with exit code $status" >>"$results/crashes"
+  # This stays, and counts as a failure, unless the program ends with a report that explains its exit code.
+  echo "FAILED $report did not end" >"$results/$report.failure"
+  timed "$report" "${program[@]}" --results-directory "$results" --report-trx --report-trx-filename "$report.trx" \
+    --hangdump --hangdump-timeout "$hang_timeout" --hangdump-type Mini "$@" >"$results/$report.log" 2>&1 || status=$?
+  if [ $status = 0 ] || { [ $status = 2 ] && grep -q '<Counters .* failed="[1-9]' "$results/$report.trx"; }; then
+    rm "$results/$report.failure"
+  elif [ $status = 8 ]; then
+    echo "FAILED $report selected no test" >"$results/$report.failure"
+  else
+    echo "FAILED $report ended with exit code $status" >"$results/$report.failure"
+  fi
   if [ $status = 0 ]; then echo "Passed: $report"; else cat "$results/$report.log"; fi
 }
 
 # check NAME COMMAND...: a tool whose failure counts like that of a test.
 check() {
-  if timed "$@"; then echo "Passed: $1"; else echo "FAILED $1" >>"$results/crashes"; fi
+  if timed "$@"; then echo "Passed: $1"; else echo "FAILED $1" >"$results/$1.failure"; fi
 }
 
 # run_side_by_side PROJECT... -- OPTION...: one program for each processor at a time.

@@ -6,7 +6,6 @@ open_results() {
   results=$PWD/$1
   rm -rf "$results"
   mkdir -p "$results"
-  touch "$results/crashes"
 }
 
 # timed NAME COMMAND...: notes its seconds on the clock, and those on the processor.
@@ -38,7 +37,7 @@ list_failures() {
     failed && /<Message>/ { sub(/.*<Message>/, ""); print "FAILED " name; said = 0; speaks = 1 }
     speaks && said++ < 12 { line = $0; sub(/<\/Message>.*/, "", line); print "  " line }
     /<\/Message>/ { speaks = 0 }' {} +
-  cat "$results/crashes"
+  find "$results" -name '*.failure' -exec cat {} +
 }
 
 # count COUNTER...: adds these up over all reports.
@@ -52,7 +51,8 @@ count() {
 report() {
   local passed failed
   passed=$(count passed)
-  failed=$(($(count failed error timeout aborted) + $(wc -l <"$results/crashes")))
+  failed=$(($(count failed error timeout aborted) + $(find "$results" -name '*.failure' | wc -l)))
+  list_timings
   list_failures
   [ $failed = 0 ] || echo "The seed was WALRUS_TEST_SEED=${WALRUS_TEST_SEED:-1}. The logs are in $results."
   [ $((passed + failed)) != 0 ] || echo 'No test ran.' >&2

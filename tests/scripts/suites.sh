@@ -10,7 +10,7 @@ all_suites() {
 
 # A result counts for a commit only if nothing was changed since.
 this_commit() {
-  git describe --always --dirty --abbrev=8 --exclude='*'
+  echo "$(git rev-parse --short=8 HEAD)$([ -z "$(git status --porcelain)" ] || echo -dirty)"
 }
 
 has_passed() {
@@ -32,10 +32,10 @@ missing_suites() {
 
 list_suites() {
   local suite result commit seconds day missing total=0
-  printf '%-12s %-8s %-15s %7s  %s\n' suite result commit minutes day
+  printf '%-12s %-10s %-15s %7s  %s\n' suite result commit minutes day
   for suite in $(all_suites); do
     read -r _ result commit seconds day <<<"$(last_result "$suite")"
-    printf '%-12s %-8s %-15s %7s  %s\n' "$suite" "${result:-not run}" "$commit" "${seconds:+$(((seconds + 59) / 60))}" "$day"
+    printf '%-12s %-10s %-15s %7s  %s\n' "$suite" "${result:-not run}" "$commit" "${seconds:+$(((seconds + 59) / 60))}" "$day"
     total=$((total + ${seconds:-0}))
   done
   missing=$(missing_suites | xargs)
@@ -44,23 +44,34 @@ list_suites() {
 
 # campaign [SUITE...]
 campaign() {
-  local suite suites=("$@") failed=()
+  local suite commit status suites=("$@") failed=()
   for suite; do
     all_suites | grep -qxF "$suite" || fail "Unknown suite '$suite'. Choose from: $(all_suites | xargs)"
   done
   [ $# -gt 0 ] || read -ra suites <<<"$(missing_suites | xargs)"
   for suite in "${suites[@]}"; do
     echo "Suite $suite"
-    in_background run_suite "$suite"
-    wait_for_background || failed+=("$suite")
+    commit=$(this_commit)
+    add_result "$suite" unfinished "$commit" 0
+    # In a condition, the shell would not stop at a failed command.
+    set +e
+    (set -e; run_suite "$suite" "$commit")
+    status=$?
+    set -e
+    [ $status = 0 ] || failed+=("$suite")
   done
   list_suites
   [ ${#failed[@]} = 0 ] || { echo "FAILED: ${failed[*]}"; exit 1; }
 }
 
+# add_result SUITE RESULT COMMIT SECONDS
+add_result() {
+  mkdir -p "$(dirname $record)"
+  echo "$* $(date -u +%F)" >>$record
+}
+
 run_suite() {
-  local suite=$1 commit started projects result=passed hang_timeout=30m
-  commit=$(this_commit)
+  local suite=$1 commit=$2 started projects result=passed hang_timeout=30m
   install_for_suite "$suite"
   open_results "artifacts/suites/$suite"
   if [ "$suite" = seeds ]; then
@@ -75,9 +86,9 @@ run_suite() {
   else
     run_side_by_side "${projects[@]}" -- --filter-trait "Suite=$suite"
   fi
-  list_timings
   report || result=failed
-  echo "$suite $result $commit $((SECONDS - started)) $(date -u +%F)" >>$record
+  [ "$commit" = "$(this_commit)" ] || commit=${commit%-dirty}-dirty
+  add_result "$suite" $result "$commit" $((SECONDS - started))
   [ $result = passed ]
 }
 
