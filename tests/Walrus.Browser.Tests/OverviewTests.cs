@@ -43,6 +43,8 @@ public sealed class OverviewTests(Browser browser, Network network)
         await window.GoAsync("/");
         IPage page = window.Page;
         await Expect(page.Locator(".attention")).ToBeInViewportAsync();
+        Assert.Empty(await window.FindBarriersAsync());
+        Assert.Equal(0, await window.OverflowAsync());
         await page.GetByRole(AriaRole.Link, new() { Name = "1h" }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Link, new() { Name = "1h" })).ToHaveAttributeAsync("aria-current", "true");
         // The server takes its first sample seconds after its start.

@@ -6,29 +6,25 @@ namespace Walrus.Browser.Tests;
 /// <summary>
 /// Every page in light and dark, on a desk and on a phone. With a folder in WALRUS_SCREENSHOTS, pictures of them are put there.
 /// </summary>
+[Suite(Suite.Dashboard)]
 public sealed class PageTests(Browser browser, Network network)
 {
     private const int Phone = 390, Desk = 1440;
     private const string LongName = "storage-node-of-the-very-large-data-centre-in-the-north-of-the-country-rack-17";
 
+    private static readonly (ColorScheme, int)[] Looks =
+        [(ColorScheme.Light, Desk), (ColorScheme.Dark, Desk), (ColorScheme.Light, Phone), (ColorScheme.Dark, Phone)];
+
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("WALRUS_SCREENSHOTS");
 
-    /// <summary>The narrow window is where things break.</summary>
     [Fact]
-    public Task Every_page_is_whole_and_accessible_on_a_phone() => CheckPagesAsync((ColorScheme.Light, Phone));
-
-    [Fact]
-    [Suite(Suite.Dashboard)]
-    public Task Every_page_is_whole_and_accessible_in_the_other_sizes_and_colours() =>
-        CheckPagesAsync((ColorScheme.Dark, Phone), (ColorScheme.Light, Desk), (ColorScheme.Dark, Desk));
-
-    private async Task CheckPagesAsync(params (ColorScheme Scheme, int Width)[] looks)
+    public async Task Every_page_is_whole_and_accessible()
     {
         await using IAsyncDisposable repair = network.RepairAfterwards();
         (string Name, string Path)[] pages = await Site.FillAsync(network);
         List<string> findings = [];
         await network.StopNodeAsync(7);
-        foreach ((ColorScheme scheme, int width) in looks)
+        foreach ((ColorScheme scheme, int width) in Looks)
         {
             await using Window window = await browser.OpenAsync(network.Dashboard, scheme, width);
             foreach ((string name, string path) in pages)
@@ -59,7 +55,6 @@ public sealed class PageTests(Browser browser, Network network)
     }
 
     [Fact]
-    [Suite(Suite.Dashboard)]
     public async Task Every_page_follows_while_nodes_stop_a_challenge_runs_and_epochs_change()
     {
         await using IAsyncDisposable repair = network.RepairAfterwards();

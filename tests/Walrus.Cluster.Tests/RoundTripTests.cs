@@ -36,6 +36,8 @@ public sealed class RoundTripTests(ITestOutputHelper output)
         double[] trips = [.. far.Zip(near, static (slow, fast) => (slow - fast) / (LongRoundTrip - ShortRoundTrip))];
         foreach ((Operation operation, double count) in operations.Zip(trips))
             Timing.Report($"round trips of the {operation.Name}", Math.Round(count), operation.Limit);
+        // The counts come from times, so a busy machine blurs them.
+        Assert.All(operations.Zip(trips), static row => Assert.True(row.Second < row.First.Limit + 2, $"{row.First.Name}: {row.Second}"));
     }
 
     private static Operation[] OperationsAt(HostCluster cluster, TestHost gateway)

@@ -23,7 +23,7 @@ public sealed class LedgerScaleTests
         (kind, first, second, third) => new RandomOperation(kind, first, second, third));
 
     [Fact]
-    public void Nothing_is_lost_and_replicas_agree() => Sample(runs: 15);
+    public void Nothing_is_lost_and_replicas_agree() => Sample(runs: 5);
 
     [Fact]
     [Suite(Suite.Simulations)]

@@ -24,6 +24,7 @@ public sealed class S3ServerTests : IDisposable
     }
 
     [Fact]
+    [Suite(Suite.Backups)]
     public async Task Buckets_keys_and_objects_come_back_after_the_database_is_lost()
     {
         Dictionary<string, byte[]> objects =

@@ -96,13 +96,16 @@ internal sealed class MemoryNetwork : IStorageNodeConnector, IInProcessNodes, IA
     }
 
     /// <summary>These nodes have no sockets and no files, so all their work is on the thread pool.</summary>
-    private static void WaitUntilIdle() => SpinWait.SpinUntil(static () =>
+    private static void WaitUntilIdle() =>
+        Assert.True(SpinWait.SpinUntil(IsPoolIdle, TimeSpan.FromMinutes(2)), "The thread pool has been busy or blocked for two minutes.");
+
+    private static bool IsPoolIdle()
     {
         long completed = ThreadPool.CompletedWorkItemCount;
         // The counters are read one by one. Work that slips between two of them shows in the others.
         return !IsPoolWorking() && ThreadPool.PendingWorkItemCount == 0 && !IsPoolWorking()
             && ThreadPool.CompletedWorkItemCount == completed;
-    });
+    }
 
     private static bool IsPoolWorking()
     {

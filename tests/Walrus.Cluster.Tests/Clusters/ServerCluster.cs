@@ -175,10 +175,7 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     private async Task<TimeSpan> UntilGivenUpAsync(ClusterMember victim, long killed)
     {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(50));
-        while (!(await Members.ReadAsync()).Contains(victim with { IsDead = true }))
-            await look.WaitForNextTickAsync(limit.Token);
+        await Until($"{victim} is declared dead", async () => (await Members.ReadAsync()).Contains(victim with { IsDead = true }));
         return Stopwatch.GetElapsedTime(killed);
     }
 

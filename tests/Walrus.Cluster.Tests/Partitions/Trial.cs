@@ -72,9 +72,16 @@ internal sealed class Trial : IAsyncDisposable
         () => Task.FromResult(gateways.All(gateway => kinds.All(kind => Load.Requests.Any(request =>
             request.Start > since && request.Succeeded && request.Kind == kind && request.Gateway == gateway)))));
 
-    /// <summary>Reports the longest time in which a gateway served no request of a kind.</summary>
-    public void ReportPause(string fault, RequestKind kind, TestHost gateway, TimeSpan since, TimeSpan target) =>
-        Timing.Report($"pause of {kind} at {gateway.Name} when {fault}", Load.LongestGap(kind, gateway, since), target);
+    /// <summary>
+    /// Reports the longest time in which a gateway served no request of a kind. Timeouts decide it more than the machine does, so three
+    /// times the target is a fault.
+    /// </summary>
+    public void ReportPause(string fault, RequestKind kind, TestHost gateway, TimeSpan since, TimeSpan target)
+    {
+        TimeSpan pause = Load.LongestGap(kind, gateway, since);
+        Timing.Report($"pause of {kind} at {gateway.Name} when {fault}", pause, target);
+        Assert.InRange(pause, TimeSpan.Zero, 3 * target);
+    }
 
     /// <summary>Waits for a condition, and notes how long that took.</summary>
     public async Task UntilAsync(string what, Func<Task<bool>> holds) =>

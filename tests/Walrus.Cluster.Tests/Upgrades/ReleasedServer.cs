@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace Walrus.Cluster.Tests.Upgrades;
@@ -5,8 +6,12 @@ namespace Walrus.Cluster.Tests.Upgrades;
 /// <summary>The server of an earlier release, built from the repository's own history and kept under <c>artifacts/releases</c>.</summary>
 internal static class ReleasedServer
 {
+    private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = new();
+
     /// <summary>The program of a commit. Building it takes a minute the first time.</summary>
-    public static async Task<string> BuildAsync(string commit)
+    public static Task<string> BuildAsync(string commit) => Builds.GetOrAdd(commit, _ => new(() => BuildOnceAsync(commit))).Value;
+
+    private static async Task<string> BuildOnceAsync(string commit)
     {
         string folder = Path.Combine(Repository.Root, "artifacts", "releases", commit);
         string program = Path.Combine(folder, "src", "Walrus.Server", "bin", "Release", "net10.0", "Walrus.Server.dll");

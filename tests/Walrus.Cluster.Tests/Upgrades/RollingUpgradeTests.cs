@@ -18,8 +18,11 @@ public sealed class LastReleaseUpgradeTests(PostgresServer postgres, RedisServer
     [Fact]
     public Task Gateways_first() => UpgradeAsync(Release, Membership.Redis, gatewaysFirst: true);
 
-    [Fact]
-    public Task And_then_to_TLS() => UpgradeToTlsAsync(Release);
+    /// <summary>The release before it had no TLS.</summary>
+    [Theory]
+    [InlineData(Release)]
+    [InlineData("3e60afb")]
+    public Task And_then_to_TLS(string release) => UpgradeToTlsAsync(release);
 }
 
 /// <summary>Upgrades from the three builds of 0.1.0.</summary>
@@ -30,8 +33,8 @@ public sealed class EarlyReleaseUpgradeTests(PostgresServer postgres, RedisServe
     [Theory]
     [InlineData("bfb3fe5", Membership.Postgres, false)]
     [InlineData("bfb3fe5", Membership.Redis, false)]
+    [InlineData("ced25bd", Membership.Postgres, false)]
     [InlineData("ced25bd", Membership.Redis, true)]
-    [InlineData("3e60afb", Membership.Postgres, false)]
     [InlineData("3e60afb", Membership.Redis, true)]
     public Task One_process_at_a_time(string release, Membership membership, bool gatewaysFirst) =>
         UpgradeAsync(release, membership, gatewaysFirst);

@@ -11,7 +11,7 @@ namespace Walrus.Gateway.Tests.Hostile;
 
 /// <summary>Requests that no honest client sends, by socket: each gets a status of its own, and nothing of them stays.</summary>
 [Collection(GatewayCollection.Name)]
-public sealed class HostileRequestTests(GatewayFixture fixture) : IDisposable
+public sealed class HostileRequestTests(GatewayFixture fixture) : IAsyncDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
@@ -47,7 +47,7 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IDisposable
     public async Task Bodies_of_a_wrong_length_are_refused_before_they_come(string headers, int code)
     {
         Assert.Equal(code, await SendAsync($"PUT /v1/blobs HTTP/1.1\r\nHost: x\r\nConnection: close\r\n{headers}\r\n\r\n"));
-        AssertNothingStays();
+        await AssertNothingStaysAsync();
     }
 
     [Theory]
@@ -78,7 +78,7 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IDisposable
                 Test);
         }
 
-        AssertNothingStays();
+        await AssertNothingStaysAsync();
         Assert.Equal(balance, _publisher.Balance);
     }
 
@@ -89,14 +89,14 @@ public sealed class HostileRequestTests(GatewayFixture fixture) : IDisposable
             StoredQuilt.Form([.. Enumerable.Range(0, 10_000).Select(static number => ($"{number}", Array.Empty<byte>()))]);
         using HttpResponseMessage answer = await fixture.Socket.Http.PutAsync(new Uri("/v1/quilts", UriKind.Relative), form, Test);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
-        AssertNothingStays();
+        await AssertNothingStaysAsync();
     }
 
-    public void Dispose() => AssertNothingStays();
+    public async ValueTask DisposeAsync() => await AssertNothingStaysAsync();
 
     /// <summary>The server may learn of a broken connection a moment after the client.</summary>
-    private void AssertNothingStays() => Assert.True(
-        SpinWait.SpinUntil(() => _space.MemoryInUse == 0, Limit), $"{_space.MemoryInUse} bytes stay in memory.");
+    private Task AssertNothingStaysAsync() =>
+        Until("no request stays in memory", () => _space.MemoryInUse == 0, () => $"{_space.MemoryInUse} bytes do.");
 
     private async Task<TcpClient> ConnectAsync()
     {

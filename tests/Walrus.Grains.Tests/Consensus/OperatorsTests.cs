@@ -40,8 +40,11 @@ public sealed class OperatorsTests
         Assert.Equal("after", await ReadAsync(second, after));
 
         await founder.StartAsync();
-        // That store ends either way: it gives up if the founder is slow to return.
-        await Record.ExceptionAsync(() => waiting);
+        // That store gives up if the founder is slow to return.
+        if (await Record.ExceptionAsync(() => waiting) is { } refusal)
+            Assert.StartsWith("503 ", refusal.Message, StringComparison.Ordinal);
+        else
+            Assert.Equal("during", await ReadAsync(second, await waiting));
         string resumed = await StoreAsync(second, "resumed");
 
         third.IsCutOff = false;
@@ -51,14 +54,11 @@ public sealed class OperatorsTests
         Assert.Empty(Status(network, second).DoubleVotes);
     }
 
-    [Fact]
-    public Task Double_votes_are_shown() =>
-        A_faulty_operator_cannot_censor_fork_or_cost_a_reward(OperatorFaults.VotesTwice | OperatorFaults.ProposesInvalidBlocks);
-
     [Theory]
     [Suite(Suite.Operators)]
     [InlineData(OperatorFaults.None)]
     [InlineData(OperatorFaults.DatesAhead)]
+    [InlineData(OperatorFaults.VotesTwice | OperatorFaults.ProposesInvalidBlocks)]
     [InlineData(OperatorFaults.VotesTwice | OperatorFaults.DatesBehind)]
     public async Task A_faulty_operator_cannot_censor_fork_or_cost_a_reward(OperatorFaults faults)
     {
@@ -139,7 +139,7 @@ public sealed class OperatorsTests
         using StringContent content = new(text);
         using HttpResponseMessage response = await http.PutAsync("/v1/blobs?epochs=5", content, Cancellation);
         string body = await response.Content.ReadAsStringAsync(Cancellation);
-        Assert.True(response.IsSuccessStatusCode, body);
+        Assert.True(response.IsSuccessStatusCode, $"{(int)response.StatusCode} {body}");
         return (string)System.Text.Json.Nodes.JsonNode.Parse(body)!["newlyCreated"]!["blobObject"]!["blobId"]!;
     }
 

@@ -9,10 +9,10 @@ using Walrus.Testing;
 
 namespace Walrus.Grains.Tests.Epochs;
 
-/// <summary>Up to fifty epochs of a network in which everything moves.</summary>
+/// <summary>Fifty epochs of a network in which everything moves.</summary>
 public sealed class FiftyEpochsTests
 {
-    private const int Shards = 31;
+    private const int Shards = 31, Epochs = 50;
     private const ulong Wal = 1_000_000_000;
 
     // As much as all nodes of the genesis have together, so that a move shows.
@@ -24,19 +24,14 @@ public sealed class FiftyEpochsTests
     private readonly HashSet<string> _left = [];
 
     [Fact]
-    public Task The_committee_follows_stake_while_blobs_come_and_go() => RunAsync(epochs: 22);
-
-    [Fact]
     [Suite(Suite.Epochs)]
-    public Task It_does_so_for_fifty_epochs() => RunAsync(epochs: 50);
-
-    private async Task RunAsync(int epochs)
+    public async Task The_committee_follows_stake_while_blobs_come_and_go()
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(new() { Nodes = 10, Newcomers = 3, Shards = Shards, Silos = 2, Seed = 50 });
         Random random = new(50);
         Queue<ObjectId> staked = [];
-        for (int epoch = 1; epoch <= epochs; epoch++)
+        for (int epoch = 1; epoch <= Epochs; epoch++)
         {
             await MoveStakeAsync(network, staked, epoch, random);
             await ChangeBlobsAsync(network, epoch);
@@ -46,7 +41,7 @@ public sealed class FiftyEpochsTests
             await ReadSomeAsync(network, random);
         }
 
-        Assert.Equal(new Epoch((uint)epochs + 1), network.Clock.Read().Epoch);
+        Assert.Equal(new Epoch(Epochs + 1), network.Clock.Read().Epoch);
         Assert.Equal(3, _joined.Count);
         Assert.NotEmpty(_left);
         // Members attest also after a quorum has: until all have, the ledger moves.

@@ -9,6 +9,8 @@ public sealed class TwoGatewaysClientTests(TwoGateways place) : AllClients(place
 /// <summary>The campaign: the common clients at full size, and the others.</summary>
 public abstract class AllClients(Place place) : CommonClients(place, isCampaign: true)
 {
+    private readonly Place _place = place;
+
     [Fact]
     public Task Each_checksum_of_a_multipart_upload_follows_from_its_parts() => Shell.RunAsync("boto multipart_checksums");
 
@@ -54,6 +56,39 @@ public abstract class AllClients(Place place) : CommonClients(place, isCampaign:
     [InlineData("aws")]
     [InlineData("minio")]
     public Task A_javascript_sdk_copies_a_tree_there_and_away(string sdk) => RoundTripAsync($"javascript {sdk}");
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task Restic_backs_up_checks_restores_and_prunes(int stoppedNodes)
+    {
+        Shell.WriteTree(Files);
+        Shell.WriteFile("tree/big", BigBytes / 4);
+        await Shell.RunAsync("""
+            restic init
+            restic backup tree
+            rm -r tree/plain
+            restic backup tree
+            """);
+        await _place.AdvanceAsync(minutes: 6);
+        try
+        {
+            await SwitchNodesAsync("stop");
+            await Shell.RunAsync("""
+                restic check --read-data
+                restic forget --keep-last 1 --prune --max-unused 0
+                restic restore latest --target back
+                diff -r tree back/tree
+                """);
+        }
+        finally
+        {
+            await SwitchNodesAsync("start");
+        }
+
+        Task SwitchNodesAsync(string verb) =>
+            Task.WhenAll(Enumerable.Range(0, stoppedNodes).Select(node => _place.ControlAsync($"nodes/{3 * node}/{verb}")));
+    }
 
     private Task RoundTripAsync(string script)
     {

@@ -87,39 +87,6 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(3)]
-    public async Task Restic_backs_up_checks_restores_and_prunes(int stoppedNodes)
-    {
-        Shell.WriteTree(Files);
-        Shell.WriteFile("tree/big", BigBytes / 4);
-        await Shell.RunAsync("""
-            restic init
-            restic backup tree
-            rm -r tree/plain
-            restic backup tree
-            """);
-        await place.AdvanceAsync(minutes: 6);
-        try
-        {
-            await SwitchNodesAsync("stop");
-            await Shell.RunAsync("""
-                restic check --read-data
-                restic forget --keep-last 1 --prune --max-unused 0
-                restic restore latest --target back
-                diff -r tree back/tree
-                """);
-        }
-        finally
-        {
-            await SwitchNodesAsync("start");
-        }
-
-        Task SwitchNodesAsync(string verb) =>
-            Task.WhenAll(Enumerable.Range(0, stoppedNodes).Select(node => place.ControlAsync($"nodes/{3 * node}/{verb}")));
-    }
-
-    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_dotnet_sdk_transfers_a_large_file(bool inParts)

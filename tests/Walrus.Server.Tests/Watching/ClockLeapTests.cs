@@ -11,6 +11,7 @@ public sealed class ClockLeapTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Suite(Suite.Crashes)]
     public async Task Stores_go_on_while_the_wall_clock_has_leapt_and_health_says_so()
     {
         using DataFolder data = new();
