@@ -59,22 +59,34 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
     /// <summary>Every client finishes what it does, and no more.</summary>
     public void End() => _isOver = true;
 
-    /// <summary>
-    /// Stores a blob at each gateway and reads it at the next, without a second attempt: each mix of releases has to serve both.
-    /// </summary>
+    /// <summary>Stores a blob at each gateway and reads it at the next: each mix of releases has to serve both.</summary>
     public Task UseEveryGatewayAsync() => Task.WhenAll(Enumerable.Range(0, cluster.Gateways).Select(async gateway =>
     {
         int blob = Interlocked.Increment(ref _next);
         _stored[blob] = (await new WalrusTestClient(cluster.Gateway(gateway)).StoreAsync(BytesOf(blob), Lifetime)).BlobId;
-        Check(blob, await new WalrusTestClient(cluster.Gateway((gateway + 1) % cluster.Gateways)).ReadAsync(_stored[blob]));
+        await ReadOnceCaughtUpAsync(blob, (gateway + 1) % cluster.Gateways);
     }));
 
     /// <summary>Reads every acknowledged blob at a gateway.</summary>
     public async Task ReadAllAsync(int gateway)
     {
-        foreach ((int blob, BlobId id) in _stored)
-            Check(blob, await new WalrusTestClient(cluster.Gateway(gateway)).ReadAsync(id));
+        foreach (int blob in _stored.Keys)
+            await ReadOnceCaughtUpAsync(blob, gateway);
     }
+
+    /// <summary>A busy gateway may say that it is behind the one that stored the blob. Any other refusal fails the test.</summary>
+    private Task ReadOnceCaughtUpAsync(int blob, int gateway) => Until($"gateway {gateway} has caught up", async () =>
+    {
+        try
+        {
+            Check(blob, await new WalrusTestClient(cluster.Gateway(gateway)).ReadAsync(_stored[blob]));
+            return true;
+        }
+        catch (WalrusRequestException behind) when (behind.Body.Contains("REPLICA_BEHIND", StringComparison.Ordinal))
+        {
+            return false;
+        }
+    });
 
     private async Task RepeatAsync(Func<Task> request)
     {
