@@ -22,7 +22,9 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - id: list
-        run: echo "suites=$(./test suites | sed '1d; $d; s/ .*//' | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: |
+          bash ./test suites >table
+          echo "suites=$(sed '1d; $d; s/ .*//' table | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
   suite:
     name: ${{ matrix.suite }}
