@@ -57,8 +57,11 @@ internal static class Properties
     }
 
     /// <summary>CsCheck's first line names a seed that was not used. The rest is the smallest value that failed.</summary>
-    private static Xunit.Sdk.XunitException WithOurSeed(CsCheckException failure) => new(
-        $"The property fails with {TestSeed.Variable}={TestSeed.Value}, for:\n{failure.Message.Split('\n', 2)[^1]}", failure.InnerException);
+    private static Xunit.Sdk.XunitException WithOurSeed(CsCheckException failure)
+    {
+        string smallest = failure.Message.Split('\n', 2)[^1];
+        return new($"The property fails with {TestSeed.Variable}={TestSeed.Value}, for:\n{smallest}", failure.InnerException);
+    }
 
     private sealed class Seeded<T>(Gen<T> values) : Gen<T>
     {
