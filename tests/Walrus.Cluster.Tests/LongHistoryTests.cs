@@ -8,7 +8,7 @@ namespace Walrus.Cluster.Tests;
 
 /// <summary>A start and a look at an old block cost the end of the journal, or the one block: not the whole.</summary>
 [Suite(Suite.Scale)]
-public sealed class LongHistoryTests(PostgresServer postgres, AzuriteServer azurite)
+public sealed class LongHistoryTests(PostgresServer postgres)
 {
     private const long Blocks = 200_000;
 
@@ -20,6 +20,7 @@ public sealed class LongHistoryTests(PostgresServer postgres, AzuriteServer azur
     [InlineData(SharedJournal.Azure)]
     public async Task A_process_reads_the_end_of_the_journal(SharedJournal kind)
     {
+        await using AzuriteServer azurite = new();
         await using OldNetwork network = await OldNetwork.CreateAsync(kind, Blocks, postgres, azurite);
         // The scrub reads all of it, at leisure.
         await network.StartAsync("--scrub-rate", "0");
@@ -32,7 +33,7 @@ public sealed class LongHistoryTests(PostgresServer postgres, AzuriteServer azur
 
 /// <summary>The long form: three million blocks, with the times that people wait.</summary>
 [Suite(Suite.Scale)]
-public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer redis, AzuriteServer azurite)
+public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer redis)
 {
     private const long Blocks = 3_000_000;
     private const int Looks = 20;
@@ -43,6 +44,7 @@ public sealed class LongHistoryCampaign(PostgresServer postgres, RedisServer red
     [InlineData(SharedJournal.Azure, null)]
     public async Task Three_million_blocks_keep_no_start_back(SharedJournal kind, int? bytesPerSecond)
     {
+        await using AzuriteServer azurite = new();
         await using OldNetwork network = await OldNetwork.CreateAsync(kind, Blocks, postgres, azurite);
         network.Link.BytesPerSecond = bytesPerSecond;
         string place = bytesPerSecond is null ? $"{kind}" : $"{kind} behind a slow link";

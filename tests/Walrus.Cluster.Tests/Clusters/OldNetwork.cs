@@ -46,7 +46,7 @@ internal sealed class OldNetwork : IAsyncDisposable
     /// <summary>The network's gateway, while it runs.</summary>
     public HttpClient Gateway => _server!.Gateway;
 
-    /// <summary>Writes the journal of a network that has so many blocks.</summary>
+    /// <summary>Writes the journal of a network with this many blocks. The container's name is fixed, so Azurite must be new.</summary>
     public static async Task<OldNetwork> CreateAsync(SharedJournal kind, long blocks, PostgresServer postgres, AzuriteServer azurite)
     {
         string connection = kind == SharedJournal.Postgres

@@ -43,7 +43,7 @@ public sealed class HostNetworkTests
         await using HostNetwork network = await HostNetwork.CreateAsync();
         TestHost host = await network.AddHostAsync("here");
         HostService service = host.Start(["sh", "-c", "[ -e ran ] && exit 2; touch ran; exit 1"]);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => service.WaitForLineAsync(static _ => false));
+        await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => service.WaitForLineAsync(static _ => false));
         Assert.Equal([1, 2], service.Exits);
     }
 

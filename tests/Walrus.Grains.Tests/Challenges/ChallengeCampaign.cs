@@ -1,3 +1,5 @@
+using Walrus.Core.Identifiers;
+using Walrus.Gateway.Development;
 using Walrus.Grains.Tests.Networks.Load;
 using Walrus.Ledger.Events;
 using Walrus.Testing;
@@ -32,7 +34,7 @@ public sealed class ChallengeCampaign
                     await WipeBeforePauseAsync(network);
                 await network.Clock.AdvanceEpochsAsync(1, Test);
                 if (epoch == WipedIn)
-                    AssertWipedUnpaid(network);
+                    await RecoverUnpaidAsync(network);
                 else
                     Settlements.AssertAllProven(network, "under load");
             }
@@ -54,6 +56,16 @@ public sealed class ChallengeCampaign
         ulong pause = network.Ledger.Read(static machine => machine.ChallengeSchedule)!.PauseMs(0);
         await network.Clock.AdvanceAsync(DateTimeOffset.FromUnixTimeMilliseconds((long)pause) - network.Clock.Read().Now, Test);
         await network.Nodes[Wiped].Store.DropAllAsync(Test);
+    }
+
+    /// <summary>The challenge has shown the node only a sample of its loss. A wipe that it knows of makes it recover everything.</summary>
+    private static async Task RecoverUnpaidAsync(WalrusNetwork network)
+    {
+        AssertWipedUnpaid(network);
+        WalrusTestNode node = network.Nodes[Wiped];
+        await node.InjectAsync(new NodeFault(NodeFaultKind.Wipe));
+        BlobId[] blobs = [.. network.Ledger.Read(static machine => machine.CertifiedBlobs(0, 10_000)).Select(static blob => blob.BlobId)];
+        await Until("the node has its slivers again", () => blobs.All(blob => node.Store.ListSlivers(blob).Count() == 2 * node.Weight));
     }
 
     private static void AssertWipedUnpaid(WalrusNetwork network)
