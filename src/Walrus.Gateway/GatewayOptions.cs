@@ -26,6 +26,9 @@ public record GatewaySettings
     /// Whether the gateway destroys its own blob object once the blob is certified. Nodes still keep the blob until it expires.
     /// </summary>
     public bool BurnsAfterStore { get; init; }
+
+    /// <summary>The proxies in front of the gateway, S3 and the dashboard.</summary>
+    internal Http.TrustedProxies Proxies { get; init; } = Http.TrustedProxies.None;
 }
 
 /// <summary>A gateway's settings, with the keys and the folder that its process opened for it.</summary>

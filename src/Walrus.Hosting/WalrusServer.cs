@@ -161,6 +161,7 @@ public static class WalrusServer
                 : null);
         });
         PostgresConnections.AddTo(builder.Services, options);
+        builder.Services.AddSingleton(options.GatewaySettings.Proxies);
         if (options.Roles.HasFlag(ServerRoles.Gateway))
             builder.Services.AddSingleton<IGatewayListener>(
                 new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = tls });

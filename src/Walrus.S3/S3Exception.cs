@@ -10,10 +10,16 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
     /// <summary>Headers of the answer.</summary>
     public (string Name, string Value)[] Headers { get; init; } = [];
 
+    /// <summary>Elements of the answer besides its code and message.</summary>
+    public (string Name, string? Value)[] Details { get; init; } = [];
+
     public static S3Exception InvalidArgument(string message) => new(400, nameof(InvalidArgument), message);
 
     public static S3Exception InvalidValue(string name, string? value, string expected) =>
-        InvalidArgument($"Invalid value '{value}' for {name}: expected {expected}.");
+        new(400, nameof(InvalidArgument), $"Invalid value '{value}' for {name}: expected {expected}.")
+        {
+            Details = [("ArgumentName", name), ("ArgumentValue", value)],
+        };
 
     public static S3Exception InvalidRequest(string message) => new(400, nameof(InvalidRequest), message);
 
@@ -21,14 +27,30 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
 
     public static S3Exception AccessDenied(string message) => new(403, nameof(AccessDenied), message);
 
-    public static S3Exception NoSuchBucket(string bucket) => new(404, nameof(NoSuchBucket), $"The bucket '{bucket}' does not exist.");
+    public static S3Exception NoSuchBucket(string bucket) =>
+        OfBucket(404, nameof(NoSuchBucket), bucket, $"The bucket '{bucket}' does not exist.");
 
-    public static S3Exception NoSuchKey(string key) => new(404, nameof(NoSuchKey), $"The key '{key}' does not exist.");
+    public static S3Exception OfBucket(int status, string code, string bucket, string message) =>
+        new(status, code, message) { Details = [("BucketName", bucket)] };
 
-    public static S3Exception NoSuchVersion(string key) => new(404, nameof(NoSuchVersion), $"The key '{key}' has no such version.");
+    public static S3Exception NoSuchKey(string key) =>
+        new(404, nameof(NoSuchKey), $"The key '{key}' does not exist.") { Details = [("Key", key)] };
 
+    public static S3Exception NoSuchVersion(string key, string version) =>
+        new(404, nameof(NoSuchVersion), $"The key '{key}' has no such version.") { Details = [("Key", key), ("VersionId", version)] };
+
+    public static S3Exception NoSuchUpload(string upload) =>
+        new(404, nameof(NoSuchUpload), "This key has no such upload. It may have been completed or aborted.")
+        {
+            Details = [("UploadId", upload)],
+        };
+
+    /// <summary>The message is Amazon's, because fsspec's s3fs looks for it.</summary>
     public static S3Exception PreconditionFailed(string condition) =>
-        new(412, nameof(PreconditionFailed), $"The condition {condition} does not hold.");
+        new(412, nameof(PreconditionFailed), "At least one of the pre-conditions you specified did not hold")
+        {
+            Details = [("Condition", condition)],
+        };
 
     public static S3Exception NotImplemented(string feature) =>
         new(501, nameof(NotImplemented), $"This server does not implement {feature}.");
@@ -37,6 +59,8 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
 
     /// <summary>Every SDK repeats the request.</summary>
     public static S3Exception SlowDown(string cause) => new(503, nameof(SlowDown), $"{cause} Please try again.");
+
+    public static S3Exception ObjectChanged() => SlowDown("The object changed while this request was being authorized.");
 
     public static S3Exception ServiceUnavailable(string message) => new(503, nameof(ServiceUnavailable), message);
 }

@@ -6,6 +6,7 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Protocol;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Endpoints;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Storage.Spooling;
@@ -39,6 +40,7 @@ internal static class S3Services
         services.AddSingleton<PartReceiver>().AddSingleton<WriteEndpoints>().AddSingleton<MultipartEndpoints>();
         services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>();
         services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
-        services.AddSingleton<ManagementEndpoints>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
+        services.AddSingleton<ManagementEndpoints>().AddSingleton<RequestBudget>().AddSingleton<RequestAccess>();
+        services.AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }
 }

@@ -61,6 +61,8 @@ ingress:
   annotations: {}
   # The certificate for these hosts.
   tlsSecretName: ""
+  # The addresses of the ingress controller's pods, such as [10.244.0.0/16]. Their X-Forwarded-For and X-Forwarded-Proto then count.
+  trustedProxies: []
 
 database:
   # True: use database-connection from the Secret instead of running PostgreSQL.

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Walrus.Cli.Output;
 using Walrus.Client.S3;
+using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
@@ -8,6 +9,7 @@ namespace Walrus.Cli.S3;
 internal sealed class VerifyReport : IReport
 {
     private readonly List<S3FindingBody> _findings = [];
+    private readonly List<string> _warnings = [];
     private long _keys;
 
     public CommandFailedException? Failure => _findings.Count == 0 ? null : new CommandFailedException(
@@ -20,6 +22,7 @@ internal sealed class VerifyReport : IReport
     {
         _keys += page.Keys;
         _findings.AddRange(page.Findings);
+        _warnings.AddRange(page.Warnings ?? []);
     }
 
     public void WriteText(TextWriter output)
@@ -39,6 +42,7 @@ internal sealed class VerifyReport : IReport
             output.WriteLine();
         }
 
+        _warnings.ForEach(warning => output.WriteLine($"Warning: {warning.Visible()}"));
         new FieldReport().Add("keys", _keys).Add("lost", Lost).Add("at risk", _findings.Count - Lost).WriteText(output);
     }
 
@@ -50,6 +54,9 @@ internal sealed class VerifyReport : IReport
         json.WriteNumber("atRisk", _findings.Count - Lost);
         json.WritePropertyName("findings");
         JsonSerializer.Serialize(json, [.. _findings], S3Json.Default.S3FindingBodyArray);
+        json.WriteStartArray("warnings");
+        _warnings.ForEach(json.WriteStringValue);
+        json.WriteEndArray();
         json.WriteEndObject();
     }
 }

@@ -112,6 +112,17 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return ReadJson(body, S3Json.Default.S3ExtentBodyArray, static _ => true);
     }
 
+    /// <summary>The stored bytes of a file, whether or not an extent still refers to it.</summary>
+    public async Task<byte[]> ReadBlobAsync(S3BlobPlace place, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> query = new() { ["size"] = $"{place.Size}" };
+        if (place.FirstColumn is not null)
+            (query["first-column"], query["end-column"]) = ($"{place.FirstColumn}", $"{place.EndColumn}");
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, $"/_walrus/blobs/{place.Blob}", query);
+        return await ExchangeAsync(
+            request, PageTimeout, (answer, _, stop) => ReadAllAsync(answer, (int)place.Size, stop), cancellationToken);
+    }
+
     /// <summary>Checks every key of one bucket or of all, and passes on the results as they arrive.</summary>
     public async Task VerifyAsync(string? bucket, Action<S3VerifiedBody> found, CancellationToken cancellationToken)
     {

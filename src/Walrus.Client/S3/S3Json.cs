@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.S3;
 
@@ -78,12 +79,18 @@ internal sealed record S3ExtentBody(long Id, byte[]? Bytes)
     public const int MaxCount = 500, MaxBytes = 32 << 20;
 }
 
+/// <summary>The file of <c>GET /_walrus/blobs/ID</c>: a whole blob, or some columns of a quilt.</summary>
+internal sealed record S3BlobPlace(BlobId Blob, long Size, long? FirstColumn, long? EndColumn);
+
 /// <summary>A key, or one of its open uploads, whose bytes are lost or at risk.</summary>
 internal sealed record S3FindingBody(
     string Bucket, string Key, string? UploadId, bool IsLost, string? BlobId, string Reason, string? VersionId = null);
 
-/// <summary>One line of <c>GET /_walrus/verify</c>: the number of keys that it covers, and those among them that are in trouble.</summary>
-internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false);
+/// <summary>
+/// One line of <c>GET /_walrus/verify</c>: the number of keys that it covers, and those among them that are in trouble. <c>Warnings</c>
+/// are about the policy of a bucket.
+/// </summary>
+internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false, string[]? Warnings = null);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -253,9 +253,14 @@ internal sealed class Restore(ServerOptions options, BackupArchive archive, Time
     }
 
     /// <summary>The restored ledger does not know the quilts into which files have moved since the backup.</summary>
-    private Task<long> UnpackMovedFilesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Manifest.Names is { } saved
-        ? catalog.UnpackMovedAsync(saved.Owner, ReadFiles(cancellationToken, BackupArchive.PendingFiles, BackupArchive.PackedFiles))
-        : Task.FromResult(0L);
+    private async Task<long> UnpackMovedFilesAsync(CatalogBackup catalog, CancellationToken cancellationToken)
+    {
+        if (Manifest.Names is not { } saved)
+            return 0;
+        await using Stream rows = archive.Open(BackupArchive.Names);
+        return await catalog.UnpackMovedAsync(
+            saved.Owner, rows, ReadFiles(cancellationToken, BackupArchive.PendingFiles, BackupArchive.PackedFiles));
+    }
 
     private IEnumerable<ExtentCopy> ReadFiles(CancellationToken cancellationToken, params string[] entries)
     {

@@ -61,7 +61,7 @@ internal sealed class RunningS3 : IDisposable
             Dictionary<long, byte[]?> answer;
             try
             {
-                answer = await ReadAsync(batch, cancellationToken);
+                answer = await ReadBatchAsync(batch, cancellationToken);
             }
             catch (S3ClientException refusal)
             {
@@ -97,6 +97,12 @@ internal sealed class RunningS3 : IDisposable
         (List<PackedExtent> batch, long bytes) = ([], 0);
         foreach (PackedExtent extent in extents)
         {
+            if (IsLarge(extent))
+            {
+                yield return [extent];
+                continue;
+            }
+
             batch.Add(extent);
             bytes += extent.Length;
             if (batch.Count < S3ExtentBody.MaxCount && bytes < S3ExtentBody.MaxBytes / 4)
@@ -109,15 +115,40 @@ internal sealed class RunningS3 : IDisposable
             yield return batch;
     }
 
+    private static bool IsLarge(PackedExtent extent) => extent is { PlainPlace: not null, Length: > S3ExtentBody.MaxBytes / 2 };
+
+    /// <summary>A public file whose extent is gone may have been encrypted instead of deleted, so it is read from its old place.</summary>
+    private async Task<Dictionary<long, byte[]?>> ReadBatchAsync(List<PackedExtent> batch, CancellationToken cancellationToken)
+    {
+        long[] ids = [.. batch.Where(static extent => !IsLarge(extent)).Select(static extent => extent.Id)];
+        S3ExtentBody[] found = ids is [] ? [] : await RetryAsync(() => _client.ReadExtentsAsync(ids, cancellationToken), cancellationToken);
+        var files = found.ToDictionary(static extent => extent.Id, static extent => extent.Bytes);
+        foreach (PackedExtent plain in batch.Where(extent => extent.PlainPlace is not null && !files.ContainsKey(extent.Id)))
+            files[plain.Id] = await TryReadPlaceAsync(plain.PlainPlace!, cancellationToken);
+        return files;
+    }
+
+    /// <summary>Null if the network cannot deliver it.</summary>
+    private async Task<byte[]?> TryReadPlaceAsync(S3BlobPlace place, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RetryAsync(() => _client.ReadBlobAsync(place, cancellationToken), cancellationToken);
+        }
+        catch (S3ClientException lost) when (lost.Code is "ServiceUnavailable" or "AccessDenied")
+        {
+            return null;
+        }
+    }
+
     /// <summary>Asks again after a failure: a read can fail for a moment, for example during a storage challenge.</summary>
-    private async Task<Dictionary<long, byte[]?>> ReadAsync(List<PackedExtent> batch, CancellationToken cancellationToken)
+    private async Task<T> RetryAsync<T>(Func<Task<T>> read, CancellationToken cancellationToken)
     {
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                S3ExtentBody[] answer = await _client.ReadExtentsAsync(batch.Select(static extent => extent.Id), cancellationToken);
-                return answer.ToDictionary(static extent => extent.Id, static extent => extent.Bytes);
+                return await read();
             }
             catch (S3ClientException failure) when (attempt < Attempts && failure.Code is null or "SlowDown" or "ServiceUnavailable")
             {

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Dashboard;
+using Walrus.Gateway.Http;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
@@ -89,6 +90,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
             kestrel.ListenOnSocket(endpoint, _tls is null ? null : _tls.Use);
         });
         WebApplication application = builder.Build();
+        services.GetService<TrustedProxies>()?.Use(application);
         IEndpointRouteBuilder routes = application.MapDefaultEndpoints().MapWalrusDashboard();
         // Finding the pages is most of the work, and would otherwise be left to the start.
         foreach (EndpointDataSource source in routes.DataSources)

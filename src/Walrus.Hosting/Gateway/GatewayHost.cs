@@ -78,6 +78,7 @@ public sealed class GatewayHost(IServiceProvider services, IGatewayListener list
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.MaxConcurrentConnections = limits.Connections);
         listener.Configure(builder.WebHost);
         _application = builder.Build();
+        services.GetService<TrustedProxies>()?.Use(_application);
         _application.UseUploadAddresses();
         _application.UseRouting();
         _application.UseWalrusHttpConventions(HttpSurface.Daemon);

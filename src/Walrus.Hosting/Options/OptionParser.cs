@@ -5,6 +5,7 @@ using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Authentication;
+using Walrus.Gateway.Http;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
@@ -144,6 +145,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             SendsAllQuiltTags = Get(OptionTable.AllowQuiltTags),
         },
         Tokens = ReadTokens(),
+        Proxies = Get(OptionTable.Proxies) ?? TrustedProxies.None,
         BurnsAfterStore = Get(OptionTable.BurnAfterStore),
     };
 

@@ -4,6 +4,7 @@ using Walrus.Core.Parameters;
 using Walrus.Dashboard.SignIn;
 using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
+using Walrus.Gateway.Http;
 using Walrus.Gateway.Payments;
 using Walrus.Hosting.Nodes;
 using Walrus.Node;
@@ -62,6 +63,9 @@ internal static class OptionTable
         "tls-cert", FilePath, "none: cleartext",
         "PEM file with the certificate and its chain, for gateway, S3 and dashboard; reloaded when it changes").AsGuard();
     public static readonly TypedOption<string?> TlsKey = Optional("tls-key", FilePath, "none", "PEM file with its private key").AsGuard();
+    public static readonly TypedOption<TrustedProxies?> Proxies = Optional(
+        "trusted-proxies", new ValueFormat<TrustedProxies?>(TrustedProxies.Expected, TrustedProxies.TryParse), "none",
+        "proxies in front of gateway, S3 and dashboard, whose X-Forwarded-For and X-Forwarded-Proto count");
 
     // The network and its ledger
 

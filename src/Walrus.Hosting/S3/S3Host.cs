@@ -105,7 +105,9 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(services.GetRequiredService<IMeterFactory>());
-        builder.WebHost.UseKestrelCore();
+
+        // A connection that waits for its turn holds this much of its body. The default is 1 MiB.
+        builder.WebHost.UseKestrelCore().UseSockets(static sockets => sockets.MaxReadBufferSize = 256 << 10);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
         new SocketGatewayListener(endpoint) { Tls = services.GetService<ListenerTls>() }.Configure(builder.WebHost);
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -120,6 +122,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         });
 
         WebApplication application = builder.Build();
+        parts.Setup.Gateway.Proxies.Use(application);
         if (parts.ServesMetrics)
         {
             application.UseOpenTelemetryPrometheusScrapingEndpoint(

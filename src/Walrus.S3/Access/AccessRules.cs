@@ -1,57 +1,19 @@
-using Walrus.Client.S3;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Access;
 
-/// <summary>The sender of a request; without a key it is anonymous.</summary>
-internal sealed record Caller(S3KeyBody? Key)
-{
-    public static readonly Caller Anonymous = new(Key: null);
-
-    /// <summary>A key reaches the buckets of its user, or one of them. The root key reaches all.</summary>
-    public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
-
-    /// <summary>Outside its bucket, a key for one bucket can do no more than an anonymous caller.</summary>
-    public string? UserIn(Bucket bucket) => Key is { } key && (key.Bucket ?? bucket.Name) == bucket.Name ? key.User : null;
-}
-
-/// <summary>A question for <see cref="AccessRules"/>. <c>Bucket</c> is the one that the request names, if it exists.</summary>
-internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Bucket)
-{
-    /// <summary>The object's key; empty for an action on the bucket.</summary>
-    public string Key { get; init; } = "";
-
-    /// <summary>The attributes of the version that the action concerns, if it exists.</summary>
-    public ObjectAttributes? Object { get; init; }
-
-    /// <summary>It adds to a multipart upload, whose creation has met the conditions on the new object.</summary>
-    public bool ContinuesUpload { get; init; }
-
-    /// <summary>The request's values of a condition key, whose name is in lower case. Null if it has none.</summary>
-    public Func<string, string[]?> Context { get; init; } = static _ => null;
-}
-
 /// <summary>
-/// Decides who may do what. First come the limits of the key, then a policy's denials. After that, it is enough to own the bucket, or
-/// to be allowed by its policy or by an ACL. Everything else is refused.
+/// Decides who may do what, from the question alone. First come the limits of the key, then a policy's denials. After that, it is enough
+/// to own the bucket, or to be allowed by its policy or by an ACL. Everything else is refused.
 /// </summary>
 internal static class AccessRules
 {
     private const string Unsigned = "The request is not signed. 'walrus s3 env' prints a key.";
 
-    public static void Authorize(AccessRequest request)
-    {
-        if (FindRefusal(request) is { } refusal)
-            throw S3Exception.AccessDenied(refusal);
-    }
-
     public static bool Allows(AccessRequest request) => FindRefusal(request) is null;
 
-    /// <summary>Whether the bucket's own settings let strangers in.</summary>
-    public static bool IsPublic(Bucket bucket) =>
-        bucket.IsOpen || (bucket.Settings.Acl ?? []).Any(static grant => grant.IsPublic) || BucketPolicy.Of(bucket)?.IsPublic == true;
-
-    private static string? FindRefusal(AccessRequest request)
+    /// <summary>The reason why the caller may not do this; null if it may.</summary>
+    public static string? FindRefusal(AccessRequest request)
     {
         (Caller caller, S3Action action, Bucket? bucket) = request;
         if (FindKeyLimit(caller, action, bucket) is { } limit)
@@ -65,10 +27,38 @@ internal static class AccessRules
         Effect? effect = BucketPolicy.Of(bucket!)?.Evaluate(request);
         if (effect == Effect.Deny && !repairs)
             return $"The policy of the bucket '{bucket!.Name}' denies s3:{action}.";
-        if (effect == Effect.Allow || (isOwner && !NeedsGrant(caller, action)) || IsOpenTo(request) || IsGranted(request))
-            return null;
-        return caller.Key is { } key ? $"The key {key.AccessKey} may not do s3:{action} in the bucket '{bucket!.Name}'." : Unsigned;
+
+        bool isAllowed = isOwner
+            ? effect == Effect.Allow || !LiftsLock(request)
+            : !IsRestricted(bucket!) && (effect == Effect.Allow || IsOpenTo(request) || IsGranted(request));
+        return isAllowed ? null : DescribeRefusal(request);
     }
+
+    /// <summary>The reason why no document could make the request allowed, so that its body need not be read.</summary>
+    public static string? FindEarlyRefusal(AccessRequest request)
+    {
+        (Caller caller, S3Action action, Bucket bucket) = (request.Caller, request.Action, request.Bucket!);
+        if (FindKeyLimit(caller, action, bucket) is { } limit)
+            return limit;
+
+        BucketPolicy? policy = BucketPolicy.Of(bucket);
+        bool isNamed = new[] { action, action.ForVersion() }.Any(one => policy?.CanAllow(one, caller.UserIn(bucket)) == true);
+        return caller.Reaches(bucket) || (!IsRestricted(bucket) && (isNamed || IsGranted(request))) ? null : DescribeRefusal(request);
+    }
+
+    /// <summary>Whether a change of the object's owner, ACL, tags or legal hold could change the answer.</summary>
+    public static bool DependsOnObject(AccessRequest request) => request.Bucket is { } bucket
+        && (BucketPolicy.Of(bucket)?.TestsExistingTags == true
+            || (request.Action == S3Action.PutObjectLegalHold && request.Caller.Key?.Bucket is not null)
+            || (!request.Caller.Reaches(bucket) && request.Action is not (S3Action.DeleteObject or S3Action.DeleteObjectVersion)));
+
+    /// <summary>Whether the bucket's own settings let strangers in.</summary>
+    public static bool IsPublic(Bucket bucket) =>
+        bucket.IsOpen || (bucket.Settings.Acl ?? []).Any(static grant => grant.IsPublic) || BucketPolicy.Of(bucket)?.IsPublic == true;
+
+    private static string DescribeRefusal(AccessRequest request) => request.Caller.Key is { } key
+        ? $"The key {key.AccessKey} may not do s3:{request.Action} in the bucket '{request.Bucket!.Name}'."
+        : Unsigned;
 
     /// <summary>No ACL or policy lifts these.</summary>
     private static string? FindKeyLimit(Caller caller, S3Action action, Bucket? bucket)
@@ -89,20 +79,35 @@ internal static class AccessRules
             : null;
     }
 
-    /// <summary>A lock is meant to hold against the application that writes to the bucket.</summary>
-    private static bool NeedsGrant(Caller caller, S3Action action) =>
-        action == S3Action.BypassGovernanceRetention && caller.Key?.Bucket is not null;
+    /// <summary>A lock is meant to hold against the application that writes to the bucket, so its key needs a policy's consent.</summary>
+    private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
+        is { Action: S3Action.BypassGovernanceRetention }
+        or { Action: S3Action.PutObjectLegalHold, Object.LegalHold: true, Context.LegalHold: false };
 
-    /// <summary>Everyone may read a bucket that was created public, except for old versions and objects with an ACL of their own.</summary>
-    private static bool IsOpenTo(AccessRequest request) => request.Bucket!.IsOpen && request.Action.OnlyReads()
-        && !request.Action.ConcernsVersions() && (request.Object?.Acl is null || !request.Bucket.HasAcls);
+    /// <summary>As on Amazon, one public statement then shuts out every other user, even those whom the policy names.</summary>
+    private static bool IsRestricted(Bucket bucket) =>
+        bucket.Settings.PublicAccess is { RestrictPublicBuckets: true } && BucketPolicy.Of(bucket)?.IsPublic == true;
+
+    /// <summary>Everyone may list a bucket that was created public, and read those of its current objects that have no ACL.</summary>
+    private static bool IsOpenTo(AccessRequest request) => request.Bucket!.IsOpen && request.Action switch
+    {
+        S3Action.ListBucket or S3Action.GetBucketLocation => true,
+        S3Action.GetObject => request.Object?.Acl is null || !request.Bucket.HasAcls,
+        _ => false,
+    };
 
     private static bool IsGranted(AccessRequest request)
     {
         (Caller caller, S3Action action, Bucket bucket) = (request.Caller, request.Action, request.Bucket!);
         string? user = caller.UserIn(bucket);
+        if (request.Purpose == Purpose.GrantsNothing)
+            return true;
         if (!bucket.HasAcls)
             return false;
+
+        // A writer owns the new object, so it may choose its ACL and tags. It may not make the bucket's owner pay for a lock.
+        if (request.Purpose == Purpose.SetsUpObject)
+            return action is S3Action.PutObjectAcl or S3Action.PutObjectTagging && Gives(bucket.Settings.Acl, Permission.Write);
         if (action.BucketPermission() is { } onBucket)
             return Gives(bucket.Settings.Acl, onBucket);
         if (action.ObjectPermission() is not { } onObject || request.Object is not { } stored)

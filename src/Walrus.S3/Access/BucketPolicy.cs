@@ -13,8 +13,9 @@ internal enum Effect { Allow, Deny }
 /// </summary>
 internal sealed class BucketPolicy
 {
+    public const string ArnPrefix = "arn:aws:s3:::";
+
     private const int MaxBytes = 20 << 10;
-    private const string ArnPrefix = "arn:aws:s3:::";
 
     private static readonly ConditionalWeakTable<string, BucketPolicy> Parsed = [];
 
@@ -22,25 +23,32 @@ internal sealed class BucketPolicy
     private static readonly string[] ForeignActions =
     [
         "GetObjectAttributes", "GetObjectVersionAttributes", "GetObjectTorrent", "GetObjectVersionTorrent", "RestoreObject",
-        "PutBucketWebsite", "DeleteBucketWebsite", "PutBucketRequestPayment", "GetBucketLogging", "PutBucketLogging",
-        "GetBucketNotification", "PutBucketNotification", "GetReplicationConfiguration", "PutReplicationConfiguration", "ReplicateObject",
-        "ReplicateDelete", "ReplicateTags", "GetObjectVersionForReplication", "GetAccelerateConfiguration", "PutAccelerateConfiguration",
+        "PutBucketWebsite", "PutBucketRequestPayment", "ReplicateObject", "ReplicateDelete", "ReplicateTags",
+        "GetObjectVersionForReplication", "PutAccelerateConfiguration",
     ];
 
-    private readonly string _bucket;
+    private readonly string _bucketArn;
     private readonly Statement[] _statements;
+    private readonly MatchCost _resourceCost, _conditionCost;
 
     /// <summary>A list of patterns. With <c>IsNegated</c>, it matches what none of them matches.</summary>
-    private sealed record Selector(string[] Values, bool IsNegated)
+    private sealed record Selector<T>(T[] Values, bool IsNegated)
     {
-        public bool Matches(Func<string, bool> matches) => Values.Any(matches) != IsNegated;
+        public bool Matches(Func<T, bool> matches) => Values.Any(matches) != IsNegated;
     }
 
     private sealed record Statement(
-        Effect Effect, Selector Users, HashSet<S3Action> Actions, Selector Resources, PolicyCondition[] Conditions)
+        Effect Effect, Selector<string> Users, Selector<PolicyPattern> Actions, Selector<PolicyPattern> Resources,
+        PolicyCondition[] Conditions)
     {
-        public bool IsPublic =>
-            Effect == Effect.Allow && Users.Values.Contains("*") && !Conditions.Any(static condition => condition.LimitsCallers);
+        private readonly HashSet<S3Action> _actions = [.. Enum.GetValues<S3Action>().Where(action => Actions.Matches(Names($"{action}")))];
+
+        public bool IsPublic => Effect == Effect.Allow && IsForAll && !Conditions.Any(static condition => condition.LimitsCallers);
+
+        public bool IsForAll => Users.Values.Contains("*");
+
+        public bool Covers(S3Action action, string? user) =>
+            _actions.Contains(action) && Users.Matches(principal => principal == "*" || principal == user);
     }
 
     /// <exception cref="S3Exception">The policy is not valid for this bucket.</exception>
@@ -49,7 +57,7 @@ internal sealed class BucketPolicy
         if (Encoding.UTF8.GetByteCount(text) > MaxBytes)
             throw Malformed($"A policy may have {MaxBytes} bytes at most.");
 
-        _bucket = bucket;
+        _bucketArn = ArnPrefix + bucket;
         try
         {
             using var document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = 8, AllowDuplicateProperties = false });
@@ -65,9 +73,18 @@ internal sealed class BucketPolicy
 
         if (_statements.Length == 0)
             throw Malformed("A policy needs at least one Statement.");
+
+        PolicyCondition[] conditions = [.. _statements.SelectMany(static statement => statement.Conditions)];
+        IEnumerable<PolicyPattern> resources = _statements.SelectMany(static statement => statement.Resources.Values);
+        _resourceCost = MatchCost.Sum(resources.Select(static pattern => pattern.Cost).Append(new MatchCost(text.Length, 0)));
+        _conditionCost = MatchCost.Sum(conditions.Select(static condition => condition.Cost));
+        IsPublic = _statements.Any(static statement => statement.IsPublic);
+        TestsExistingTags = conditions.Any(static condition => condition.TestsExistingTag);
     }
 
-    public bool IsPublic => _statements.Any(static statement => statement.IsPublic);
+    public bool IsPublic { get; }
+
+    public bool TestsExistingTags { get; }
 
     public static BucketPolicy? Of(Bucket bucket)
     {
@@ -76,8 +93,11 @@ internal sealed class BucketPolicy
         return Parsed.TryGetValue(text, out BucketPolicy? known) ? known : Parsed.GetValue(text, _ => new BucketPolicy(text, bucket.Name));
     }
 
+    /// <summary>The policy that clients see.</summary>
+    public static string? TextOf(Bucket bucket) => bucket.Settings.Policy ?? (bucket.Settings.IsOpen ? OfOpenBucket(bucket.Name) : null);
+
     /// <summary>The policy that says what a bucket that was created public allows, in the form that <c>mc anonymous</c> knows.</summary>
-    public static string OfOpenBucket(string bucket) => $$"""
+    private static string OfOpenBucket(string bucket) => $$"""
         {"Version":"2012-10-17","Statement":[
         {"Effect":"Allow","Principal":{"AWS":["*"]},"Action":["s3:GetBucketLocation","s3:ListBucket"],
         "Resource":["{{ArnPrefix}}{{bucket}}"]},
@@ -88,26 +108,37 @@ internal sealed class BucketPolicy
     public Effect? Evaluate(AccessRequest request)
     {
         Bucket bucket = request.Bucket!;
-        string resource = request.Action.ConcernsObject() ? $"{ArnPrefix}{bucket.Name}/{request.Key}" : ArnPrefix + bucket.Name;
+        string resource = request.Action.ConcernsObject() ? $"{_bucketArn}/{request.Key}" : _bucketArn;
         string? user = request.Caller.UserIn(bucket);
+        bool readsPrivateObject = request.Action.ConcernsObject() && request.Action.OnlyReads() && bucket.KeepsPrivate(request.Object);
         Effect? effect = null;
         foreach (Statement statement in _statements)
         {
-            bool applies = statement.Actions.Contains(request.Action)
-                && statement.Users.Matches(principal => principal == "*" || principal == user)
-                && statement.Resources.Matches(pattern => PolicyPattern.Matches(pattern, resource, user))
-                && statement.Conditions.All(condition =>
-                    request.ContinuesUpload && condition.ConcernsNewObject
-                        ? statement.Effect == Effect.Allow
-                        : condition.Holds(request, user));
+            bool applies = statement.Covers(request.Action, user)
+                && statement.Resources.Matches(pattern => pattern.Matches(resource, user))
+                && statement.Conditions.All(condition => condition.Holds(request, user, statement.Effect));
             if (applies && statement.Effect == Effect.Deny)
                 return Effect.Deny;
-            if (applies && !(statement.IsPublic && bucket.Settings.PublicAccess is { RestrictPublicBuckets: true }))
+            if (applies && !(statement.IsForAll && readsPrivateObject))
                 effect = Effect.Allow;
         }
 
         return effect;
     }
+
+    /// <summary>The most steps that <see cref="Evaluate"/> takes.</summary>
+    public long StepsFor(AccessRequest request) =>
+        _resourceCost.For(_bucketArn.Length + request.Key.Length) + _conditionCost.For(request.Context.LongestValue);
+
+    /// <summary>Whether it allows this user the action on any object, under any condition.</summary>
+    public bool CanAllow(S3Action action, string? user) =>
+        _statements.Any(statement => statement.Effect == Effect.Allow && statement.Covers(action, user));
+
+    /// <summary>The parts of statements that can never match, each with its statement's effect and the reason.</summary>
+    public IEnumerable<(Effect Effect, string Reason)> FindDeadParts(IReadOnlySet<string> knownUsers) =>
+        from numbered in _statements.Index()
+        from reason in FindDeadParts(numbered.Item, knownUsers)
+        select (numbered.Item.Effect, $"Statement {numbered.Index + 1} {reason}.");
 
     public static S3Exception Malformed(string message) => new(400, "MalformedPolicy", message);
 
@@ -146,22 +177,38 @@ internal sealed class BucketPolicy
             "Deny" => Effect.Deny,
             string other => throw Malformed($"Invalid Effect '{other}': expected Allow or Deny."),
         };
-        Selector users = Read("Principal", ReadUsers);
+        Selector<string> users = Read("Principal", ReadUsers);
         if (users.IsNegated && effect == Effect.Allow)
             throw Malformed("NotPrincipal works only with the Effect Deny.");
 
-        Selector actions = Read("Action", static value => Array.ConvertAll(Texts(value, "Action"), RequireAction));
-        Selector resources = Read("Resource", value => Array.ConvertAll(Texts(value, "Resource"), RequireResource));
+        Selector<PolicyPattern> actions = Read("Action", static value => Array.ConvertAll(Texts(value, "Action"), ReadAction));
+        Selector<PolicyPattern> resources = Read("Resource", value => Array.ConvertAll(Texts(value, "Resource"), ReadResource));
         PolicyCondition[] conditions = fields.TryGetValue("Condition", out JsonElement block) ? [.. PolicyCondition.ReadAll(block)] : [];
-        HashSet<S3Action> named = [.. Enum.GetValues<S3Action>().Where(action => actions.Matches(pattern => Names(pattern, $"{action}")))];
-        return new Statement(effect, users, named, resources, conditions);
+        return new Statement(effect, users, actions, resources, conditions);
 
-        Selector Read(string name, Func<JsonElement, string[]> read) => (fields.ContainsKey(name), fields.ContainsKey($"Not{name}")) switch
+        Selector<T> Read<T>(string name, Func<JsonElement, T[]> read) => (fields.ContainsKey(name), fields.ContainsKey($"Not{name}")) switch
         {
-            (true, false) => new Selector(read(fields[name]), IsNegated: false),
-            (false, true) => new Selector(read(fields[$"Not{name}"]), IsNegated: true),
+            (true, false) => new Selector<T>(read(fields[name]), IsNegated: false),
+            (false, true) => new Selector<T>(read(fields[$"Not{name}"]), IsNegated: true),
             _ => throw Malformed($"A statement needs either {name} or Not{name}."),
         };
+    }
+
+    private IEnumerable<string> FindDeadParts(Statement statement, IReadOnlySet<string> knownUsers)
+    {
+        if (!statement.Users.IsNegated && statement.Users.Values.Except(["*", .. knownUsers]).FirstOrDefault() is { } unknown)
+            yield return $"names the unknown user '{unknown}'. Create a key for that user first";
+        if (statement.Actions.IsNegated || statement.Resources.IsNegated)
+            yield break;
+
+        bool hasBucket = statement.Resources.Matches(pattern => pattern.Matches(_bucketArn, user: null));
+        bool hasObjects = statement.Resources.Matches(static pattern => pattern.Text.Split('/', 2) is [_, [_, ..]] or [[.., '*']]);
+        foreach (PolicyPattern pattern in statement.Actions.Values)
+        {
+            S3Action[] named = [.. Enum.GetValues<S3Action>().Where(action => action.NeedsBucket() && Names($"{action}")(pattern))];
+            if (named is [var first, ..] && !named.Any(action => action.ConcernsObject() ? hasObjects : hasBucket))
+                yield return $"has no resource that s3:{first} applies to. Add {_bucketArn}{(first.ConcernsObject() ? "/*" : "")}";
+        }
     }
 
     private static string[] ReadUsers(JsonElement json) => json.ValueKind == JsonValueKind.String && json.GetString() == "*"
@@ -178,16 +225,22 @@ internal sealed class BucketPolicy
         _ => principal,
     };
 
-    private static bool Names(string pattern, string action) =>
-        PolicyPattern.Matches(pattern.ToUpperInvariant(), $"s3:{action}".ToUpperInvariant(), user: null);
+    /// <summary>Actions are not case-sensitive.</summary>
+    private static Func<PolicyPattern, bool> Names(string action)
+    {
+        string name = $"s3:{action}".ToUpperInvariant();
+        return pattern => pattern.Matches(name, user: null);
+    }
 
-    private static string RequireAction(string pattern) =>
-        Enum.GetNames<S3Action>().Concat(ForeignActions).Any(action => Names(pattern, action))
+    private static PolicyPattern ReadAction(string text)
+    {
+        PolicyPattern pattern = new(text.ToUpperInvariant());
+        return Enum.GetNames<S3Action>().Concat(ForeignActions).Any(action => Names(action)(pattern))
             ? pattern
-            : throw Malformed($"The policy has the unknown action '{pattern}'.");
+            : throw Malformed($"The policy has the unknown action '{text}'.");
+    }
 
-    private string RequireResource(string pattern) =>
-        pattern == "*" || PolicyPattern.Matches(PolicyPattern.Require(pattern).Split('/')[0], ArnPrefix + _bucket, user: null)
-            ? pattern
-            : throw Malformed($"The resource '{pattern}' is not in this bucket. Use {ArnPrefix}{_bucket} or {ArnPrefix}{_bucket}/*.");
+    private PolicyPattern ReadResource(string text) => new PolicyPattern(text.Split('/')[0]).Matches(_bucketArn, user: null)
+        ? new PolicyPattern(text)
+        : throw Malformed($"The resource '{text}' is not in this bucket. Use {_bucketArn} or {_bucketArn}/*.");
 }

@@ -18,6 +18,14 @@ internal enum S3Action
     GetBucketLocation,
     GetBucketRequestPayment,
     GetBucketWebsite,
+    DeleteBucketWebsite,
+    GetBucketLogging,
+    PutBucketLogging,
+    GetBucketNotification,
+    PutBucketNotification,
+    GetAccelerateConfiguration,
+    GetReplicationConfiguration,
+    PutReplicationConfiguration,
     GetBucketAcl,
     PutBucketAcl,
     GetBucketPolicy,
@@ -81,12 +89,10 @@ internal static class S3Actions
     /// <summary>Whether a read-only key may do it. Open uploads are the business of writers.</summary>
     public static bool OnlyReads(this S3Action action) => Reads.Contains(action);
 
-    public static bool ConcernsVersions(this S3Action action) =>
-        action is ListBucketVersions or GetObjectVersion or GetObjectVersionAcl or GetObjectVersionTagging;
-
     /// <summary>The action of the same request with a <c>versionId</c>.</summary>
     public static S3Action ForVersion(this S3Action action) => action switch
     {
+        ListBucket => ListBucketVersions,
         GetObject => GetObjectVersion,
         DeleteObject => DeleteObjectVersion,
         GetObjectAcl => GetObjectVersionAcl,

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.S3.Model;
 
@@ -9,9 +10,17 @@ namespace Walrus.S3.Catalog;
 internal enum BlobState { Kept, Deleting, Gone }
 
 /// <summary>
-/// A blob object of the account. <c>IsExposed</c> marks a public quilt with deleted files whose purge is not scheduled yet.
+/// A blob object of the account. <c>IsExposed</c> marks a quilt of a public bucket with deleted files whose purge is not scheduled yet.
 /// </summary>
-internal sealed record BlobRow(long Id, ObjectId Object, long EndEpoch, long Live, BlobState State, bool IsExposed);
+internal sealed record BlobRow(long Id, ObjectId Object, BlobId Blob, long EndEpoch, long Live, BlobState State)
+{
+    public bool IsExposed { get; init; }
+
+    /// <summary>Whether its files are due to move out.</summary>
+    public bool IsScheduled { get; init; }
+
+    public bool IsPermanent { get; init; }
+}
 
 /// <summary>A blob is extended if it ends by the epoch for its kind. <c>Locked</c> is for one that would end before its locks.</summary>
 internal sealed record Renewal(Epoch Deletable, Epoch Permanent, Epoch Locked);
@@ -47,7 +56,8 @@ internal static class BlobTable
     // Records name the place of each file in a permanent quilt, so such a quilt is never rewritten.
     private const string IsNeeded = $"state = {Kept} AND size > 0 AND (live > 0 OR released = 0)";
     private const string IsMostlyDead = $"2 * live <= size AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
-    private const string IsPurging = $"purge_at IS NOT NULL AND live > 0 AND live < size AND state = {Kept} AND locked_epoch IS NULL";
+    private const string IsPurging =
+        $"purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone}) AND state <> {Deleting} AND locked_epoch IS NULL";
     private const string IsDead = $"2 * live <= size AND live = 0 AND state <> {Gone}";
 
     private const string Ending = $"""
@@ -158,23 +168,26 @@ internal static class BlobTable
     public static void SetEndEpoch(this SqlSession db, ObjectId id, Epoch end) =>
         db.Execute("UPDATE blob SET end_epoch = $2 WHERE object_id = $1", id, end);
 
+    /// <summary>The delay counts from the blob's last change.</summary>
     public static void SchedulePurge(this SqlSession db, long id, TimeSpan delay) =>
-        db.Execute("UPDATE blob SET purge_at = $2 WHERE id = $1 AND purge_at IS NULL", id, db.Now + delay);
+        db.Execute("UPDATE blob SET purge_at = touched + $2 WHERE id = $1 AND purge_at IS NULL", id, (long)delay.TotalMilliseconds);
+
+    /// <summary>The files of a lost blob object move to a new one, for as long as the network has its bytes.</summary>
+    public static void ScheduleRescue(this SqlSession db, long id, bool isPossible) =>
+        db.Execute("UPDATE blob SET purge_at = $2 WHERE id = $1", id, isPossible ? db.Now : null);
 
     public static void ForgetGoneBlobs(this SqlSession db, TimeSpan retention) =>
         db.Execute($"DELETE FROM blob WHERE 2 * live <= size AND live = 0 AND state = {Gone} AND touched <= $1", db.Now - retention);
 
+    /// <summary>No row says whether a deleted file was encrypted, so its bucket does. One that is gone may have been public.</summary>
     public static Task<List<BlobRow>> ScanBlobsAsync(this SqlSession db, long after, int limit) => db.QueryAsync(
         """
-        SELECT id, object_id, end_epoch, live, state, CASE WHEN purge_at IS NULL AND locked_epoch IS NULL AND live > 0 AND live < size
-            THEN (SELECT 1 FROM (SELECT sealed_key FROM extent WHERE blob IS NOT NULL AND blob = l.id LIMIT 1) e
-                WHERE sealed_key IS NULL) END AS exposed
+        SELECT id, object_id, blob_id, end_epoch, live, state, purge_at, locked_epoch,
+            CASE WHEN purge_at IS NULL AND locked_epoch IS NULL AND live > 0 AND live < size
+                THEN coalesce((SELECT is_public FROM bucket WHERE id = l.bucket), 1) ELSE 0 END AS exposed
         FROM blob l WHERE id > $1 ORDER BY id LIMIT $2
         """,
-        static row => new BlobRow(
-            row.GetInt64("id"), row.GetObjectId("object_id"), row.GetInt64("end_epoch"), row.GetInt64("live"),
-            (BlobState)row.GetInt64("state"), IsExposed: !row.IsDBNull("exposed")),
-        after, limit);
+        ReadRow, after, limit);
 
     public static Task<List<ObjectId>> ListBlobObjectsAsync(this SqlSession db, ObjectId first, ObjectId last) =>
         db.QueryAsync("SELECT object_id FROM blob WHERE object_id BETWEEN $1 AND $2", ReadObjectId, first, last);
@@ -211,6 +224,15 @@ internal static class BlobTable
         (BlobLocation blob, long units, long size) = placement;
         return [await db.NewIdAsync(), bucket, blob.Object, blob.Blob, units, blob.EndEpoch, size, live, db.Now, placement.LockedEpoch];
     }
+
+    private static BlobRow ReadRow(DbDataReader row) => new(
+        row.GetInt64("id"), row.GetObjectId("object_id"), BcsFormat.FromBytes<BlobId>((byte[])row["blob_id"]), row.GetInt64("end_epoch"),
+        row.GetInt64("live"), (BlobState)row.GetInt64("state"))
+    {
+        IsExposed = row.GetInt64("exposed") != 0,
+        IsScheduled = !row.IsDBNull("purge_at"),
+        IsPermanent = !row.IsDBNull("locked_epoch"),
+    };
 
     private static BucketUsage ReadUsage(DbDataReader row) => new(
         row.GetInt64("blobs"), row.GetInt64("units"), row.GetInt64("lost"), row.GetInt64("pending_files"), row.GetInt64("pending_bytes"));

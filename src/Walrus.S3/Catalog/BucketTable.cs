@@ -11,7 +11,12 @@ internal static class BucketTable
     public const string JoinSettings = "LEFT JOIN bucket_setting s ON s.bucket = b.id";
 
     private const string Select = $"SELECT {Columns} FROM bucket b {JoinSettings}";
-    private const string SelectWalked = $"SELECT {Columns} FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE s.is_walked = 1";
+
+    // Release 1.0 left the old versions of public buckets unencrypted, and did not mark them.
+    private const string SelectWalked = $"""
+        SELECT {Columns} FROM bucket_setting s JOIN bucket b ON b.id = s.bucket
+        WHERE (s.is_walked = 1 OR (b.is_public = 1 AND s.document LIKE '%"Versioning":%'))
+        """;
 
     private static readonly BucketReader Reader = new(new SqlColumns(Columns));
 
@@ -93,7 +98,7 @@ internal static class BucketTable
         foreach ((string table, string rows) in new[] { ("object", "objects"), ("object_version", "old versions and delete markers") })
         {
             if (await db.NumberAsync($"SELECT id FROM {table} WHERE bucket = $1 LIMIT 1", bucket.Id) != 0)
-                throw new S3Exception(409, "BucketNotEmpty", $"The bucket '{bucket.Name}' is not empty. Delete its {rows} first.");
+                throw S3Exception.OfBucket(409, "BucketNotEmpty", bucket.Name, $"The bucket is not empty. Delete its {rows} first.");
         }
 
         foreach (long upload in await db.QueryAsync("SELECT id FROM upload WHERE bucket = $1", static row => row.GetInt64(0), bucket.Id))
@@ -124,6 +129,9 @@ internal static class AccessKeyTable
         db.QueryAsync($"SELECT {Columns} FROM access_key k ORDER BY id", Reader.Read);
 
     /// <summary>A user exists as long as it has a key.</summary>
+    public static async Task<HashSet<string>> ListUsersAsync(this SqlSession db) =>
+        [S3Setup.RootUser, .. await db.QueryAsync("SELECT DISTINCT owner FROM access_key", static row => row.GetString(0))];
+
     public static async Task<bool> HasUserAsync(this SqlSession db, string user) =>
         await db.NumberAsync("SELECT id FROM access_key WHERE owner = $1 LIMIT 1", user) != 0;
 

@@ -14,7 +14,7 @@ internal sealed record CatalogSummary(string Owner, long Version, long Buckets, 
     public bool IsOwnedBy(string account) => Owner.Contains($" {account} ", StringComparison.Ordinal);
 }
 
-/// <summary>The catalog that a backup has saved, and its files in quilts, grouped by quilt.</summary>
+/// <summary>The catalog that a backup has saved, and its files that may move, grouped by blob.</summary>
 internal sealed record CatalogExport(CatalogSummary Summary, List<PackedExtent> Packed);
 
 /// <summary>Gives <paramref name="write"/> a stream in the backup.</summary>
@@ -70,9 +70,18 @@ internal abstract class CatalogBackup
             return unpacked;
         });
 
-    /// <summary>Makes those files pending again that have moved to another blob since the backup. Returns their number.</summary>
-    public async Task<long> UnpackMovedAsync(string owner, IEnumerable<ExtentCopy> files) =>
-        (await DescribeAsync())?.Owner == owner ? await WriteAsync(owner, db => db.UnpackAsync(files, onlyMoved: true)) : 0;
+    /// <summary>
+    /// Makes those files pending again that have moved to another blob since the backup, or were encrypted. Returns their number.
+    /// </summary>
+    public async Task<long> UnpackMovedAsync(string owner, Stream rows, IEnumerable<ExtentCopy> files) =>
+        (await DescribeAsync())?.Owner != owner ? 0 : await WriteAsync(owner, async db =>
+        {
+            db.LastId = await db.NumberAsync("SELECT last_id FROM state");
+            long moved = await db.UnpackAsync(files, onlyMoved: true);
+            long encrypted = await (await PlainVersions.FindAsync(db, rows)).RestoreAsync(db, files);
+            db.Execute("UPDATE state SET last_id = $1", db.LastId);
+            return moved + encrypted;
+        });
 
     protected abstract ISqlEngine OpenEngine();
 

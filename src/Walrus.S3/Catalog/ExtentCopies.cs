@@ -1,11 +1,18 @@
 using System.Data;
 using System.Data.Common;
 using System.Text;
+using Walrus.Client.S3;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A file in a quilt. <c>Blob</c> is the id of the quilt's blob object.</summary>
-internal sealed record PackedExtent(long Id, long Length, long Created, byte[] Blob);
+/// <summary>A file that may leave its blob. <c>Blob</c> is the id of the blob object.</summary>
+internal sealed record PackedExtent(long Id, long Length, long Created, byte[] Blob)
+{
+    /// <summary>The place of an unencrypted file. It is still there for a while after its extent has been replaced.</summary>
+    public S3BlobPlace? PlainPlace { get; init; }
+}
 
 /// <summary>
 /// The stored bytes of an extent in a backup, still encrypted. <c>Blob</c> is empty if the extent was pending. A restored catalog gives
@@ -40,8 +47,8 @@ internal sealed record ExtentCopy(long Id, long Created, byte[] Blob, byte[] Byt
 }
 
 /// <summary>
-/// Packing and compaction move small files to new blobs, and delete the old ones. A backup therefore has their bytes, and a restore puts
-/// these back into the table <c>extent</c>, from where maintenance packs them again.
+/// Packing and compaction move small files to new blobs, encryption moves public ones, and the old blobs are deleted. A backup therefore
+/// has their bytes, and a restore puts these back into the table <c>extent</c>, from where maintenance stores them again.
 /// </summary>
 internal static class ExtentCopies
 {
@@ -56,13 +63,16 @@ internal static class ExtentCopies
         return count;
     }
 
-    /// <summary>An extent that fills a blob by itself never moves, nor does one in a permanent quilt, so these are left out.</summary>
+    /// <summary>An encrypted extent that fills a blob by itself never moves, nor does one in a permanent quilt.</summary>
     public static Task<List<PackedExtent>> ListPackedAsync(this SqlSession db, long schemaVersion) => db.QueryAsync(
         $"""
-        SELECT e.id, e.length, e.created, l.object_id FROM extent e JOIN blob l ON l.id = e.blob
-        WHERE e.blob IS NOT NULL AND e.first_column IS NOT NULL {(schemaVersion < 4 ? "" : "AND l.locked_epoch IS NULL")} ORDER BY e.blob
+        SELECT e.id, e.length, e.created, e.sealed_key, e.first_column, e.end_column, l.object_id, l.blob_id
+        FROM extent e JOIN blob l ON l.id = e.blob
+        WHERE e.blob IS NOT NULL AND (e.first_column IS NOT NULL OR e.sealed_key IS NULL)
+            {(schemaVersion < 4 ? "" : "AND l.locked_epoch IS NULL")}
+        ORDER BY e.blob
         """,
-        static row => new PackedExtent(row.GetInt64("id"), row.GetInt64("length"), row.GetInt64("created"), (byte[])row["object_id"]));
+        ReadPacked);
 
     /// <summary>Makes extents pending again, and releases their quilts. Returns how many there were.</summary>
     /// <param name="db">A write.</param>
@@ -93,6 +103,16 @@ internal static class ExtentCopies
         }
 
         return count;
+    }
+
+    private static PackedExtent ReadPacked(DbDataReader row)
+    {
+        PackedExtent extent = new(row.GetInt64("id"), row.GetInt64("length"), row.GetInt64("created"), (byte[])row["object_id"]);
+        if (!row.IsDBNull("sealed_key"))
+            return extent;
+
+        BlobId blob = BcsFormat.FromBytes<BlobId>((byte[])row["blob_id"]);
+        return extent with { PlainPlace = new S3BlobPlace(blob, extent.Length, row["first_column"] as long?, row["end_column"] as long?) };
     }
 
     private static IEnumerable<List<ExtentCopy>> InBatches(IEnumerable<ExtentCopy> copies)

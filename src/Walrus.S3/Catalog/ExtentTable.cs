@@ -11,8 +11,12 @@ internal sealed record ExtentSummary(long Id, long Length, DateTimeOffset Create
 /// <summary>The table <c>extent</c>. An extent lives as long as segments refer to it, and it keeps its blob alive.</summary>
 internal static class ExtentTable
 {
-    public const string Columns = "e.id, e.length, e.sealed_key, e.data, l.blob_id, l.object_id, e.first_column, e.end_column, l.end_epoch";
+    /// <summary>A restore makes files of any size pending. The bytes of those come with <see cref="FindWholeExtentAsync"/>.</summary>
+    public const string Columns = $"CASE WHEN e.length <= 1048576 THEN e.data END AS data, {OtherColumns}";
+
     public const string JoinBlob = "LEFT JOIN blob l ON l.id = e.blob";
+
+    private const string OtherColumns = "e.id, e.length, e.sealed_key, l.blob_id, l.object_id, e.first_column, e.end_column, l.end_epoch";
 
     private static readonly ExtentReader Reader = new(new SqlColumns(Columns));
 
@@ -59,6 +63,10 @@ internal static class ExtentTable
 
     public static Task<List<Extent>> FindExtentsAsync(this SqlSession db, IEnumerable<long> ids) =>
         db.QueryAsync($"SELECT {Columns} FROM extent e {JoinBlob} WHERE e.id {db.InList}", Reader.Read, ids.ToArray());
+
+    public static async Task<Extent> FindWholeExtentAsync(this SqlSession db, long id) =>
+        await db.FindAsync($"SELECT e.data, {OtherColumns} FROM extent e {JoinBlob} WHERE e.id = $1", Reader.Read, id)
+        ?? throw S3Exception.SlowDown("The object was overwritten or deleted while it was being read.");
 
     public static async Task<List<(Segment Segment, Extent Extent)>> LocateAsync(this SqlSession db, IReadOnlyList<Segment> segments)
     {

@@ -72,12 +72,13 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
         return index < 0 ? null : key[..(index + delimiter.Length)];
     }
 
-    /// <summary>The lowest bytes behind a marker. A marker that is a common prefix stands for all keys below it.</summary>
-    public byte[] After(string marker) => After(marker, isPrefix: CommonPrefixOf(marker) == marker);
+    /// <summary>The lowest bytes behind a marker. As on Amazon, a common prefix is listed only if it sorts behind it.</summary>
+    public byte[] After(string marker) =>
+        CommonPrefixOf(marker) is { } common ? After(common, isPrefix: true) : After(marker, isPrefix: false);
 
     public static byte[] After(string marker, bool isPrefix) => [.. marker.ToUtf8(), isPrefix ? Ceiling : (byte)0];
 
-    public static byte[] Max(byte[] left, byte[] right) => left.AsSpan().SequenceCompareTo(right) > 0 ? left : right;
+    private static byte[] Max(byte[] left, byte[] right) => left.AsSpan().SequenceCompareTo(right) > 0 ? left : right;
 
     public Task<List<ObjectSummary>> ListObjectsAsync(SqlSession db, byte[] start, int limit) => delimiter.Length == 0
         ? db.QueryAsync(Scan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit)
@@ -121,6 +122,7 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
         List<MultipartUpload> uploads = [];
         while (uploads.Count < limit)
         {
+            token = CommonPrefixOf(key) is null ? token : "";
             byte[] marker = token.Length == 0 ? After(key) : key.ToUtf8(), start = Max(_prefix, marker);
             byte[] afterToken = start == marker ? token.ToUtf8() : [];
             MultipartUpload? next = await db.FindAsync(NextUpload, UploadTable.Read, bucket.Id, start, afterToken, End);

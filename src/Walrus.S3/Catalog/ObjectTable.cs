@@ -256,6 +256,8 @@ internal static class ObjectTable
             $"INSERT INTO object_version ({Stored}, age, superseded) SELECT {Stored}, -id, $2 FROM object WHERE id = $1",
             current.Summary.Id, now);
         db.Execute("DELETE FROM object WHERE id = $1", current.Summary.Id);
+        if (replaced?.Summary.Id != current.Summary.Id)
+            await db.NoteIfExposedAsync(bucket, current.Summary with { Superseded = now });
     }
 
     private static void Remove(this SqlSession db, Bucket bucket, StoredObject version, DateTimeOffset now, bool bypassesGovernance)
@@ -267,7 +269,7 @@ internal static class ObjectTable
         db.CountBytes(bucket, -version.Summary.Size);
     }
 
-    /// <summary>An upload may outlast its bucket's being public, and an ACL can make a plain object private.</summary>
+    /// <summary>An upload may outlast its bucket's being public, and an ACL or a newer version can make a plain one private.</summary>
     private static async Task NoteIfExposedAsync(this SqlSession db, Bucket bucket, ObjectSummary version)
     {
         if (bucket.Exposes(version))

@@ -112,7 +112,7 @@ internal sealed class ExtentReader(SqlColumns columns)
     private readonly int _id = columns["e.id"];
     private readonly int _length = columns["e.length"];
     private readonly int _sealedKey = columns["e.sealed_key"];
-    private readonly int _data = columns["e.data"];
+    private readonly int _data = columns["data"];
     private readonly int _firstColumn = columns["e.first_column"];
     private readonly int _endColumn = columns["e.end_column"];
     private readonly int _blobId = columns["l.blob_id"];

@@ -53,6 +53,21 @@ internal static class SnapshotFormat
             await db.RunScriptAsync(LockTable.AddMissingRows);
     }
 
+    /// <summary>The rows of all versions in one snapshot. Each gives its values by column, and null for a column that it lacks.</summary>
+    public static IEnumerable<Func<string, object?>> ReadVersions(Stream source)
+    {
+        GZipStream compressed = new(source, CompressionMode.Decompress, leaveOpen: true);
+        using BinaryReader reader = new(new BufferedStream(compressed, BufferBytes));
+        (_, _, _) = (reader.ReadByte(), reader.ReadInt64(), ReadRows(reader, reader.ReadString()).Count());
+        for (int tables = reader.ReadInt32(); tables > 0; tables--)
+        {
+            (string table, string columns) = (reader.ReadString(), reader.ReadString());
+            string[] names = columns.Split(',');
+            foreach (object?[] row in ReadRows(reader, columns).Where(_ => table is "object" or "object_version"))
+                yield return column => row.ElementAtOrDefault(Array.IndexOf(names, column));
+        }
+    }
+
     /// <summary>Returns whether a part of the chain is from the release that had locks, but no records of them.</summary>
     private static async Task<bool> LoadChainAsync(SqlSession db, Stream source, RowCounter rows)
     {

@@ -30,7 +30,7 @@ internal static class UploadTable
     {
         const string Query = $"SELECT {Columns} FROM upload WHERE bucket = $1 AND key = $2 AND token = $3";
         return await db.FindAsync(Query, Read, bucket.Id, key.ToUtf8(), token.ToUtf8())
-            ?? throw new S3Exception(404, "NoSuchUpload", "This key has no such upload. It may have been completed or aborted.");
+            ?? throw S3Exception.NoSuchUpload(token);
     }
 
     public static Task<List<UploadedPart>> ListPartsAsync(this SqlSession db, long upload, long after = 0, int limit = Part.MaxNumber) =>

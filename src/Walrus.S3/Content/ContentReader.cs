@@ -78,17 +78,22 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
             }
             catch (Exception lost) when (lost is BlobUnavailableException or RefusalException { StatusCode: 404 or 451 })
             {
-                unreadable[extent.Location!.Blob] = lost;
+                unreadable[extent.Location?.Blob ?? default] = lost;
             }
         });
         return results;
     }
 
     /// <summary>Copies bytes as they are stored.</summary>
-    public Task CopyStoredAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken) =>
-        extent.Location is null
-            ? sink(extent.Data.AsMemory((int)range.Offset, (int)range.Length)).AsTask()
-            : network.ReadAsync(extent, range, sink, cancellationToken);
+    public async Task CopyStoredAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
+    {
+        bool lacksBytes = extent is { Location: null, Data: null };
+        Extent whole = lacksBytes ? await catalog.QueryAsync(db => db.FindWholeExtentAsync(extent.Id)) : extent;
+        if (whole.Location is null)
+            await sink(whole.Data.AsMemory((int)range.Offset, (int)range.Length));
+        else
+            await network.ReadAsync(whole, range, sink, cancellationToken);
+    }
 
     /// <summary>Returns how many bytes were copied before the first sign of a lie.</summary>
     private async Task<long> CopyWhileAuthenticAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)

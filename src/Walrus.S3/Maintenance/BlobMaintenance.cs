@@ -92,7 +92,10 @@ internal sealed partial class BlobMaintenance(
         return count;
     }
 
-    /// <summary>Moves the remaining files out of quilts that are mostly dead, or that are public and still show a deleted file.</summary>
+    /// <summary>
+    /// Moves the remaining files out of quilts that are mostly dead, or that are public and still show a deleted file, and out of blobs
+    /// that the account has lost.
+    /// </summary>
     public async Task<int> RewriteAsync(long bucket, CancellationToken cancellationToken)
     {
         List<ExtentSummary> files = await catalog.ReadAsync(
@@ -175,9 +178,9 @@ internal sealed partial class BlobMaintenance(
                 {
                     copies.Add((extent, extent.Data is { } data ? new MemoryBlobSource(data) : await DownloadAsync(extent)));
                 }
-                catch (BlobUnavailableException failure)
+                catch (BlobUnavailableException failure) when (extent.Location is not null)
                 {
-                    unreadable[extent.Location!.Blob] = failure;
+                    unreadable[extent.Location.Blob] = failure;
                 }
             }
 

@@ -17,9 +17,13 @@ internal sealed partial class MaintenanceDriver(
     NetworkClock clock, ILogger<MaintenanceDriver> logger) : BackgroundService, IHostedLifecycleService
 {
     private const string TaskName = "start";
+    private const int MaxSlowBuckets = 4;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
+
+    // The latest call of the periodic rounds to each bucket that was too slow to wait for.
+    private readonly Dictionary<long, Task<bool>> _slow = [];
 
     // A server on which S3 is never used creates neither the database nor the services below.
     private bool IsInUse => engine.MayExist || account.WasUsed;
@@ -29,26 +33,10 @@ internal sealed partial class MaintenanceDriver(
     private S3Health Health => services.GetRequiredService<S3Health>();
 
     /// <summary>Returns when no task can do any more at the present time.</summary>
-    public async Task SettleAsync(CancellationToken cancellationToken)
-    {
-        if (!IsInUse)
-            return;
+    public Task SettleAsync(CancellationToken cancellationToken) => RunRoundsAsync(KeepAsync, cancellationToken);
 
-        try
-        {
-            await Snapshots.RequireCurrentAsync(cancellationToken);
-            while (await RunRoundAsync(cancellationToken))
-                cancellationToken.ThrowIfCancellationRequested();
-            Health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);
-        }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            services.GetRequiredService<S3Metrics>().CountTask(TaskName, "failed", 1);
-
-            // The catalog reports its own failures.
-            Health.NoteTask(TaskName, BlobTable.NoBucket, failure is S3Exception ? null : failure.Message);
-        }
-    }
+    /// <summary>The same, but it does not wait for a bucket with long work. That must not hold up snapshots or other buckets.</summary>
+    internal Task RunPeriodAsync(CancellationToken cancellationToken) => RunRoundsAsync(KeepBrieflyAsync, cancellationToken);
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -91,7 +79,7 @@ internal sealed partial class MaintenanceDriver(
         await replica.WaitForPositionAsync(1, stoppingToken);
         using PeriodicTimer timer = new(account.EpochDuration < Period ? account.EpochDuration : Period, clock.Underlying);
         while (await timer.WaitForNextTickAsync(stoppingToken))
-            await SettleAsync(stoppingToken).WaitAsync(stoppingToken);
+            await RunPeriodAsync(stoppingToken).WaitAsync(stoppingToken);
     }
 
     private async Task CheckDatabaseAsync(CancellationToken cancellationToken)
@@ -101,8 +89,29 @@ internal sealed partial class MaintenanceDriver(
             await Snapshots.RequireCurrentAsync(cancellationToken);
     }
 
+    private async Task RunRoundsAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
+    {
+        if (!IsInUse)
+            return;
+
+        try
+        {
+            await Snapshots.RequireCurrentAsync(cancellationToken);
+            while (await RunRoundAsync(keep, cancellationToken))
+                cancellationToken.ThrowIfCancellationRequested();
+            Health.NoteTask(TaskName, BlobTable.NoBucket, failure: null);
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            services.GetRequiredService<S3Metrics>().CountTask(TaskName, "failed", 1);
+
+            // The catalog reports its own failures.
+            Health.NoteTask(TaskName, BlobTable.NoBucket, failure is S3Exception ? null : failure.Message);
+        }
+    }
+
     /// <summary>The snapshot comes last, so that it has the work of the others.</summary>
-    private async Task<bool> RunRoundAsync(CancellationToken cancellationToken)
+    private async Task<bool> RunRoundAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
     {
         List<long> busy = await services.GetRequiredService<BlobMaintenance>().FindBusyBucketsAsync();
         busy.AddRange(await services.GetRequiredService<ObjectMaintenance>().FindBusyBucketsAsync());
@@ -110,9 +119,31 @@ internal sealed partial class MaintenanceDriver(
         Health.ForgetTasksExcept(buckets);
         bool hasWorked = false;
         foreach (long bucket in buckets)
-            hasWorked |= await grains.GetGrain<IBucketGrain>(bucket).KeepAsync().WaitAsync(cancellationToken);
+            hasWorked |= await keep(bucket).WaitAsync(cancellationToken);
         await Health.MeasureAsync();
         return hasWorked;
+    }
+
+    private Task<bool> KeepAsync(long bucket) => grains.GetGrain<IBucketGrain>(bucket).KeepAsync();
+
+    private async Task<bool> KeepBrieflyAsync(long bucket)
+    {
+        // A task reports its own failures. A call that has timed out or was lost is simply made again.
+        foreach ((long done, Task<bool> ended) in _slow.Where(static slow => slow.Value.IsCompleted).ToList())
+        {
+            _slow.Remove(done);
+            ended.Ignore();
+        }
+
+        if (_slow.ContainsKey(bucket) || (_slow.Count >= MaxSlowBuckets && bucket != BlobTable.NoBucket))
+            return false;
+
+        Task<bool> call = KeepAsync(bucket);
+        await ((Task)call.WaitAsync(CheckTimeout, clock.Underlying)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (call.IsCompleted)
+            return await call;
+        _slow[bucket] = call;
+        return false;
     }
 
     [LoggerMessage(1, LogLevel.Warning, "S3 stops without a last snapshot, so only its database has the latest changes: {Cause}")]

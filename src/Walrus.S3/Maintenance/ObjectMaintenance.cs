@@ -15,6 +15,9 @@ internal sealed class ObjectMaintenance(
 {
     private const int VersionsPerPage = 500;
 
+    // Every overwrite in a public bucket with versions asks for a walk, and a large bucket must not be walked all the time.
+    private static readonly TimeSpan RestPerPage = TimeSpan.FromMilliseconds(200);
+
     private readonly ConcurrentDictionary<long, Walk> _walks = [];
 
     /// <summary>A walk that started under this revision of the settings. Without a position it has ended.</summary>
@@ -25,6 +28,8 @@ internal sealed class ObjectMaintenance(
 
         /// <summary>The reason why an object could not be stored again.</summary>
         public string? Failure { get; init; }
+
+        public int FullPages { get; init; }
     }
 
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
@@ -47,7 +52,7 @@ internal sealed class ObjectMaintenance(
             walk = await TryEncryptAsync(bucket, exposed, cancellationToken) is { } failure ? walk with { Failure = failure } : walk;
 
         if (page.Count == VersionsPerPage)
-            _walks[id] = walk with { Position = VersionPosition.After(page[^1]) };
+            _walks[id] = walk with { Position = VersionPosition.After(page[^1]), FullPages = walk.FullPages + 1 };
         else
             await FinishAsync(bucket, walk, cancellationToken);
         return page.Count;
@@ -69,9 +74,10 @@ internal sealed class ObjectMaintenance(
         await catalog.WriteAsync(db => ReplaceContentAsync(db, bucket, version.Summary.Id, copies), cancellationToken);
     }
 
-    /// <summary>A bucket is walked four times a day, and at once when its settings change.</summary>
+    /// <summary>A bucket is walked four times a day, and when its settings change.</summary>
     private bool IsDue(Bucket bucket) => _walks.GetValueOrDefault(bucket.Id) is not { Position: null } last
-        || last.Revision != bucket.Settings.Revision || (Now - last.Started).Duration() >= setup.Settings.Day / 4;
+        || (Now - last.Started).Duration() >= setup.Settings.Day / 4
+        || (last.Revision != bucket.Settings.Revision && (Now - last.Started).Duration() >= last.FullPages * RestPerPage);
 
     private async Task<Walk> ExpireAsync(Bucket bucket, List<ObjectSummary> page, Walk walk, CancellationToken cancellationToken)
     {

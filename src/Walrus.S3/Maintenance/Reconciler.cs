@@ -56,22 +56,24 @@ internal sealed class Reconciler(
         {
             // Another gateway may have written a row before this replica has seen its blob.
             await account.CatchUpAsync(cancellationToken);
-            BlobRow[] revived = [.. rows.Where(IsBack)], exposed = [.. rows.Where(static row => row.IsExposed)];
+            BlobRow[] revived = [.. rows.Where(IsBack)], orphans = [.. rows.Where(NeedsRescuePlan)];
+            BlobRow[] exposed = [.. rows.Where(row => row.IsExposed && account.Holds(row.Object))];
             ObjectId[] wrong = [.. rows.Where(IsWrong).Concat(revived.Where(static row => row.Live > 0)).Select(static row => row.Object)];
-            if (revived.Length + exposed.Length > 0)
+            if (revived.Length + exposed.Length + orphans.Length > 0)
             {
                 await catalog.WriteAsync(
                     db =>
                     {
                         Array.ForEach(revived, row => db.Revive(row.Object));
                         Array.ForEach(exposed, row => db.SchedulePurge(row.Id, PurgeDelay));
+                        Array.ForEach(orphans, row => db.ScheduleRescue(row.Id, isPossible: !row.IsScheduled));
                     },
                     cancellationToken);
             }
 
             if (wrong.Length > 0)
                 await maintenance.CopyFromLedgerAsync(wrong, cancellationToken);
-            (after, corrected) = (last.Id, corrected + wrong.Length + revived.Length);
+            (after, corrected) = (last.Id, corrected + wrong.Length + revived.Length + orphans.Length);
         }
 
         await catalog.WriteAsync(static db => db.ForgetGoneBlobs(RowRetention), cancellationToken);
@@ -80,6 +82,12 @@ internal sealed class Reconciler(
 
     private bool IsWrong(BlobRow row) =>
         row is { State: BlobState.Kept, Live: > 0 } && !(account.Holds(row.Object) && account.Find(row.Object)?.End.Value == row.EndEpoch);
+
+    /// <summary>
+    /// After a restore, the names may refer to another object of a blob than the ledger has. Locks look after their own blobs.
+    /// </summary>
+    private bool NeedsRescuePlan(BlobRow row) => row is { Live: > 0, IsPermanent: false }
+        && !account.Holds(row.Object) && row.IsScheduled != account.IsCertified(row.Blob);
 
     private bool IsBack(BlobRow row) =>
         row.State == BlobState.Gone && (row.Live > 0 ? account.Holds(row.Object) : account.Find(row.Object) is not null);

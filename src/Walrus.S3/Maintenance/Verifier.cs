@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
@@ -35,8 +36,11 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
         ParallelOptions parallel = new() { MaxDegreeOfParallelism = BlobsAtOnce, CancellationToken = cancellationToken };
         List<Bucket> buckets = await catalog.QueryAsync(
             async db => onlyBucket is null ? await db.ListBucketsAsync() : [await db.GetBucketAsync(onlyBucket)]);
+        HashSet<string> users = await catalog.QueryAsync(AccessKeyTable.ListUsersAsync);
         foreach (Bucket bucket in buckets)
         {
+            if (CheckPolicy(bucket, users) is [_, ..] warnings)
+                yield return new S3VerifiedBody(Keys: 0, Findings: [], Warnings: warnings);
             await foreach (List<Entry> page in ReadPagesAsync(bucket))
             {
                 IEnumerable<BlobLocation> unseen = page.SelectMany(static entry => entry.Extents.Concat(entry.Records))
@@ -49,6 +53,12 @@ internal sealed class Verifier(IServiceProvider services, CatalogDatabase catalo
             }
         }
     }
+
+    private static string[] CheckPolicy(Bucket bucket, HashSet<string> users) =>
+    [
+        .. (BucketPolicy.Of(bucket)?.FindDeadParts(users.Append(bucket.Owner).ToHashSet()) ?? [])
+            .Select(part => $"A part of the policy of '{bucket.Name}' can never match. {part.Reason}"),
+    ];
 
     /// <summary>The worst trouble of any extent. A file that still waits in the database is safe.</summary>
     private static S3FindingBody? Judge(Bucket bucket, Entry entry, ConcurrentDictionary<ObjectId, BlobTrouble?> verdicts)

@@ -21,8 +21,13 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
     /// <summary>Whether an object with these attributes is so public that its bytes need no encryption.</summary>
     public bool Publishes(ObjectAttributes stored) => IsOpen && (stored.Acl?.Any(static grant => grant.LetsAllRead) ?? true);
 
-    /// <summary>Whether the network shows the bytes of a version that is no longer public.</summary>
-    public bool Exposes(ObjectSummary version) => !version.IsMarker && !Encrypts(version.Attributes) && !Publishes(version.Attributes);
+    /// <summary>Whether a policy's statements for everyone leave out this object. See <see cref="BucketSettings.WasOpen"/>.</summary>
+    public bool KeepsPrivate(ObjectAttributes? stored) =>
+        Settings.WasOpen && HasAcls && stored?.Acl?.Any(static grant => grant.LetsAllRead) == false;
+
+    /// <summary>Whether the network shows the bytes of a version that is no longer public. An old one is public only by its ACL.</summary>
+    public bool Exposes(ObjectSummary version) => !version.IsMarker && !Encrypts(version.Attributes)
+        && (!Publishes(version.Attributes) || version is { Superseded: not null, Attributes.Acl: null });
 
     /// <summary>The attributes that a new version gets at this time.</summary>
     public ObjectAttributes WithDefaults(ObjectAttributes sent, DateTimeOffset now) =>
@@ -35,8 +40,9 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
                 $"The bucket '{Name}' holds {Used} bytes, and its quota of {quota} leaves no room for {bytes} more.");
     }
 
-    public static string RequireValidName(string name) =>
-        IsValidName(name) ? name : throw new S3Exception(400, "InvalidBucketName", $"Invalid bucket name '{name}'. {NamingRules}");
+    public static string RequireValidName(string name) => IsValidName(name)
+        ? name
+        : throw S3Exception.OfBucket(400, "InvalidBucketName", name, $"Invalid bucket name '{name}'. {NamingRules}");
 
     public static bool IsValidName(string name)
     {

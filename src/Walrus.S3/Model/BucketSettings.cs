@@ -24,9 +24,9 @@ internal sealed record CorsRule(string? Id, string[] Origins, string[] Methods, 
         && headers.All(header => Headers.Any(pattern => Matches(pattern, header)));
 
     /// <summary>A pattern has one star at most.</summary>
-    private static bool Matches(string pattern, string text) => pattern.Split('*') is [string start, string end]
-        ? text.Length >= start.Length + end.Length
-            && text.StartsWith(start, StringComparison.OrdinalIgnoreCase) && text.EndsWith(end, StringComparison.OrdinalIgnoreCase)
+    private static bool Matches(ReadOnlySpan<char> pattern, ReadOnlySpan<char> text) => pattern.IndexOf('*') is >= 0 and var star
+        ? text.Length >= pattern.Length - 1 && text.StartsWith(pattern[..star], StringComparison.OrdinalIgnoreCase)
+            && text.EndsWith(pattern[(star + 1)..], StringComparison.OrdinalIgnoreCase)
         : pattern.Equals(text, StringComparison.OrdinalIgnoreCase);
 }
 
@@ -48,6 +48,12 @@ internal sealed record BucketSettings
     /// </summary>
     public bool IsOpen { get; init; }
 
+    /// <summary>
+    /// A policy has replaced <see cref="IsOpen"/>. It was probably made from the one that the open bucket showed, so its statements for
+    /// everyone still leave out private objects. Deleting the policy ends this.
+    /// </summary>
+    public bool WasOpen { get; init; }
+
     /// <summary>Null gives the owner full control.</summary>
     public Grant[]? Acl { get; init; }
 
@@ -67,6 +73,9 @@ internal sealed record BucketSettings
     public CorsRule[]? Cors { get; init; }
 
     public LifecycleRule[]? Lifecycle { get; init; }
+
+    /// <summary>A label of the lifecycle rules that clients expect back; null is the default.</summary>
+    public string? TransitionMinimum { get; init; }
 
     public Tag[]? Tags { get; init; }
 

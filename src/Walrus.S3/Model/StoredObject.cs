@@ -14,6 +14,8 @@ internal sealed record ObjectSummary(
     /// <summary>Null is the version "null".</summary>
     public string? Version { get; init; }
 
+    public string VersionName => Version ?? "null";
+
     /// <summary>The time at which a newer version replaced it; null while it is the latest.</summary>
     public DateTimeOffset? Superseded { get; init; }
 
@@ -25,7 +27,9 @@ internal sealed record ObjectSummary(
 
     public bool IsMultipart => ETag.Contains('-', StringComparison.Ordinal);
 
-    public string ChecksumType => TypeName(Checksum.Contains('-', StringComparison.Ordinal));
+    public bool IsComposite => Checksum.Contains('-', StringComparison.Ordinal);
+
+    public string ChecksumType => TypeName(IsComposite);
 
     public static string TypeName(bool isComposite) => isComposite ? "COMPOSITE" : "FULL_OBJECT";
 }
@@ -40,7 +44,8 @@ internal sealed record StoredObject(
     public static StoredObject Of(string key, DateTimeOffset modified, Part part, ChecksumAlgorithm algorithm, ObjectMetadata metadata)
     {
         string checksum = Convert.ToBase64String(part.Checksums[algorithm]);
-        ObjectSummary summary = new(key, modified, part.Size, part.ETag, algorithm, checksum) { Attributes = metadata.Attributes };
+        string etag = part.ETagIn(metadata.Attributes);
+        ObjectSummary summary = new(key, modified, part.Size, etag, algorithm, checksum) { Attributes = metadata.Attributes };
         return new StoredObject(summary, metadata.Headers, [part]);
     }
 
@@ -82,7 +87,14 @@ internal sealed record Part(int Number, Dictionary<ChecksumAlgorithm, byte[]> Ch
 
     public long Size => Segments.Sum(static segment => segment.Length);
 
-    public string ETag => $"\"{Convert.ToHexStringLower(Checksums[ChecksumAlgorithm.Md5])}\"";
+    public string ETagIn(ObjectAttributes owner) => $"\"{Convert.ToHexStringLower(DigestIn(owner))}\"";
+
+    /// <summary>
+    /// Its MD5. Listings need no customer's key and must not confirm a guess of the bytes, so such an object's random check is mixed in.
+    /// </summary>
+    public byte[] DigestIn(ObjectAttributes owner) => owner.CustomerKeyCheck is { } check
+        ? ChecksumAlgorithm.Md5.Hash([Convert.FromBase64String(check), Checksums[ChecksumAlgorithm.Md5]])
+        : Checksums[ChecksumAlgorithm.Md5];
 
     public static byte[] Encode(IEnumerable<Part> parts)
     {

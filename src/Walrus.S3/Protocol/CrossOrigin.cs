@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Client.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol;
@@ -10,8 +11,10 @@ namespace Walrus.S3.Protocol;
 /// CORS. A bucket's rules decide if it has any. Otherwise every page may use presigned links and forms, which carry their own
 /// credentials, and may read what is public anyway. A link that is signed for one origin works there whatever the rules say.
 /// </summary>
-internal sealed class CrossOrigin(CatalogDatabase catalog)
+internal sealed class CrossOrigin(CatalogDatabase catalog, RequestBudget budget)
 {
+    private const int StepsPerPattern = 16;
+
     /// <summary>Sets the headers of any answer but a preflight's, also those of an error.</summary>
     public static Task AllowAsync(S3Request request)
     {
@@ -53,10 +56,11 @@ internal sealed class CrossOrigin(CatalogDatabase catalog)
             return;
         }
 
+        await budget.PayAsync(request, (long)StepsPerPattern * wanted.Length * (rules?.Sum(static rule => rule.Headers.Length) ?? 0));
         CorsRule match = rules?.FirstOrDefault(rule => rule.Allows(origin, method, wanted)) ?? throw new S3Exception(
             403, "AccessForbidden", $"No CORS rule of the bucket allows {method} from {origin} with these headers.");
         Apply(match, origin, headers);
-        headers.AccessControlAllowHeaders = wanted.Length > 0 ? string.Join(", ", wanted) : null;
+        headers.AccessControlAllowHeaders = wanted.Length > 0 ? string.Join(", ", wanted).ToLowerInvariant() : null;
         headers.Vary = "Origin, Access-Control-Request-Headers, Access-Control-Request-Method";
     }
 

@@ -16,6 +16,7 @@ using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Storage.Spooling;
@@ -25,19 +26,18 @@ namespace Walrus.S3.Protocol;
 /// <summary>The way of every S3 request: parse it, check its signature and rights, run it, and answer any failure in S3's terms.</summary>
 internal sealed partial class S3Api(
     S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Metrics metrics,
-    NetworkClock clock, ILogger<S3Api> logger)
+    RequestAccess access, RequestBudget budget, NetworkClock clock, ILogger<S3Api> logger)
 {
-    private const string RequestIdHeader = "x-amz-request-id";
-
     public async Task HandleAsync(HttpContext http)
     {
         long start = Stopwatch.GetTimestamp();
         http.TraceIdentifier = (Activity.Current?.TraceId ?? ActivityTraceId.CreateRandom()).ToHexString();
         (string name, int status) = ("Unknown", 0);
+        S3Request? request = null;
         try
         {
-            http.Response.Headers[RequestIdHeader] = http.TraceIdentifier;
-            S3Request request = new(http, setup.Settings.Domains, clock.Underlying.GetUtcNow());
+            Identify(http);
+            request = new S3Request(http, setup, clock.Underlying.GetUtcNow());
             if (!HttpMethods.IsOptions(http.Request.Method))
                 http.Response.OnStarting(static state => CrossOrigin.AllowAsync((S3Request)state), request);
             S3Operation operation = routes.Find(request);
@@ -52,7 +52,9 @@ internal sealed partial class S3Api(
         }
         catch (Exception failure)
         {
-            status = await RefuseAsync(http, name, failure);
+            status = request?.Caller.Key is null && Translate(failure) is { Status: 400 or 403 or 503 }
+                ? await RefuseStrangerAsync(http, name, failure)
+                : await RefuseAsync(http, name, failure);
         }
 
         metrics.CountRequest(name, status, Stopwatch.GetElapsedTime(start));
@@ -77,7 +79,7 @@ internal sealed partial class S3Api(
     {
         Authenticator.Claim? claim = authenticator.ReadClaim(request);
         bool reads = action == S3Action.GetObject;
-        if (action.NeedsBucket() || claim?.AccessKey != setup.RootKey.AccessKey)
+        if (request.BucketName is [not '_', ..] || claim?.AccessKey != setup.RootKey.AccessKey)
             request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.AccessKey ?? "", request.BucketName, request.Key, reads));
 
         SignatureChain? signatures = null;
@@ -92,9 +94,15 @@ internal sealed partial class S3Api(
             request.Found =
                 request.Found with { Object = await catalog.QueryAsync(db => db.FindVersionAsync(bucket!, request.Key, version)) };
 
-        if (!operation.AsksPolicyItself || bucket?.Settings.Policy is null)
-            RequestAccess.AuthorizeOn(request.Ask(action), request.Version, request.Found.Object);
         request.Body = new RequestBody(request, signatures, setup.Gateway.Limits.UploadSilence, clock.Underlying);
+        await access.DecideAsync(request, action, operation.Kind);
+    }
+
+    private static void Identify(HttpContext http)
+    {
+        http.Response.Headers["x-amz-request-id"] = http.TraceIdentifier;
+        http.Response.Headers["x-amz-id-2"] = "walrus";
+        http.Response.Headers.Server = "Walrus.Cloud";
     }
 
     /// <summary>
@@ -105,6 +113,22 @@ internal sealed partial class S3Api(
     {
         if (http.Request.Headers.Expect.Count > 0)
             http.Response.Headers.Connection = "close";
+    }
+
+    /// <summary>Even a refusal takes work, and so does the body that follows it.</summary>
+    private async Task<int> RefuseStrangerAsync(HttpContext http, string operation, Exception failure)
+    {
+        bool readsRest = await budget.PayForRefusalAsync(http);
+        int status = await RefuseAsync(http, operation, failure);
+        if (readsRest)
+            return status;
+
+        // With this limit, the web server closes the connection after it has sent the answer.
+        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body)
+            body.MaxRequestBodySize = 0;
+        else
+            http.Abort();
+        return status;
     }
 
     private async Task<int> RefuseAsync(HttpContext http, string operation, Exception failure)
@@ -127,7 +151,8 @@ internal sealed partial class S3Api(
         }
 
         http.Response.Clear();
-        (http.Response.StatusCode, http.Response.Headers[RequestIdHeader]) = (error.Status, http.TraceIdentifier);
+        http.Response.StatusCode = error.Status;
+        Identify(http);
         foreach ((string header, string value) in error.Headers)
             http.Response.Headers[header] = value;
         if (error.Status == StatusCodes.Status503ServiceUnavailable)

@@ -1,4 +1,5 @@
 using Walrus.S3.Access;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Endpoints;
 using Walrus.S3.Protocol.Requests;
 
@@ -9,15 +10,14 @@ namespace Walrus.S3.Protocol;
 /// </summary>
 internal sealed record S3Operation(string Name, S3Action? Action, Func<S3Request, Task> RunAsync, bool NeedsCatalog = true)
 {
-    /// <summary>A policy's answer depends on a document or an upload, so under a policy the operation asks once it has read that.</summary>
-    public bool AsksPolicyItself { get; init; }
+    public RequestKind Kind { get; init; }
 }
 
 /// <summary>Chooses the operation by method, target and subresource.</summary>
 internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
-    ManagementEndpoints management, LockEndpoints locks)
+    ManagementEndpoints management, LockEndpoints locks, RequestBudget budget)
 {
     public S3Operation Find(S3Request request)
     {
@@ -45,7 +45,7 @@ internal sealed class S3Routes(
         ("GET", "versions") => Route("ListObjectVersions", S3Action.ListBucketVersions, lists.ListVersionsAsync),
         ("GET", "walrus") => Route("GetBucketSize", S3Action.ListBucketVersions, buckets.GetSizeAsync),
         ("GET", "uploads") => Route("ListMultipartUploads", S3Action.ListBucketMultipartUploads, lists.ListUploadsAsync),
-        ("POST", "delete") => Route("DeleteObjects", S3Action.DeleteObject, deletes.DeleteManyAsync) with { AsksPolicyItself = true },
+        ("POST", "delete") => new("DeleteObjects", S3Action.DeleteObject, deletes.DeleteManyAsync) { Kind = RequestKind.Deletes },
 
         // The key and the signature are in the body, so the form asks for PutObject itself.
         ("POST", "") => new("PostObject", Action: null, forms.PostAsync),
@@ -55,7 +55,8 @@ internal sealed class S3Routes(
     private S3Operation? ForSetting(string method, BucketSetting? setting) => (method, setting) switch
     {
         ("GET", not null) => Route("GetBucketSetting", setting.Get, setting.AnswerAsync),
-        ("PUT", { Put: { } action }) => Route("PutBucketSetting", action, request => settings.PutAsync(request, setting)),
+        ("PUT", { Put: S3Action.PutBucketPolicy }) => Route("PutBucketSetting", S3Action.PutBucketPolicy, settings.PutPolicyAsync),
+        ("PUT", { Read: not null, Put: { } action }) => Route("PutBucketSetting", action, request => settings.PutAsync(request, setting)),
         ("DELETE", { Remove: not null, Delete: { } action }) =>
             Route("DeleteBucketSetting", action, request => settings.DeleteAsync(request, setting)),
         _ => null,
@@ -63,19 +64,19 @@ internal sealed class S3Routes(
 
     private S3Operation? ForObject(string method, string subresource, bool isCopy) => (method, subresource) switch
     {
-        ("PUT", "") when isCopy => Route("CopyObject", S3Action.PutObject, writes.CopyAsync),
-        ("PUT", "") => new("PutObject", S3Action.PutObject, writes.PutAsync),
+        ("PUT", "") when isCopy => Route("CopyObject", S3Action.PutObject, writes.CopyAsync) with { Kind = RequestKind.Copy },
+        ("PUT", "") => new("PutObject", S3Action.PutObject, writes.PutAsync) { Kind = RequestKind.Store },
         ("DELETE", "") => Route("DeleteObject", S3Action.DeleteObject, deletes.DeleteAsync),
         ("GET", "") => Route("GetObject", S3Action.GetObject, reads.GetAsync),
         ("HEAD", "") => Route("HeadObject", S3Action.GetObject, reads.GetAsync),
         ("GET", "attributes") => Route("GetObjectAttributes", S3Action.GetObject, ReadEndpoints.GetAttributesAsync),
         ("GET", "walrus") => Route("GetObjectPlacement", S3Action.GetObject, reads.GetPlacementAsync),
-        ("POST", "uploads") => Route("CreateMultipartUpload", S3Action.PutObject, multipart.CreateAsync),
+        ("POST", "uploads") => Route("CreateMultipartUpload", S3Action.PutObject, multipart.CreateAsync) with { Kind = RequestKind.Store },
         ("PUT", "uploadId") when isCopy =>
-            Route("UploadPartCopy", S3Action.PutObject, multipart.CopyPartAsync) with { AsksPolicyItself = true },
-        ("PUT", "uploadId") => new("UploadPart", S3Action.PutObject, multipart.PutPartAsync) { AsksPolicyItself = true },
+            Route("UploadPartCopy", S3Action.PutObject, multipart.CopyPartAsync) with { Kind = RequestKind.PartCopy },
+        ("PUT", "uploadId") => new("UploadPart", S3Action.PutObject, multipart.PutPartAsync) { Kind = RequestKind.Part },
         ("GET", "uploadId") => Route("ListParts", S3Action.ListMultipartUploadParts, multipart.ListPartsAsync),
-        ("POST", "uploadId") => new("CompleteMultipartUpload", S3Action.PutObject, multipart.CompleteAsync) { AsksPolicyItself = true },
+        ("POST", "uploadId") => new("CompleteMultipartUpload", S3Action.PutObject, multipart.CompleteAsync) { Kind = RequestKind.Part },
         ("DELETE", "uploadId") => Route("AbortMultipartUpload", S3Action.AbortMultipartUpload, multipart.AbortAsync),
         _ => null,
     };
@@ -85,15 +86,15 @@ internal sealed class S3Routes(
         ("GET", "acl") => Route("GetObjectAcl", S3Action.GetObjectAcl, ObjectSettingEndpoints.GetAclAsync),
         ("PUT", "acl") => Route("PutObjectAcl", S3Action.PutObjectAcl, versions.PutAclAsync),
         ("GET", "tagging") => Route("GetObjectTagging", S3Action.GetObjectTagging, ObjectSettingEndpoints.GetTagsAsync),
-        ("PUT", "tagging") => Route("PutObjectTagging", S3Action.PutObjectTagging, versions.PutTagsAsync) with { AsksPolicyItself = true },
+        ("PUT", "tagging") => new("PutObjectTagging", S3Action.PutObjectTagging, versions.PutTagsAsync) { Kind = RequestKind.Tags },
         ("DELETE", "tagging") => Route("DeleteObjectTagging", S3Action.DeleteObjectTagging, versions.DeleteTagsAsync),
         ("GET", "retention") => Route("GetObjectRetention", S3Action.GetObjectRetention, ObjectSettingEndpoints.GetRetentionAsync),
         ("PUT", "retention") =>
-            Route("PutObjectRetention", S3Action.PutObjectRetention, versions.PutRetentionAsync) with { AsksPolicyItself = true },
+            new("PutObjectRetention", S3Action.PutObjectRetention, versions.PutRetentionAsync) { Kind = RequestKind.Retention },
         ("GET", "walrus-receipt") => Route("GetLockReceipt", S3Action.GetObject, locks.GetReceiptAsync),
         ("GET", "legal-hold") => Route("GetObjectLegalHold", S3Action.GetObjectLegalHold, ObjectSettingEndpoints.GetHoldAsync),
         ("PUT", "legal-hold") =>
-            Route("PutObjectLegalHold", S3Action.PutObjectLegalHold, versions.PutHoldAsync) with { AsksPolicyItself = true },
+            new("PutObjectLegalHold", S3Action.PutObjectLegalHold, versions.PutHoldAsync) { Kind = RequestKind.LegalHold },
         _ => null,
     };
 
@@ -108,6 +109,7 @@ internal sealed class S3Routes(
         ("PUT", ["quotas", string bucket]) => Route("SetQuota", S3Action.Administer, request => management.SetQuotaAsync(request, bucket)),
         ("POST", ["snapshot"]) => Route("Snapshot", S3Action.Administer, management.TakeSnapshotAsync),
         ("GET", ["extents"]) => Route("ReadExtents", S3Action.Administer, management.ReadExtentsAsync),
+        ("GET", ["blobs", string id]) => Route("ReadBlob", S3Action.Administer, request => management.ReadBlobAsync(request, id)),
         ("GET", ["restore"]) => Route("RestoreProgress", S3Action.Administer, management.GetProgressAsync) with { NeedsCatalog = false },
         ("POST", ["restore"]) => Route("Restore", S3Action.Administer, management.RestoreAsync) with { NeedsCatalog = false },
         ("GET", ["restore-locked"]) => Route("RestoreProgress", S3Action.Administer, locks.GetProgressAsync) with { NeedsCatalog = false },
@@ -116,9 +118,9 @@ internal sealed class S3Routes(
     };
 
     /// <summary>An operation whose body, usually empty, is read and verified before it runs.</summary>
-    private static S3Operation Route(string name, S3Action action, Func<S3Request, Task> run) => new(name, action, async request =>
+    private S3Operation Route(string name, S3Action action, Func<S3Request, Task> run) => new(name, action, async request =>
     {
-        request.Document = await request.Body.ReadDocumentAsync();
+        await budget.ReadDocumentAsync(request, RequestBudget.MaxSettingBytes);
         await run(request);
     });
 

@@ -15,6 +15,7 @@ public sealed partial class HelmTests
     private const string Chart = "deploy/helm/walrus";
     private const string Everything = "--set tls.secretName=gateways,database.external=true,settingsSecretName=more "
         + "--set ingress.s3Host=s3.example.com,ingress.gatewayHost=blobs.example.com,ingress.className=nginx,ingress.tlsSecretName=public "
+        + "--set-json 'ingress.trustedProxies=[\"10.244.0.0/16\",\"fd00::/8\"]' "
         + "--set ingress.annotations.a=b,s3.serviceType=LoadBalancer,nodes.count=7,nodes.capacity=900GB,nodes.nodeSelector.disk=large "
         + "--set nodes.tolerations[0].operator=Exists,image.pullSecrets[0]=registry,settings.Walrus__ScrubRate=16MiB";
 
@@ -43,6 +44,8 @@ public sealed partial class HelmTests
         Assert.Equal("walrus-gateway=2 walrus-node=7 ", await ListSetsAsync(host));
         string ingress = await RunAsync(host, "kubectl -n walrus get ingress -o jsonpath='{..rules[*].host} {..service.name}'");
         Assert.Equal("s3.example.com blobs.example.com walrus-s3 walrus-gateway", ingress);
+        const string Proxies = """{..env[?(@.name=="Walrus__TrustedProxies")].value}""";
+        Assert.Equal("10.244.0.0/16,fd00::/8", await RunAsync(host, $"kubectl -n walrus get statefulsets -o jsonpath='{Proxies}'"));
 
         await RunAsync(host, $"cp -r deploy/kubernetes {host.Folder}/kustomize");
         await RunAsync(host, ManualPage.Commands("reference/key-files.md", "Kubernetes")

@@ -15,6 +15,28 @@ public abstract class AllClients(Place place) : CommonClients(place, isCampaign:
     public Task Each_checksum_of_a_multipart_upload_follows_from_its_parts() => Shell.RunAsync("boto multipart_checksums");
 
     [Fact]
+    public Task Every_client_lists_awkward_keys_completely_with_its_own_paging() => Shell.RunAsync("""
+        awkward put | LC_ALL=C sort >keys
+        [ "$(uniq keys | wc -l)" = 2500 ]
+        lists() { echo "$*"; "$@" | LC_ALL=C sort | diff keys - | head -20; }
+        names='import json, sys; [print(json.loads(line)["key"]) for line in sys.stdin]'
+        mc_names() { mc ls --json --recursive "$@" s3/$BUCKET | python3 -c "$names"; }
+        lists awkward boto list_objects Contents
+        lists awkward boto list_objects_v2 Contents
+        lists awkward boto list_object_versions Versions
+        lists awkward minio
+        lists awkward minio use_api_v1
+        lists awkward minio include_version
+        lists awkward s3fs
+        lists javascript minio list
+        lists javascript aws list
+        lists mc_names
+        lists mc_names --versions
+        lists rclone lsf --recursive --files-only s3:$BUCKET --s3-list-version 1
+        lists rclone lsf --recursive --files-only s3:$BUCKET --s3-list-version 2 --fast-list
+        """);
+
+    [Fact]
     public Task S5cmd_copies_a_tree_there_and_away() => RoundTripAsync("""
         s5cmd mb s3://$BUCKET
         s5cmd cp tree/ s3://$BUCKET/

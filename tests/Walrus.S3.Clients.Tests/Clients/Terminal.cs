@@ -81,6 +81,7 @@ public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
         start.Environment["HOME"] = _home.Path;
         start.Environment["PATH"] = $"{(HasCurrentClients ? $"{CurrentClients}:" : "")}/usr/bin:/bin";
         start.Environment["NODE_PATH"] = Path.Combine(Artifacts, "s3-sdks", "node_modules");
+        start.Environment["ARTIFACTS"] = Artifacts;
         start.Environment["ENDPOINT"] = place.Endpoint;
         start.Environment["CERTIFICATE"] = place.CertificateFile ?? "";
         start.Environment["BUCKET"] = Bucket;

@@ -11,6 +11,7 @@ export HTTP_PROXY=$ENDPOINT HTTPS_PROXY=$ENDPOINT NO_PROXY=127.0.0.1
 
 aws() { command aws --endpoint-url "$ENDPOINT" "$@"; }
 boto() { python3 "$here/with_boto3.py" "$@"; }
+awkward() { "$ARTIFACTS/s3-python/bin/python" "$here/awkward_keys.py" "$@"; }
 web() { python3 "$here/web_apps.py" "$@"; }
 javascript() { node "$here/sdks.cjs" "$@"; }
 s5cmd() { command s5cmd --endpoint-url "$ENDPOINT" --retry-count 0 --log error "$@"; }

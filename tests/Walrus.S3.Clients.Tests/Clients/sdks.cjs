@@ -1,4 +1,4 @@
-// Sends the files of tree/ through one of the JavaScript SDKs into back/, and removes the bucket.
+// Sends the files of tree/ through one of the JavaScript SDKs into back/, and removes the bucket. With "list", only lists it.
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
@@ -71,4 +71,8 @@ async function main(sdk) {
   await sdk.drop();
 }
 
-main({ aws, minio }[process.argv[2]]());
+async function list(sdk) {
+  for await (const key of sdk.list()) console.log(key);
+}
+
+(process.argv[3] === 'list' ? list : main)({ aws, minio }[process.argv[2]]());

@@ -26,6 +26,12 @@ public abstract class Place : IAsyncLifetime
     /// <summary>The length of a day in lifecycle rules.</summary>
     public string Day { get; init; } = "1d";
 
+    /// <summary>Further variables of every server.</summary>
+    public Dictionary<string, string> Environment { get; } = [];
+
+    /// <summary>The most memory that any running server has had.</summary>
+    public long PeakMemory => Servers.Max(name => System.Diagnostics.Process.GetProcessById(Find(name).Id).PeakWorkingSet64);
+
     public string SecretKey { get; } = RandomNumberGenerator.GetHexString(40);
 
     /// <summary>The URL of S3, without a slash at its end.</summary>
@@ -105,7 +111,7 @@ public abstract class Place : IAsyncLifetime
         (environment["Walrus__S3AccessKey"], environment["Walrus__S3SecretKey"]) = (AccessKey, SecretKey);
         _launchers[name] = () => ServerProcessHandle.StartAsync(
             ["--data", Path.Combine(Folder, name), "--keys", Path.Combine(Folder, "keys"), "--dev", "true", "--s3-day", Day, .. arguments],
-            environment);
+            environment.Concat(Environment).ToDictionary());
         return StartAsync(name);
     }
 

@@ -37,6 +37,7 @@ internal sealed class TlsProxy(string folder) : IAsyncDisposable
                   proxy_http_version 1.1;
                   proxy_set_header Host $http_host;
                   proxy_set_header Connection "";
+                  proxy_set_header X-Forwarded-For $remote_addr;
                   proxy_set_header X-Forwarded-Proto $scheme;
                   proxy_request_buffering off;
                   proxy_buffering off;

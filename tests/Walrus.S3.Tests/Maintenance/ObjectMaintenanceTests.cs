@@ -87,6 +87,32 @@ public sealed class ObjectMaintenanceTests(Networks networks)
         Assert.Empty(await bucket.Service<CatalogDatabase>().QueryAsync(BucketTable.ListWalkedBucketsAsync));
     }
 
+    [Theory]
+    [InlineData(Database.Sqlite, false), InlineData(Database.Postgres, true)]
+    public async Task A_deleted_public_file_leaves_the_network_whatever_shares_its_quilt(Database database, bool hasVersions)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: true);
+        if (hasVersions)
+            await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        for (int index = 0; index < 4; index++)
+            await bucket.PutAsync($"private {index}", TestBucket.Bytes(1000, index), "x-amz-acl: private");
+        byte[] bytes = TestBucket.Bytes(1001);
+        Reply stored = await bucket.PutAsync("public", bytes);
+        await bucket.WaitAsync(minutes: 5);
+        string file = $"/v1/blobs/by-quilt-patch-id/{(await bucket.GetAsync("public")).Headers["x-walrus-quilt-patch-id"]}";
+        Assert.Equal(bytes, await network.Gateway.GetByteArrayAsync(file));
+
+        await bucket.DeleteAsync("public");
+        foreach (int hours in new[] { 1, 6, 1 })
+            await network.Clock.AdvanceAsync(TimeSpan.FromHours(hours));
+
+        Assert.Equal(HttpStatusCode.NotFound, (await network.Gateway.GetAsync(file)).StatusCode);
+        await bucket.AssertHoldsAsync("private 0", TestBucket.Bytes(1000));
+        if (hasVersions)
+            await bucket.AssertHoldsAsync($"public?versionId={stored.Headers["x-amz-version-id"]}", bytes);
+    }
+
     [Fact]
     public async Task An_object_with_a_customers_key_opens_only_with_that_key_wherever_its_bytes_move()
     {

@@ -3,6 +3,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance;
 using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Maintenance;
@@ -52,6 +53,24 @@ public sealed class ReconcilerTests(Networks networks)
     }
 
     [Fact]
+    public async Task A_file_in_a_blob_of_another_account_is_stored_again()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("key", TestBucket.Bytes(70_000));
+        ObjectId blob = Assert.Single(bucket.OwnedBlobs()).Id;
+
+        await bucket.Service<BlobAccount>().SubmitAsync([new TransferObject(blob, network.Holder.Address)], CancellationToken.None);
+        Assert.Equal(["key at risk"], await bucket.VerifyAsync());
+        await bucket.WaitAsync(minutes: 10);
+        await network.Holder.SubmitAsync(new DeleteBlob(blob));
+
+        Assert.Empty(await bucket.VerifyAsync());
+        Assert.Empty(bucket.Problems());
+        await bucket.AssertHoldsAsync("key", TestBucket.Bytes(70_000));
+    }
+
+    [Fact]
     public async Task A_blob_that_comes_back_is_kept_again()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
@@ -60,14 +79,14 @@ public sealed class ReconcilerTests(Networks networks)
         (BlobAccount account, ObjectId blob) = (bucket.Service<BlobAccount>(), Assert.Single(bucket.OwnedBlobs()).Id);
 
         await account.SubmitAsync([new TransferObject(blob, network.Holder.Address)], CancellationToken.None);
-        await bucket.WaitAsync(minutes: 5);
+        await bucket.Service<BlobMaintenance>().CopyFromLedgerAsync([blob], CancellationToken.None);
         Assert.Equal(["key at risk"], await bucket.VerifyAsync());
-        Assert.Equal(["s3_objects_lost"], bucket.Problems());
 
         await network.Holder.SubmitAsync(new TransferObject(blob, account.Address));
-        await bucket.WaitAsync(minutes: 5);
+        await bucket.WaitAsync(minutes: 10);
         Assert.Empty(await bucket.VerifyAsync());
         Assert.Empty(bucket.Problems());
+        Assert.Equal(blob, Assert.Single(bucket.OwnedBlobs()).Id);
     }
 
     [Fact]

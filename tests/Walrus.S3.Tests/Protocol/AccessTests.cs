@@ -17,7 +17,10 @@ public sealed class AccessTests(Networks networks)
             "encryption"];
 
     private static readonly string[] SettingReads =
-        [.. Settings.Concat(["location", "requestPayment", "website", "policyStatus"]).Select(static name => $"GET ?{name}")];
+    [
+        .. Settings.Concat(["location", "requestPayment", "website", "policyStatus", "logging", "notification", "accelerate"])
+            .Select(static name => $"GET ?{name}"),
+    ];
 
     private static readonly string[] Stores =
         ["PUT new", "POST new?uploads", $"PUT new?partNumber=1&{Upload}", $"POST new?{Upload}", "POST "];
@@ -52,7 +55,7 @@ public sealed class AccessTests(Networks networks)
         Callers callers = await CreateAsync(Database.Sqlite, "x-amz-acl: public-read");
         await callers.Owner.PutAsync("secret", [1], "x-amz-acl: private");
 
-        string[] open = [.. Reads.Except(OfVersions)];
+        string[] open = [.. ObjectReads, .. Listings, "GET ?location"];
         await AssertAllowedAsync(callers.Stranger, open);
         await AssertAllowedAsync(callers.Anonymous, open);
         (await callers.Anonymous.SendAsync("GET secret")).Is("403 AccessDenied");
@@ -91,7 +94,7 @@ public sealed class AccessTests(Networks networks)
         [
             "GET /_walrus/keys", "POST /_walrus/keys", "DELETE /_walrus/keys/x", $"PUT /_walrus/quotas/{owner.Name}?bytes=1",
             "GET /_walrus/verify", "GET /_walrus/extents?ids=1", "POST /_walrus/snapshot", "GET /_walrus/restore", "POST /_walrus/restore",
-            "GET /_walrus/restore-locked", "POST /_walrus/restore-locked",
+            "GET /_walrus/restore-locked", "POST /_walrus/restore-locked", "GET /_walrus/blobs/x",
         ];
         (string Line, string Headers, TestBucket[] Allowed)[] routes =
         [

@@ -37,7 +37,8 @@ public sealed class MultipartTests(Networks networks)
         await bucket.AssertHoldsAsync("key", Whole);
         Assert.Equal(Last, (await bucket.SendAsync("GET key?partNumber=2")).Is("206").Body);
         Assert.Equal(["5242880", "100"], (await bucket.GetAsync("key?attributes", "x-amz-object-attributes: ObjectParts")).All("Size"));
-        (await bucket.SendAsync($"DELETE key?uploadId={upload}")).Is("404 NoSuchUpload");
+        (await bucket.SendAsync($"DELETE key?uploadId={upload}")).Is("204");
+        await bucket.AssertHoldsAsync("key", Whole);
 
         async Task<(int, string)> PutAsync(int number, byte[] bytes) =>
             (number, (await bucket.PutAsync($"key?uploadId={upload}&partNumber={number}", bytes)).Headers["ETag"]);

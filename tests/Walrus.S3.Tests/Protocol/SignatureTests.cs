@@ -38,13 +38,13 @@ public sealed class SignatureTests(Networks networks)
     }
 
     [Theory]
-    [InlineData("3\r\nabc\r\n0\r\n\r\n", "200")]
+    [InlineData("3\r\nabc\r\n0\r\n\r\n", "400 MalformedTrailerError")]
     [InlineData("3\r\nabc\r\n0\r\nx-amz-checksum-crc32:NSRBwg==\n\r\n\r\n", "200")]
     [InlineData("3\r\nabc\r\n", "400 IncompleteBody")]
     [InlineData("2\r\nab\r\n0\r\n\r\n", "400 IncompleteBody")]
     [InlineData("4\r\nabcd\r\n0\r\n\r\n", "400 IncompleteBody")]
     [InlineData("ffffffffffffffff\r\nabc", "400 IncompleteBody")]
-    public async Task Chunks_must_add_up_but_need_no_trailer(string body, string outcome)
+    public async Task Chunks_must_add_up_and_end_with_the_announced_trailer(string body, string outcome)
     {
         TestBucket bucket = await networks.CreateBucketAsync();
         const string Headers =

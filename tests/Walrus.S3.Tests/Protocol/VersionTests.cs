@@ -47,7 +47,7 @@ public sealed class VersionTests(Networks networks)
             + "<Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule>");
         TestBucket application = await bucket.WithNewKeyAsync($"bucket={bucket.Name}");
         string governed = await PutAsync(""), held = await PutAsync("x-amz-object-lock-legal-hold: ON");
-        string compliant = await PutAsync("x-amz-object-lock-mode: COMPLIANCE|x-amz-object-lock-retain-until-date: 2200-01-01T00:00:00Z");
+        string compliant = await PutAsync("x-amz-object-lock-mode: COMPLIANCE|x-amz-object-lock-retain-until-date: 2120-01-01T00:00:00Z");
         await bucket.DeleteAsync("key");
 
         (await bucket.SendAsync($"DELETE key?{governed}")).Is("403 AccessDenied");
@@ -55,14 +55,14 @@ public sealed class VersionTests(Networks networks)
         (await bucket.SendAsync($"DELETE key?{governed}", headers: Bypass)).Is("204");
         (await bucket.SendAsync($"DELETE key?{held}", headers: Bypass)).Is("403 AccessDenied");
         (await bucket.SendAsync($"DELETE key?{compliant}", headers: Bypass)).Is("403 AccessDenied");
-        (await RetainAsync("COMPLIANCE", 2199)).Is("403 AccessDenied");
-        (await RetainAsync("GOVERNANCE", 2201)).Is("403 AccessDenied");
-        (await RetainAsync("COMPLIANCE", 2201)).Is("200");
+        (await RetainAsync("COMPLIANCE", 2119)).Is("403 AccessDenied");
+        (await RetainAsync("GOVERNANCE", 2121)).Is("403 AccessDenied");
+        (await RetainAsync("COMPLIANCE", 2121)).Is("200");
         (await bucket.SendAsync(
             "PUT ?versioning", "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>".ToUtf8()))
             .Is("409 InvalidBucketState");
         Assert.Equal(
-            "2201-01-01T00:00:00.000Z", (await bucket.GetAsync($"key?{compliant}")).Headers["x-amz-object-lock-retain-until-date"]);
+            "2121-01-01T00:00:00.000Z", (await bucket.GetAsync($"key?{compliant}")).Headers["x-amz-object-lock-retain-until-date"]);
 
         async Task<string> PutAsync(string headers) =>
             $"versionId={(await application.PutAsync("key", [1], headers)).Headers["x-amz-version-id"]}";

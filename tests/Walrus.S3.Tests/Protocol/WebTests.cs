@@ -27,6 +27,8 @@ public sealed class WebTests(Networks networks)
         (await anonymous.SendLinkAsync($"a%20b?{Sign("PUT", expires)}&x-amz-acl=public-read", HttpMethod.Put))
             .Is("403 SignatureDoesNotMatch");
         (await anonymous.SendLinkAsync($"a%20b?{Sign("GET", expires - 700)}")).Is("403 AccessDenied");
+        (await anonymous.SendLinkAsync($"a%20b?{Sign("GET", expires + (7 * 86_400) - 600)}")).Is("200");
+        (await anonymous.SendLinkAsync($"a%20b?{Sign("GET", expires + (8 * 86_400))}")).Is("400 AuthorizationQueryParametersError");
 
         string Sign(string method, long time)
         {

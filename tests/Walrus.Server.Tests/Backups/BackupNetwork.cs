@@ -25,6 +25,8 @@ internal sealed class BackupNetwork : IAsyncDisposable
 
     public HttpClient Gateway => _server!.Gateway;
 
+    public Uri S3Url => RootKey.Endpoint;
+
     public S3Client Management
     {
         get
@@ -84,6 +86,7 @@ internal sealed class BackupNetwork : IAsyncDisposable
         await Management.CreateBucketAsync("public", isPublic: true, CancellationToken.None);
     }
 
+    /// <summary>A path may end in a subresource, such as <c>?policy</c>.</summary>
     public Task PutAsync(string path, byte[] bytes) => RequireAsync(HttpMethod.Put, path, bytes);
 
     public Task DeleteAsync(string path) => RequireAsync(HttpMethod.Delete, path, body: null);
@@ -99,7 +102,9 @@ internal sealed class BackupNetwork : IAsyncDisposable
         (Uri endpoint, string accessKey, string secretKey) = RootKey;
         using HttpClient http = new();
         S3Signer signer = new(endpoint, accessKey, secretKey, TimeProvider.System);
-        using HttpRequestMessage request = signer.CreateRequest(method, path, body: body);
+        string[] target = path.Split('?');
+        Dictionary<string, string> query = target.Skip(1).ToDictionary(static name => name, static _ => "");
+        using HttpRequestMessage request = signer.CreateRequest(method, target[0], query, body: body);
         using HttpResponseMessage response = await http.SendAsync(request);
         return (response.StatusCode, await response.Content.ReadAsByteArrayAsync());
     }
@@ -109,7 +114,9 @@ internal sealed class BackupNetwork : IAsyncDisposable
     {
         List<S3VerifiedBody> pages = [];
         await Management.VerifyAsync(bucket: null, pages.Add, CancellationToken.None);
-        return pages.SelectMany(static page => page.Findings).ToDictionary(static finding => $"/{finding.Bucket}/{finding.Key}");
+        return pages.SelectMany(static page => page.Findings).DistinctBy(PathOf).ToDictionary(PathOf);
+
+        static string PathOf(S3FindingBody finding) => $"/{finding.Bucket}/{finding.Key}";
     }
 
     public async ValueTask DisposeAsync()

@@ -6,15 +6,16 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Backups;
 
 /// <summary>
-/// Mixes stores, overwrites and deletes with backups, restores, restarts and 120 epochs, on a network with little capacity. Every key
-/// reads back, or <c>walrus s3 verify</c> names it and the restore did not promise it. <c>WALRUS_TEST_SEEDS=4,5</c> chooses other seeds.
+/// Mixes stores, overwrites, deletes and all settings that move bytes with backups, restores, restarts and 120 epochs, on a network with
+/// little capacity. Every key reads back, or <c>walrus s3 verify</c> names it and the restore did not promise it.
+/// <c>WALRUS_TEST_SEEDS=4,5</c> chooses other seeds.
 /// </summary>
 [Suite(Suite.Backups)]
 public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
 {
-    private const int Epochs = 120, KeysPerBucket = 20;
+    private const int Epochs = 120, KeysPerBucket = 12;
 
-    private static readonly string[] Buckets = ["private", "public"];
+    private static readonly string[] Buckets = ["private", "public", "closing", "locking"];
 
     private readonly BackupNetwork _network = new();
     private readonly List<(string File, Dictionary<string, Content> Objects)> _backups = [];
@@ -40,7 +41,7 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
     {
         _random = new Random(seed);
         await FoundAsync();
-        for (int round = 0; round < 6; round++)
+        for (int round = 0; round < 12; round++)
             await WriteAsync();
         await AdvanceEpochsAsync();
         await BackUpAsync();
@@ -48,7 +49,8 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
         {
             await (_random.Next(100) switch
             {
-                < 42 => WriteAsync(),
+                < 32 => WriteAsync(),
+                < 46 => ChangeSettingAsync(),
                 < 60 => AdvanceMinutesAsync(),
                 < 80 => AdvanceEpochsAsync(),
                 < 88 => BackUpAsync(),
@@ -71,13 +73,58 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
         CommandRun founded = await HostedCommand.RunAsync(
         [
             "genesis", "--out", genesis, "--keys", Path.Combine(_network.Data, "keys"), "--n-shards", "10", "--epoch", "1d",
-            "--capacity", "30MB", "--development", .. nodes,
+            "--capacity", "60MB", "--development", .. nodes,
         ]);
         Assert.True(founded.ExitCode == 0, founded.Error);
         _network.Options.AddRange("--genesis", genesis);
         await _network.StartAsync();
         await _network.CreateBucketsAsync();
+        foreach (string bucket in Buckets[2..])
+            await _network.Management.CreateBucketAsync(bucket, isPublic: true, CancellationToken.None);
+        await SetAsync("/locking?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+        await SetAsync(
+            "/locking?object-lock", "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>");
     }
+
+    /// <summary>Closing, policies and ACLs encrypt public objects, a lock makes one permanent, and a rule deletes some.</summary>
+    private async Task ChangeSettingAsync()
+    {
+        string[] promised = [.. _objects.Keys.Where(key => _objects[key].IsPromised).Order(StringComparer.Ordinal)];
+        string until = $"<RetainUntilDate>{DateTime.UtcNow.AddDays(2):s}Z</RetainUntilDate>";
+        string path = promised is [] ? "" : promised[_random.Next(promised.Length)];
+        int choice = _random.Next(8);
+        output.WriteLine($"setting {choice} {path}");
+        await (choice switch
+        {
+            0 => _network.DeleteAsync("/closing?policy"),
+            1 => SetAsync("/closing?policy", """
+                {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::closing/1*"}}
+                """),
+            2 => ExpireAsync(_random.GetItems(Buckets, 1)[0]),
+            _ when path is "" => Task.CompletedTask,
+            _ when path.StartsWith("/locking/", StringComparison.Ordinal) => SetAsync(
+                $"{path}?retention", $"<Retention><Mode>COMPLIANCE</Mode>{until}</Retention>"),
+            _ => SetAsync($"{path}?acl", "<AccessControlPolicy><AccessControlList/></AccessControlPolicy>"),
+        });
+    }
+
+    /// <summary>The rule deletes the keys 1, 10 and 11.</summary>
+    private async Task ExpireAsync(string bucket)
+    {
+        await SetAsync($"/{bucket}?lifecycle", """
+            <LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix>1</Prefix>
+                <Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>
+            """);
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await _network.DeleteAsync($"/{bucket}?lifecycle");
+        foreach (string path in _objects.Keys.Where(path => path.StartsWith($"/{bucket}/1", StringComparison.Ordinal)).ToList())
+        {
+            _objects[path].IsPromised = false;
+            _objects.Remove(path);
+        }
+    }
+
+    private Task SetAsync(string path, string document) => _network.PutAsync(path, Encoding.UTF8.GetBytes(document));
 
     /// <summary>The requests run together, so that larger files share quilts too. The first keys are written only once.</summary>
     private async Task WriteAsync()
@@ -187,7 +234,10 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
 
             // A blob that the restored ledger lacks can be read for a while through an older one with the same bytes.
             bool isAtRisk = !content.IsPromised && findings.GetValueOrDefault(path) is { IsLost: false };
-            Assert.True(isAtRisk || isRead != findings.ContainsKey(path), $"The verdict is wrong: {state}");
+
+            // A finding may be about an older version, which has a name of its own.
+            bool hasVersions = isRead && path.StartsWith("/locking/", StringComparison.Ordinal);
+            Assert.True(isAtRisk || hasVersions || isRead != findings.ContainsKey(path), $"The verdict is wrong: {state}");
         }
     }
 }

@@ -17,7 +17,7 @@ public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
     public async Task Files_survive_the_compaction_of_their_quilts_in_every_kind_of_restore()
     {
         await FillAsync();
-        Assert.Contains("packed files: 8", (await _network.RunAsync("backup", "one")).Out, StringComparison.Ordinal);
+        Assert.Contains("packed files: 9", (await _network.RunAsync("backup", "one")).Out, StringComparison.Ordinal);
         await CompactAsync();
         await _network.PutAsync(Later, Bytes(200_000));
 
@@ -37,6 +37,31 @@ public sealed class RestoreTests(PostgresServer postgres) : IAsyncDisposable
         await DevelopmentControls.AdvanceAsync(_network.Gateway, epochs: 3);
         await _network.AssertReadsAsync(_kept);
         Assert.Empty(await _network.VerifyAsync());
+    }
+
+    [Fact]
+    public async Task Public_files_survive_the_closing_of_their_bucket_in_every_kind_of_restore()
+    {
+        await _network.StartAsync();
+        await _network.CreateBucketsAsync();
+        await KeepAsync("/public/several blobs", 4_000_000);
+        await KeepAsync("/public/pending", 500);
+        await _network.RunAsync("backup", "one");
+        string plain = (await _network.Management.GetPlacementAsync("public", "several blobs", CancellationToken.None)).BlobIds[0];
+
+        foreach (string[] only in (string[][])[["--only", "ledger"], ["--only", "names"], []])
+        {
+            await _network.DeleteAsync("/public?policy");
+            for (int hour = 0; hour < 3; hour++)
+                await _network.AdvanceAsync(TimeSpan.FromHours(1));
+            using HttpResponseMessage gone = await _network.Gateway.GetAsync(new Uri($"/v1/blobs/{plain}", UriKind.Relative));
+            Assert.Equal(HttpStatusCode.NotFound, gone.StatusCode);
+
+            await RestoreAsync([.. only, "--replace"]);
+            await _network.AdvanceAsync(TimeSpan.FromMinutes(10));
+            await _network.AssertReadsAsync(_kept);
+            Assert.Empty(await _network.VerifyAsync());
+        }
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace Walrus.Support.Listing;
 internal sealed class ListingModel
 {
     // The last two sort the other way round in UTF-16.
-    private static readonly string[] Letters = ["a", "b", "/", "/", ".", "0", " ", "+", "%", "\u0001", "é", "\uFF5E", "🦭"];
+    private static readonly string[] Letters = ["a", "b", "/", "/", ".", "0", "Z", " ", "+", "%", "\u0001", "é", "\uFF5E", "🦭"];
     private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create(
         static (left, right) => left.AsSpan().SequenceCompareTo(right));
 
@@ -36,7 +36,7 @@ internal sealed class ListingModel
                 .SkipWhile(key => ByBytes.Compare(ToUtf8(key), ToUtf8(marker)) <= 0)
                 .Select(key => delimiter != "" && key.IndexOf(delimiter, prefix.Length,
                     StringComparison.Ordinal) is >= 0 and var at ? key[..(at + delimiter.Length)] : key)
-                .Distinct().Where(name => isV2 || name != marker).GetEnumerator();
+                .Distinct().Where(name => ByBytes.Compare(ToUtf8(name), ToUtf8(marker)) > 0).GetEnumerator();
             string query = $"?encoding-type=url&prefix={Uri.EscapeDataString(prefix)}&delimiter={Uri.EscapeDataString(delimiter)}"
                 + (isV2 ? $"&list-type=2&start-after={Uri.EscapeDataString(marker)}&continuation-token=" : "&marker=");
 

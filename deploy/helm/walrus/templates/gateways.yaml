@@ -62,6 +62,10 @@ spec:
             - name: Walrus__S3Url
               value: {{ $.Values.ingress.tlsSecretName | empty | ternary "http" "https" }}://{{ . }}
             {{- end }}
+            {{- with .Values.ingress.trustedProxies }}
+            - name: Walrus__TrustedProxies
+              value: {{ join "," . | quote }}
+            {{- end }}
             {{- if .Values.tls.secretName }}
             - name: Walrus__TlsCert
               value: /tls/tls.crt

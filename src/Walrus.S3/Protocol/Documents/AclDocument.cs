@@ -70,16 +70,25 @@ internal static class AclDocument
 
     public static bool IsOnlyFor(this Grant[] acl, string owner) => acl.All(grant => grant.User == owner);
 
-    /// <summary>Answers with an ACL. Without one of its own, everything in an open bucket is readable by all.</summary>
     public static Task AnswerAsync(S3Request request, Grant[]? acl, string owner)
     {
         Bucket bucket = request.Bucket;
         (acl, owner) = bucket.HasAcls ? (acl, owner) : (null, bucket.Owner);
         request.Response.Headers[S3Extensions.DefaultAclHeader] = acl is null ? "true" : null;
-        IEnumerable<Grant> grants = acl ?? Expand(bucket.Settings.IsOpen ? "public-read" : "private", owner, bucket.Owner);
-        IEnumerable<XElement> groupsFirst = grants.OrderBy(static grant => grant.User is not null).Select(Describe);
-        return request.AnswerAsync("AccessControlPolicy", User("Owner", owner), Element("AccessControlList", groupsFirst));
+        IEnumerable<Grant> groupsFirst = (acl ?? DefaultOf(bucket, owner)).OrderBy(static grant => grant.User is not null);
+        return request.AnswerAsync("AccessControlPolicy", User("Owner", owner), Element("AccessControlList", groupsFirst.Select(Describe)));
     }
+
+    /// <summary>
+    /// Whether a request only writes the default back that it has read. As an ACL of its own, that would grant more, and stay when the
+    /// bucket closes.
+    /// </summary>
+    public static bool RepeatsDefault(S3Request request, Grant[] sent, Bucket bucket, string owner) =>
+        request.Document.Length > 0 && sent.ToHashSet().SetEquals(DefaultOf(bucket, owner));
+
+    /// <summary>Without an ACL of its own, everything in an open bucket is readable by all.</summary>
+    private static IEnumerable<Grant> DefaultOf(Bucket bucket, string owner) =>
+        Expand(bucket.Settings.IsOpen ? "public-read" : "private", owner, bucket.Owner);
 
     private static IEnumerable<Grant> Expand(string canned, string owner, string bucketOwner)
     {

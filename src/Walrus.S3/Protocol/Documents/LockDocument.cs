@@ -79,6 +79,12 @@ internal static class LockDocument
             headers[HoldHeader] = isOn ? "ON" : "OFF";
     }
 
+    /// <summary>Someone has to pay for a locked version until its date.</summary>
+    public static Retention? RequireBounded(Retention? retention, DateTimeOffset now) =>
+        retention?.Until > now.AddYears(MaxYears).AddDays(1)
+            ? throw S3Exception.InvalidValue("RetainUntilDate", Format(retention.Until), $"a date within {MaxYears} years")
+            : retention;
+
     public static void RequireLock(Bucket bucket)
     {
         if (!bucket.Settings.HasLock)

@@ -13,11 +13,13 @@ internal static class TagDocument
 
     private const int MaxKeyLength = 128, MaxValueLength = 256;
 
-    public static Tag[]? Read(byte[] document, int limit)
+    public static Tag[]? Read(byte[] document, int limit) => Parse(document, "Tagging") switch
     {
-        XElement set = Parse(document, "Tagging").Child("TagSet") ?? throw S3Exception.MalformedXml("The document has no TagSet.");
-        return Validate([.. set.Children("Tag").Select(ReadTag)], limit);
-    }
+        { HasElements: false } => null,
+        XElement root => ReadSet(root.Child("TagSet") ?? throw S3Exception.MalformedXml("The document has no TagSet."), limit),
+    };
+
+    public static Tag[]? ReadSet(XElement? set, int limit) => Validate([.. set.Children("Tag").Select(ReadTag)], limit);
 
     public static Tag[]? FromHeader(string? text) =>
         Validate([.. S3Request.ParseQuery(text).Select(static pair => new Tag(pair.Key, pair.Value))], MaxOnObject);

@@ -13,11 +13,14 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>Lists, creates and deletes buckets.</summary>
 internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
 {
+    private const string ArnHeader = "x-amz-bucket-arn";
+
     private string Region => setup.Settings.Region;
 
     public async Task ListAsync(S3Request request)
     {
-        (string? prefix, string? after) = (request.Parameter("prefix"), request.Parameter("continuation-token"));
+        (string? prefix, string? after) = (request.Parameter("prefix"), request.Parameter("continuation-token")?.ToLowerInvariant());
+        bool isInRegion = (request.Parameter("bucket-region") ?? Region) == Region;
         int limit = (int)(request.Number("max-buckets", 1, 10_000) ?? int.MaxValue);
         Bucket[] buckets = [.. (await catalog.QueryAsync(BucketTable.ListBucketsAsync)).Where(request.Caller.Reaches).Where(IsOnPage)];
         await request.AnswerAsync(
@@ -25,13 +28,14 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
             User("Owner", request.Caller.Key!.User),
             Element("Buckets", buckets.Take(limit).Select(Describe)),
             Field("Prefix", prefix),
-            Field("ContinuationToken", buckets.Length > limit ? buckets[limit - 1].Name : null));
+            Field("ContinuationToken", buckets.Length > limit ? buckets[limit - 1].Name.ToUpperInvariant() : null));
 
         bool IsOnPage(Bucket bucket) =>
-            bucket.Name.StartsWith(prefix ?? "", StringComparison.Ordinal) && string.CompareOrdinal(bucket.Name, after) > 0;
+            isInRegion && bucket.Name.StartsWith(prefix ?? "", StringComparison.Ordinal) && string.CompareOrdinal(bucket.Name, after) > 0;
 
-        XElement Describe(Bucket bucket) =>
-            Element("Bucket", Field("Name", bucket.Name), Field("CreationDate", bucket.Created), Field("BucketRegion", Region));
+        XElement Describe(Bucket bucket) => Element(
+            "Bucket", Field("Name", bucket.Name), Second("CreationDate", bucket.Created), Field("BucketRegion", Region),
+            Field("BucketArn", BucketPolicy.ArnPrefix + bucket.Name));
     }
 
     /// <summary>Creating a bucket again succeeds for its owner, as in Amazon's first region, so that a retry is harmless.</summary>
@@ -39,29 +43,16 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
     {
         Bucket bucket = ReadBucket(request);
         ObjectHeaders.RefuseMissingFeatures(request);
-        IEnumerable<XElement> settings = request.Document.Length > 0 ? Parse(request.Document, "CreateBucketConfiguration").Elements() : [];
-        if (settings.FirstOrDefault(static setting => setting.HasElements) is { } unknown)
-            throw S3Exception.NotImplemented($"the bucket setting {unknown.Name.LocalName}");
-
-        await catalog.WriteAsync(
-            async db =>
-            {
-                // The bucket may have been deleted since the request was authorized.
-                Bucket? existing = await db.FindBucketAsync(bucket.Name);
-                AccessRules.Authorize(new AccessRequest(request.Caller, S3Action.CreateBucket, existing));
-                await BucketSettingEndpoints.RequireUsersAsync(db, bucket.Settings.Acl, bucket.Owner);
-                if (existing is null)
-                    await db.InsertBucketAsync(bucket);
-                else
-                    RequireSameBucket(request, existing, bucket);
-            },
-            request.Aborted);
+        if ((request.Found.Bucket ?? await catalog.WriteAsync(db => TryInsertAsync(db, bucket), request.Aborted)) is { } existing)
+            RequireSameBucket(request, existing, bucket);
         request.Response.Headers.Location = $"/{bucket.Name}";
+        request.Response.Headers[ArnHeader] = BucketPolicy.ArnPrefix + bucket.Name;
     }
 
     public Task HeadAsync(S3Request request)
     {
         request.Response.Headers["x-amz-bucket-region"] = Region;
+        request.Response.Headers[ArnHeader] = BucketPolicy.ArnPrefix + request.BucketName;
         return Task.CompletedTask;
     }
 
@@ -90,28 +81,47 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup)
             bucket = bucket with { Settings = BucketSettingEndpoints.WithOwnership(bucket, ownership) };
         if (bool.TryParse(request.Header("x-amz-bucket-object-lock-enabled"), out bool locks) && locks)
             bucket = bucket with { Settings = bucket.Settings with { HasLock = true, Versioning = Versioning.Enabled } };
-        return isPublic ? bucket with { Settings = bucket.Settings with { Acl = null } } : bucket;
+        return bucket with { Settings = bucket.Settings with { Acl = isPublic ? null : bucket.Settings.Acl, Tags = ReadTags(request) } };
+    }
+
+    private static Tag[]? ReadTags(S3Request request)
+    {
+        XElement? settings = request.Document.Length > 0 ? Parse(request.Document, "CreateBucketConfiguration") : null;
+        if (settings?.Elements().FirstOrDefault(static child => child is { HasElements: true, Name.LocalName: not "Tags" }) is { } other)
+            throw S3Exception.NotImplemented($"the bucket setting {other.Name.LocalName}");
+        return TagDocument.ReadSet(settings.Child("Tags"), TagDocument.MaxOnBucket);
+    }
+
+    /// <summary>Returns the bucket that has the name already, if there is one.</summary>
+    private static async Task<Bucket?> TryInsertAsync(SqlSession db, Bucket bucket)
+    {
+        if (await db.FindBucketAsync(bucket.Name) is { } existing)
+            return existing;
+        await BucketSettingEndpoints.RequireUsersAsync(db, bucket.Settings.Acl, bucket.Owner);
+        await db.InsertBucketAsync(bucket);
+        return null;
     }
 
     /// <summary>Creating a bucket again changes nothing, so it fails if it asks for something that the bucket lacks.</summary>
     private static void RequireSameBucket(S3Request request, Bucket existing, Bucket wanted)
     {
         if (!request.Caller.Reaches(existing))
-            throw new S3Exception(409, "BucketAlreadyExists", $"Another user has a bucket named '{existing.Name}'.");
+            throw S3Exception.OfBucket(409, "BucketAlreadyExists", existing.Name, $"Another user has a bucket named '{existing.Name}'.");
 
         (BucketSettings has, BucketSettings asks) = (existing.Settings, wanted.Settings);
         bool opens = asks.IsOpen && !has.IsOpen;
         bool reconfigures = (asks.HasLock && !has.HasLock) || (asks.Ownership ?? has.Ownership) != has.Ownership
-            || asks.Acl?.SequenceEqual(has.Acl ?? []) == false;
-        if (opens || reconfigures)
-            AccessRules.Authorize(request.Ask(S3Action.PutBucketAcl) with { Bucket = existing });
+            || asks.Acl?.SequenceEqual(has.Acl ?? []) == false || asks.Tags?.SequenceEqual(has.Tags ?? []) == false;
+        if ((opens || reconfigures) && request.Found.Bucket is not null && !request.Permit.Allows(S3Action.PutBucketAcl))
+            throw S3Exception.AccessDenied($"The key {request.Caller.Key!.AccessKey} may not reconfigure the bucket '{existing.Name}'.");
 
         // A key for one bucket creates nothing, so it does not ask for the default.
         bool asksForPrivate = !asks.IsOpen && (request.Caller.Key!.Bucket is null || request.Header(AclDocument.CannedHeader) is not null);
         if (opens || reconfigures || (asksForPrivate && has.IsOpen))
         {
             string state = reconfigures ? "as it is" : has.IsOpen ? "public" : "private";
-            throw new S3Exception(409, "BucketAlreadyOwnedByYou", $"The bucket '{existing.Name}' exists and stays {state}.");
+            throw S3Exception.OfBucket(
+                409, "BucketAlreadyOwnedByYou", existing.Name, $"The bucket '{existing.Name}' exists and stays {state}.");
         }
     }
 }

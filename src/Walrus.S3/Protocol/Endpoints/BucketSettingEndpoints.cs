@@ -1,5 +1,5 @@
 using System.Text;
-using System.Text.Unicode;
+using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Walrus.S3.Access;
@@ -29,7 +29,9 @@ internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerA
 /// </summary>
 internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup setup)
 {
-    private const int MaxDocumentBytes = 256 << 10;
+    private const string TransitionHeader = "x-amz-transition-default-minimum-object-size";
+
+    private static readonly string[] TransitionMinimums = ["all_storage_classes_128K", "varies_by_storage_class"];
 
     private readonly Dictionary<string, BucketSetting> _settings = new()
     {
@@ -37,7 +39,21 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             "LocationConstraint", setup.Settings.Region == "us-east-1" ? null : setup.Settings.Region)),
         ["requestPayment"] = new(S3Action.GetBucketRequestPayment, static request => request.AnswerAsync(
             "RequestPaymentConfiguration", Field("Payer", "BucketOwner"))),
-        ["website"] = new(S3Action.GetBucketWebsite, Answer("website", "NoSuchWebsiteConfiguration", static _ => null)),
+        ["website"] = new(S3Action.GetBucketWebsite, Answer("website", "NoSuchWebsiteConfiguration", static _ => null))
+        {
+            Put = S3Action.DeleteBucketWebsite,
+            Remove = static settings => settings,
+        },
+        ["replication"] = new(
+            S3Action.GetReplicationConfiguration, Answer("replication", "ReplicationConfigurationNotFoundError", static _ => null))
+        {
+            Put = S3Action.PutReplicationConfiguration,
+            Remove = static settings => settings,
+        },
+        ["accelerate"] = new(S3Action.GetAccelerateConfiguration, static request => request.AnswerAsync("AccelerateConfiguration")),
+        ["logging"] = AlwaysEmpty("BucketLoggingStatus", "logging", S3Action.GetBucketLogging, S3Action.PutBucketLogging),
+        ["notification"] = AlwaysEmpty(
+            "NotificationConfiguration", "notifications", S3Action.GetBucketNotification, S3Action.PutBucketNotification),
         ["policyStatus"] = new(S3Action.GetBucketPolicyStatus, static request => request.AnswerAsync(
             "PolicyStatus", Field("IsPublic", AccessRules.IsPublic(request.Bucket)))),
         ["acl"] = new(
@@ -49,8 +65,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         ["policy"] = new(S3Action.GetBucketPolicy, AnswerPolicyAsync)
         {
             Put = S3Action.PutBucketPolicy,
-            Read = ReadPolicy,
-            Remove = static settings => settings with { Policy = null, IsOpen = false },
+            Remove = static settings => settings with { Policy = null, IsOpen = false, WasOpen = false },
         },
         ["ownershipControls"] = new(
             S3Action.GetBucketOwnershipControls, Answer("ownership", "OwnershipControlsNotFoundError", DescribeOwnership))
@@ -87,10 +102,10 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             Read = Replace(CorsDocument.Read, static (settings, rules) => settings with { Cors = rules }),
             Remove = static settings => settings with { Cors = null },
         },
-        ["lifecycle"] = new(S3Action.GetLifecycleConfiguration, Answer("lifecycle", "NoSuchLifecycleConfiguration", DescribeLifecycle))
+        ["lifecycle"] = new(S3Action.GetLifecycleConfiguration, AnswerLifecycleAsync)
         {
             Put = S3Action.PutLifecycleConfiguration,
-            Read = Replace(LifecycleDocument.Read, static (settings, rules) => settings with { Lifecycle = rules }),
+            Read = ReadLifecycle,
             Remove = static settings => settings with { Lifecycle = null },
         },
         ["tagging"] = new(S3Action.GetBucketTagging, Answer(
@@ -114,13 +129,18 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
 
     public async Task PutAsync(S3Request request, BucketSetting setting)
     {
-        if (request.Document.Length > MaxDocumentBytes)
-            throw new S3Exception(400, "MaxMessageLengthExceeded", $"A setting of a bucket may have {MaxDocumentBytes} bytes at most.");
         await ChangeAsync(request, setting.Read!(request));
 
-        // As on Amazon, these two answer without content.
-        if (setting.Put is S3Action.PutBucketPolicy or S3Action.PutBucketTagging)
+        // As on Amazon, this one answers without content.
+        if (setting.Put is S3Action.PutBucketTagging)
             request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    public async Task PutPolicyAsync(S3Request request)
+    {
+        HashSet<string> users = [request.Bucket.Owner, .. await catalog.QueryAsync(AccessKeyTable.ListUsersAsync)];
+        await ChangeAsync(request, ReadPolicy(request, users));
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     public async Task DeleteAsync(S3Request request, BucketSetting setting)
@@ -164,8 +184,20 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     }
 
     private static Func<S3Request, Task> Answer(string name, string missingCode, Func<Bucket, XElement?> describe) => request =>
-        request.AnswerAsync(
-            describe(request.Bucket) ?? throw new S3Exception(404, missingCode, $"The bucket has no {name} configuration."));
+        request.AnswerAsync(describe(request.Bucket) ?? throw Missing(request, name, missingCode));
+
+    private static S3Exception Missing(S3Request request, string name, string code) =>
+        S3Exception.OfBucket(404, code, request.BucketName, $"The bucket has no {name} configuration.");
+
+    /// <summary>A feature that this server lacks. Provisioning tools still read its setting, and write an empty one.</summary>
+    private static BucketSetting AlwaysEmpty(string root, string feature, S3Action get, S3Action put) =>
+        new(get, request => request.AnswerAsync(root))
+        {
+            Put = put,
+            Read = request => Parse(request.Document, root).HasElements
+                ? throw S3Exception.NotImplemented(feature)
+                : static bucket => bucket.Settings,
+        };
 
     private static Func<S3Request, Func<Bucket, BucketSettings>> Replace<T>(
         Func<byte[], T> read, Func<BucketSettings, T, BucketSettings> apply) =>
@@ -181,30 +213,52 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         return bucket =>
         {
             AclDocument.RequireAllowed(acl, bucket);
+            if (bucket.Settings.Acl is null && AclDocument.RepeatsDefault(request, acl, bucket, bucket.Owner))
+                return bucket.Settings;
             return bucket.Settings with { Acl = acl, IsOpen = bucket.Settings.IsOpen && acl.Any(static grant => grant.LetsAllRead) };
         };
     }
 
     private static Task AnswerPolicyAsync(S3Request request)
     {
-        Bucket bucket = request.Bucket;
-        string policy = bucket.Settings.Policy ?? (bucket.Settings.IsOpen
-            ? BucketPolicy.OfOpenBucket(bucket.Name)
-            : throw new S3Exception(404, "NoSuchBucketPolicy", "The bucket has no policy."));
+        string policy = BucketPolicy.TextOf(request.Bucket) ?? throw Missing(request, "policy", "NoSuchBucketPolicy");
         (request.Response.ContentType, request.Response.ContentLength) = ("application/json", Encoding.UTF8.GetByteCount(policy));
         return request.Response.WriteAsync(policy);
     }
 
-    /// <summary>A bucket that was created public shows that as its policy, so a new policy replaces it.</summary>
-    private static Func<Bucket, BucketSettings> ReadPolicy(S3Request request)
+    /// <summary>A bucket that was created public shows that as its policy, so a different one replaces it.</summary>
+    private static Func<Bucket, BucketSettings> ReadPolicy(S3Request request, IReadOnlySet<string> users)
     {
-        string text = Utf8.IsValid(request.Document)
-            ? Encoding.UTF8.GetString(request.Document)
-            : throw BucketPolicy.Malformed("A policy must be UTF-8.");
-        bool isPublic = new BucketPolicy(text, request.BucketName).IsPublic;
-        return bucket => isPublic && bucket.Settings.PublicAccess is { BlockPublicPolicy: true }
-            ? throw S3Exception.AccessDenied("The bucket blocks public policies.")
-            : bucket.Settings with { Policy = text, IsOpen = false };
+        string text = DecodePolicy(request.Document);
+        BucketPolicy policy = new(text, request.BucketName);
+        string? shown = BucketPolicy.TextOf(request.Bucket);
+        bool isUnchanged = shown is not null && JsonNode.DeepEquals(JsonNode.Parse(shown), JsonNode.Parse(text));
+
+        // A denial that cannot match would protect nothing.
+        if (!isUnchanged && policy.FindDeadParts(users).FirstOrDefault(static part => part.Effect == Effect.Deny).Reason is { } dead)
+            throw BucketPolicy.Malformed(dead);
+
+        return bucket => bucket.Settings switch
+        {
+            { PublicAccess.BlockPublicPolicy: true } when policy.IsPublic =>
+                throw S3Exception.AccessDenied("The bucket blocks public policies."),
+            { IsOpen: true, Policy: null } when isUnchanged && request.Bucket.Settings.IsOpen => bucket.Settings,
+            var settings => settings with { Policy = text, IsOpen = false, WasOpen = settings.IsOpen || settings.WasOpen },
+        };
+    }
+
+    /// <summary>Editors on Windows add a byte order mark, and PowerShell writes UTF-16.</summary>
+    private static string DecodePolicy(byte[] document)
+    {
+        try
+        {
+            using StreamReader text = new(new MemoryStream(document), new UTF8Encoding(false, throwOnInvalidBytes: true));
+            return text.ReadToEnd();
+        }
+        catch (DecoderFallbackException)
+        {
+            throw BucketPolicy.Malformed("A policy must be UTF-8.");
+        }
     }
 
     private static Func<Bucket, BucketSettings> ReadOwnership(S3Request request)
@@ -239,7 +293,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         {
             "Enabled" => Versioning.Enabled,
             "Suspended" => Versioning.Suspended,
-            _ => throw new S3Exception(400, "IllegalVersioningConfigurationException", "The Status must be Enabled or Suspended."),
+            null => throw new S3Exception(400, "IllegalVersioningConfigurationException", "The document has no Status."),
+            _ => throw S3Exception.MalformedXml("The Status must be Enabled or Suspended."),
         };
         return bucket => state != Versioning.Enabled && bucket.Settings.HasLock
             ? throw new S3Exception(409, "InvalidBucketState", "A bucket with an object lock cannot suspend versioning.")
@@ -254,8 +309,23 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     private static XElement? DescribeLock(Bucket bucket) =>
         bucket.Settings.HasLock ? LockDocument.DescribeDefault(bucket.Settings.DefaultRetention) : null;
 
-    private static XElement? DescribeLifecycle(Bucket bucket) =>
-        bucket.Settings.Lifecycle is { } rules ? LifecycleDocument.Describe(rules) : null;
+    private static Task AnswerLifecycleAsync(S3Request request)
+    {
+        BucketSettings settings = request.Bucket.Settings;
+        request.Response.Headers[TransitionHeader] = settings.TransitionMinimum ?? TransitionMinimums[0];
+        return request.AnswerAsync(
+            LifecycleDocument.Describe(settings.Lifecycle ?? throw Missing(request, "lifecycle", "NoSuchLifecycleConfiguration")));
+    }
+
+    private static Func<Bucket, BucketSettings> ReadLifecycle(S3Request request)
+    {
+        LifecycleRule[] rules = LifecycleDocument.Read(request.Document);
+        string minimum = request.Header(TransitionHeader) ?? TransitionMinimums[0];
+        request.Response.Headers[TransitionHeader] = TransitionMinimums.Contains(minimum)
+            ? minimum
+            : throw S3Exception.InvalidRequest($"{TransitionHeader} must be {string.Join(" or ", TransitionMinimums)}.");
+        return bucket => bucket.Settings with { Lifecycle = rules, TransitionMinimum = minimum };
+    }
 
     private static bool ReadEncryption(byte[] document)
     {
@@ -272,5 +342,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
 
     private static XElement? DescribeEncryption(Bucket bucket) => bucket.IsOpen && !bucket.Settings.EncryptsAll ? null : Element(
         "ServerSideEncryptionConfiguration",
-        Element("Rule", Element("ApplyServerSideEncryptionByDefault", Field("SSEAlgorithm", EncryptionHeaders.Aes256))));
+        Element(
+            "Rule", Element("ApplyServerSideEncryptionByDefault", Field("SSEAlgorithm", EncryptionHeaders.Aes256)),
+            Field("BucketKeyEnabled", false)));
 }

@@ -1,7 +1,5 @@
-using System.Text;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -15,73 +13,62 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog)
     public async Task DeleteAsync(S3Request request)
     {
         ObjectHeaders.RefuseMissingFeatures(request);
-        ObjectSummary? marker = await catalog.WriteAsync(
-            db => DeleteAsync(db, request, request.Key, request.Version, request.Header("If-Match")), request.Aborted);
+        Deletion entry = new(request.Key, request.Version, request.Header("If-Match")) { Permit = request.Permit };
+        ObjectSummary? marker = await catalog.WriteAsync(db => DeleteAsync(db, request, entry), request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
-        request.Response.Headers[S3Request.VersionHeader] = request.Version
-            ?? (marker is null ? null : marker.Version ?? ObjectTable.NullVersion);
+        request.Response.Headers[S3Request.VersionHeader] = request.Version ?? marker?.VersionName;
         request.Response.Headers[S3Request.MarkerHeader] = marker is null ? null : "true";
     }
 
     public async Task DeleteManyAsync(S3Request request)
     {
-        XElement document = Parse(request.Document, "Delete");
-        XElement[] entries = [.. document.Children("Object")];
-        if (entries.Length is 0 or > S3Request.MaxPageSize || !entries.All(static entry => IsKey(entry.Text("Key"))))
-            throw S3Exception.MalformedXml(
-                $"A request deletes 1 to {S3Request.MaxPageSize} objects, and each needs a Key of valid Unicode.");
+        (Deletion[] entries, bool isQuiet) = request.Deletions;
+        XElement?[] results = Array.ConvertAll(entries, static entry => entry.Refusal is { } refusal ? Describe(entry, refusal) : null);
+        if (results.Contains(null))
+            await catalog.WriteAsync(DeleteAllAsync, request.Aborted);
+        await request.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result!.Name.LocalName == "Error"));
 
-        List<XElement> results = [];
-        await catalog.WriteAsync(
-            async db =>
-            {
-                foreach (XElement entry in entries)
-                    results.Add(await DeleteEntryAsync(db, request, entry));
-            },
-            request.Aborted);
-        bool isQuiet = bool.TryParse(document.Text("Quiet"), out bool quiet) && quiet;
-        await request.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result.Name.LocalName == "Error"));
-
-        // Half of a surrogate pair would be encoded as the replacement character, which is another key.
-        static bool IsKey(string? key) => key is { Length: > 0 } && Encoding.UTF8.GetString(key.ToUtf8()) == key;
+        async Task DeleteAllAsync(SqlSession db)
+        {
+            for (int index = 0; index < entries.Length; index++)
+                results[index] ??= await DeleteEntryAsync(db, request, entries[index]);
+        }
     }
 
     /// <summary>An entry is refused before it changes anything, so the others stand.</summary>
-    private static async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, XElement entry)
+    private static async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry)
     {
-        (string key, string? version) = (entry.Text("Key")!, entry.Text("VersionId"));
         try
         {
-            S3Request.RequireKeyLength(key);
-            if ((entry.Text("Size") ?? entry.Text("LastModifiedTime")) is not null)
-                throw S3Exception.NotImplemented("conditions on size or time");
-            ObjectSummary? marker = await DeleteAsync(db, request, key, S3Request.ParseVersion(version), entry.Text("ETag"));
+            ObjectSummary? marker = await DeleteAsync(db, request, entry);
             return Element(
                 "Deleted",
-                Field("Key", key), Field("VersionId", version),
-                marker is null
-                    ? null
-                    : new[] { Field("DeleteMarker", true), Field("DeleteMarkerVersionId", marker.Version ?? ObjectTable.NullVersion) });
+                Field("Key", entry.Key), Field("VersionId", entry.Version),
+                Field("DeleteMarker", marker is null ? null : true), Field("DeleteMarkerVersionId", marker?.VersionName));
         }
         catch (S3Exception refusal)
         {
-            return Element(
-                "Error", Field("Key", key), Field("VersionId", version), Field("Code", refusal.Code), Field("Message", refusal.Message));
+            return Describe(entry, refusal);
         }
     }
 
+    private static XElement Describe(Deletion entry, S3Exception refusal) => Element(
+        "Error", Field("Key", entry.Key), Field("VersionId", entry.Version),
+        Field("Code", refusal.Code), Field("Message", refusal.Message));
+
     /// <summary>Returns the delete marker that it made or removed, if any.</summary>
-    private static async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, string key, string? versionId, string? etag)
+    private static async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry)
     {
-        KeyState state = await db.FindKeyAsync(request.Bucket, key);
-        StoredObject? target = versionId is null ? state.Current : await db.FindVersionAsync(state.Bucket, key, versionId);
-        RequestAccess.AuthorizeOn(request.Ask(S3Action.DeleteObject) with { Bucket = state.Bucket, Key = key }, versionId, target);
-        if (etag is not null && !Conditions.Matches(etag, (target ?? throw S3Exception.NoSuchKey(key)).Summary.ETag))
+        KeyState state = await db.FindKeyAsync(request.Bucket, entry.Key);
+        StoredObject? target = entry.Version is null ? state.Current : await db.FindVersionAsync(state.Bucket, entry.Key, entry.Version);
+        entry.Permit!.RequireUnchanged(target);
+        if (entry.ETag is { } etag && !Conditions.Matches(etag, (target ?? throw S3Exception.NoSuchKey(entry.Key)).Summary.ETag))
             throw S3Exception.PreconditionFailed("If-Match");
-        if (versionId is null)
+        if (entry.Version is null)
             return await db.DeleteKeyAsync(state, request.Now);
+
         if (target is not null)
-            await db.DeleteVersionAsync(state.Bucket, target, request.Now, request.BypassesGovernance(key, target));
+            await db.DeleteVersionAsync(state.Bucket, target, request.Now, entry.Permit.BypassesGovernance);
         return target is { Summary.IsMarker: true } ? target.Summary : null;
     }
 }

@@ -9,6 +9,7 @@ using Walrus.Grains.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
@@ -19,7 +20,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// Uploads by HTML form. The fields take the place of the request's key, signature and headers; then it is a store like any other.
 /// </summary>
 internal sealed class FormEndpoint(
-    S3Setup setup, CatalogDatabase catalog, Authenticator authenticator, WriteEndpoints writes, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, Authenticator authenticator, RequestAccess access, WriteEndpoints writes, NetworkClock clock)
 {
     private const int MaxFieldBytes = 64 << 10, BufferBytes = 64 << 10;
 
@@ -35,7 +36,7 @@ internal sealed class FormEndpoint(
         policy?.Require(fields, request.Now);
         UseAsHeaders(request, fields);
         request.RequireExpectedOwner("x-amz-expected-bucket-owner", request.Bucket);
-        AccessRules.Authorize(request.Ask(S3Action.PutObject));
+        await access.DecideAsync(request, S3Action.PutObject, RequestKind.Store);
 
         var content = PipeReader.Create(file.Body, new StreamPipeReaderOptions(bufferSize: BufferBytes));
         request.Body = new RequestBody(request, signatures: null, setup.Gateway.Limits.UploadSilence, clock.Underlying, content);

@@ -18,9 +18,10 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
         Page page = new(request, "max-keys");
         bool isV2 = request.Number("list-type", 1, 2) == 2;
         string? marker = request.Parameter(isV2 ? "start-after" : "marker"), token = isV2 ? request.Parameter("continuation-token") : null;
-        byte[] start = isV2
-            ? KeyRange.Max(KeyRange.After(marker ?? "", isPrefix: false), ParseToken(token))
-            : page.Range.After(marker ?? "");
+
+        // A token replaces start-after. Some clients repeat it there.
+        marker = string.IsNullOrEmpty(token) ? marker : null;
+        byte[] start = string.IsNullOrEmpty(token) ? page.Range.After(marker ?? "") : ParseToken(token);
 
         List<ObjectSummary> rows = await catalog.QueryAsync(db => page.Range.ListObjectsAsync(db, start, page.Size + 1));
         string? last = page.Cut(rows)?.Key, lastPrefix = last is null ? null : page.Range.CommonPrefixOf(last);
@@ -56,11 +57,11 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
             "ListVersionsResult",
             Field("Name", request.BucketName), page.Name("KeyMarker", key), Field("VersionIdMarker", version ?? ""),
             page.Name("NextKeyMarker", lastPrefix ?? last?.Key),
-            Field("NextVersionIdMarker", last is null || lastPrefix is not null ? null : NameOf(last)),
+            Field("NextVersionIdMarker", last is null || lastPrefix is not null ? null : last.VersionName),
             Field("MaxKeys", page.Size), Field("IsTruncated", last is not null), page.Describe(rows, static row => row.Key, Describe));
 
         // The name "null" does not say where its version was. If that is gone, its key starts again.
-        async Task<VersionPosition> FindStartAsync(SqlSession db) => version is null
+        async Task<VersionPosition> FindStartAsync(SqlSession db) => version is null || page.Range.CommonPrefixOf(key) is not null
             ? new VersionPosition(page.Range.After(key))
             : new VersionPosition(
                 key.ToUtf8(),
@@ -68,10 +69,8 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
 
         XElement Describe(ObjectSummary row) => Element(
             row.IsMarker ? "DeleteMarker" : "Version",
-            page.Name("Key", row.Key), Field("VersionId", NameOf(row)), Field("IsLatest", row.Superseded is null),
+            page.Name("Key", row.Key), Field("VersionId", row.VersionName), Field("IsLatest", row.Superseded is null),
             Field("LastModified", row.ModifiedSecond), row.IsMarker ? null : DescribeContent(row), OwnerOf(row, request));
-
-        static string NameOf(ObjectSummary row) => row.Version ?? ObjectTable.NullVersion;
     }
 
     public async Task ListUploadsAsync(S3Request request)
@@ -79,15 +78,16 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
         Page page = new(request, "max-uploads");
         (string key, string token) = (request.Parameter("key-marker") ?? "", request.Parameter("upload-id-marker") ?? "");
         List<MultipartUpload> rows = await catalog.ReadAsync(db => page.Range.ListUploadsAsync(db, key, token, page.Size + 1));
-        (string Key, string Token)? next = page.Cut(rows) is { } last ? page.Range.MarkerOf(last) : null;
+        MultipartUpload? cut = page.Cut(rows), last = cut ?? rows.LastOrDefault(row => page.Range.CommonPrefixOf(row.Key) is null);
+        (string nextKey, string nextToken) = last is null ? ("", "") : page.Range.MarkerOf(last);
 
         await request.AnswerAsync(
             "ListMultipartUploadsResult",
             Field("Bucket", request.BucketName), page.Name("KeyMarker", key), Field("UploadIdMarker", token),
-            page.Name("NextKeyMarker", next?.Key), Field("NextUploadIdMarker", next?.Token), Field("MaxUploads", page.Size),
-            Field("IsTruncated", next is not null),
+            page.Name("NextKeyMarker", nextKey), Field("NextUploadIdMarker", nextToken), Field("MaxUploads", page.Size),
+            Field("IsTruncated", cut is not null),
             page.Describe(rows, static row => row.Key, row => Element(
-                "Upload", page.Name("Key", row.Key), MultipartEndpoints.Describe(row, request.Bucket), Field("Initiated", row.Created))));
+                "Upload", page.Name("Key", row.Key), MultipartEndpoints.Describe(row, request.Bucket), Second("Initiated", row.Created))));
     }
 
     private static XElement?[] DescribeContent(ObjectSummary row) =>
@@ -103,10 +103,8 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
     private static string? CreateToken(string? key, string? prefix) =>
         key is null ? null : Base64Url.EncodeToString((prefix is null ? $"1{key}" : $"2{prefix}").ToUtf8());
 
-    private static byte[] ParseToken(string? token)
+    private static byte[] ParseToken(string token)
     {
-        if (string.IsNullOrEmpty(token))
-            return [];
 
         byte[] bytes = new byte[token.Length];
         return Base64Url.DecodeFromChars(token, bytes, out _, out int length) == OperationStatus.Done
@@ -151,7 +149,8 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
 
         public XElement?[] Describe<T>(List<T> rows, Func<T, string> keyOf, Func<T, XElement> describe) =>
         [
-            Name("Prefix", _prefix), Name("Delimiter", Delimiter), Field("EncodingType", _encoding),
+            Name("Prefix", _prefix is "" && typeof(T) == typeof(MultipartUpload) ? null : _prefix),
+            Name("Delimiter", Delimiter), Field("EncodingType", _encoding),
             .. rows.Where(row => Range.CommonPrefixOf(keyOf(row)) is null).Select(describe),
             .. rows.Select(row => Range.CommonPrefixOf(keyOf(row))).OfType<string>()
                 .Select(common => Element("CommonPrefixes", Name("Prefix", common))),

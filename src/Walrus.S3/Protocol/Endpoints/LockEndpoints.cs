@@ -23,7 +23,8 @@ internal sealed class LockEndpoints(
     public async Task GetReceiptAsync(S3Request request)
     {
         ObjectSummary version = request.RequireObject(request.Found.Object).Summary;
-        AccessRules.Authorize(request.Ask(S3Action.GetObjectRetention, version));
+        if (!request.Permit.Allows(S3Action.GetObjectRetention))
+            throw S3Exception.AccessDenied("A receipt needs s3:GetObjectRetention too.");
         if (version.Attributes.CompliantUntil is not { } until || until <= request.Now)
             throw S3Exception.InvalidRequest("Only a version that is locked in compliance mode has a receipt.");
 
@@ -34,7 +35,7 @@ internal sealed class LockEndpoints(
             await FindBlobsAsync(db, (await db.FindLocksAsync(version.Id)).SelectMany(static row => row.Records))));
         await account.CatchUpAsync(request.Aborted);
         S3ReceiptBody receipt = new(
-            S3ReceiptBody.CurrentFormat, request.BucketName, request.Key, version.Version ?? ObjectTable.NullVersion, version.Size,
+            S3ReceiptBody.CurrentFormat, request.BucketName, request.Key, version.VersionName, version.Size,
             version.ETag.Trim('"'), until, NamesOf(content), NamesOf(records),
             await ProveAsync([.. content.Union(records)], request.Aborted));
         await request.Response.WriteAsJsonAsync(receipt, S3Json.Default.S3ReceiptBody);

@@ -1,7 +1,10 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Reading;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Quilts;
 using Walrus.Grains.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
@@ -128,6 +131,20 @@ internal sealed class ManagementEndpoints(
         byte[]?[] bytes = await reader.TryReadStoredAsync(extents, request.Aborted);
         S3ExtentBody[] answer = [.. extents.Zip(bytes, static (extent, stored) => new S3ExtentBody(extent.Id, stored))];
         await request.Response.WriteAsJsonAsync(answer, S3Json.Default.S3ExtentBodyArray);
+    }
+
+    /// <summary>Answers a file by its place. <c>walrus backup</c> asks for large public ones, and those that were just replaced.</summary>
+    public async Task ReadBlobAsync(S3Request request, string id)
+    {
+        if (!BlobId.TryParse(id, out BlobId blob) || request.Number("size", min: 1) is not { } size)
+            throw S3Exception.InvalidArgument("The path needs a blob id, and the query the file's size.");
+
+        long? first = request.Number("first-column", max: ushort.MaxValue), end = request.Number("end-column", max: ushort.MaxValue);
+        QuiltColumns? columns = first < end ? new QuiltColumns(new SliverIndex((int)first.Value), new SliverIndex((int)end.Value)) : null;
+        Extent file = new(Id: 0, size, SealedKey: null, Data: null, new BlobLocation(blob, Object: default, columns, EndEpoch: 0));
+        request.Response.ContentLength = size;
+        await reader.CopyStoredAsync(
+            file, new ByteRange(0, size), bytes => request.Response.Body.WriteAsync(bytes, request.Aborted), request.Aborted);
     }
 
     /// <summary>Answers one line of JSON for each page of keys. Only the last has <c>isComplete</c>, so a broken run cannot pass.</summary>

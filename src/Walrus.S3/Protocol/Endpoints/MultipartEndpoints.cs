@@ -4,10 +4,10 @@ using Microsoft.Net.Http.Headers;
 using Walrus.Client.Reading;
 using Walrus.Client.S3;
 using Walrus.Grains.Time;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
 
@@ -15,7 +15,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Multipart uploads. Each part is stored when it arrives, at any gateway; completing only moves rows.</summary>
 internal sealed class MultipartEndpoints(
-    S3Setup setup, CatalogDatabase catalog, PartReceiver receiver, VersionLocker locker, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, PartReceiver receiver, VersionLocker locker, RequestBudget budget, NetworkClock clock)
 {
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
@@ -56,7 +56,7 @@ internal sealed class MultipartEndpoints(
         ChecksumAlgorithm wanted = upload.Algorithm ?? ChecksumAlgorithm.Default;
         NewPart received = await receiver.ReceiveAsync(request, upload.Metadata.Attributes, wanted, lengths: (0, long.MaxValue));
         Part part = await CommitPartAsync(request, number, received);
-        request.Response.Headers.ETag = part.ETag;
+        request.Response.Headers.ETag = part.ETagIn(upload.Metadata.Attributes);
         foreach (ChecksumAlgorithm algorithm in new[] { upload.Algorithm, request.Body.Algorithm }.OfType<ChecksumAlgorithm>())
             request.Response.Headers[algorithm.Header] = Convert.ToBase64String(part.Checksums[algorithm]);
     }
@@ -64,12 +64,12 @@ internal sealed class MultipartEndpoints(
     public async Task CopyPartAsync(S3Request request)
     {
         (MultipartUpload upload, int number) = await StartPartAsync(request);
-        CopySource source = await receiver.FindSourceAsync(request);
-        ByteRange range = ReadSourceRange(request, source.Object.Summary.Size);
-        Task<NewPart> copying = receiver.CopyAsync(
-            request, source, range, upload.Metadata.Attributes, upload.Algorithm ?? ChecksumAlgorithm.Default);
+        ObjectAttributes attributes = upload.Metadata.Attributes;
+        ByteRange range = ReadSourceRange(request, PartReceiver.RequireSource(request).Summary.Size);
+        Task<NewPart> copying = receiver.CopyAsync(request, range, attributes, upload.Algorithm ?? ChecksumAlgorithm.Default);
         Part part = await CommitPartAsync(request, number, await request.KeepAliveAsync(copying, clock.Underlying));
-        await request.AnswerAsync("CopyPartResult", Field("LastModified", Now), Field("ETag", part.ETag), ChecksumOf(upload, part));
+        await request.AnswerAsync(
+            "CopyPartResult", Second("LastModified", Now), Field("ETag", part.ETagIn(attributes)), ChecksumOf(upload, part));
     }
 
     public async Task ListPartsAsync(S3Request request)
@@ -83,18 +83,21 @@ internal sealed class MultipartEndpoints(
         await request.AnswerAsync(
             "ListPartsResult",
             Field("Bucket", request.BucketName), Field("Key", request.Key), Describe(upload, request.Bucket),
-            Field("PartNumberMarker", marker), Field("NextPartNumberMarker", parts.Take(limit).LastOrDefault()?.Part.Number ?? marker),
+            Field("PartNumberMarker", marker), Field("NextPartNumberMarker", parts.Take(limit).LastOrDefault()?.Part.Number ?? 0),
             Field("MaxParts", limit), Field("IsTruncated", limit > 0 && parts.Count > limit),
             parts.Take(limit).Select(entry => Element(
                 "Part",
-                Field("PartNumber", entry.Part.Number), Field("LastModified", entry.Modified), Field("ETag", entry.Part.ETag),
-                Field("Size", entry.Part.Size), ChecksumOf(upload, entry.Part))));
+                Field("PartNumber", entry.Part.Number), Second("LastModified", entry.Modified),
+                Field("ETag", entry.Part.ETagIn(upload.Metadata.Attributes)), Field("Size", entry.Part.Size),
+                ChecksumOf(upload, entry.Part))));
     }
 
     public async Task CompleteAsync(S3Request request)
     {
-        AuthorizeUpload(request);
-        PartList list = new(Parse(await request.Body.ReadDocumentAsync(checksumCoversBody: false), "CompleteMultipartUpload"));
+        await budget.ReadDocumentAsync(request, RequestBudget.MaxListBytes, checksumCoversBody: false);
+        if (request.Document is [])
+            await catalog.QueryAsync(db => GetUploadAsync(db, request));
+        PartList list = new(request.Document);
         ObjectSummary stored = await catalog.WriteAsync(db => CompleteAsync(db, request, list), request.Aborted);
         NewObject.Describe(request, stored, setup.Settings.Day);
         await request.KeepAliveAsync(locker.SecureAsync(stored, request.Aborted), clock.Underlying);
@@ -107,7 +110,9 @@ internal sealed class MultipartEndpoints(
 
     public async Task AbortAsync(S3Request request)
     {
-        await catalog.WriteAsync(async db => await db.DeleteUploadAsync((await GetUploadAsync(db, request)).Id), request.Aborted);
+        // Clients clean up after a completion whose answer they have missed.
+        if (request.Found.Object?.Upload != request.Query["uploadId"])
+            await catalog.WriteAsync(async db => await db.DeleteUploadAsync((await GetUploadAsync(db, request)).Id), request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -124,13 +129,6 @@ internal sealed class MultipartEndpoints(
         ];
     }
 
-    /// <summary>
-    /// The headers that set up the object were judged when its upload was created, and clients do not repeat them. A policy that
-    /// demands one, such as that for encryption, must not refuse the parts.
-    /// </summary>
-    private static void AuthorizeUpload(S3Request request) =>
-        AccessRules.Authorize(request.Ask(S3Action.PutObject) with { ContinuesUpload = true });
-
     private static Task<MultipartUpload> GetUploadAsync(SqlSession db, S3Request request) =>
         db.GetUploadAsync(request.Bucket, request.Key, request.Query["uploadId"]);
 
@@ -139,7 +137,8 @@ internal sealed class MultipartEndpoints(
         // A client whose answer was lost repeats the request.
         KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
         StoredObject? current = state.Current;
-        if (current?.Upload == request.Query["uploadId"] && list.Select(current.Parts).Count == current.Parts.Count)
+        if (current?.Upload == request.Query["uploadId"]
+            && list.Select(current.Parts, current.Summary.Attributes).Count == current.Parts.Count)
             return current.Summary;
 
         MultipartUpload upload = await GetUploadAsync(db, request);
@@ -154,7 +153,6 @@ internal sealed class MultipartEndpoints(
     {
         ObjectHeaders.RefuseMissingFeatures(request);
         long number = request.Number("partNumber", 1, Part.MaxNumber) ?? throw S3Exception.InvalidArgument("The query has no partNumber.");
-        AuthorizeUpload(request);
         MultipartUpload upload = await catalog.QueryAsync(db => GetUploadAsync(db, request));
         EncryptionHeaders.Write(request, upload.Metadata.Attributes);
         return (upload, (int)number);
@@ -184,6 +182,8 @@ internal sealed class MultipartEndpoints(
         RangeItemHeaderValue[] ranges = RangeHeaderValue.TryParse(text, out RangeHeaderValue? all) && all.Unit == "bytes"
             ? [.. all.Ranges]
             : [];
+        if (ranges is [{ From: { } start, To: not null }] && start >= size)
+            throw S3Exception.InvalidRequest($"The range {text} lies outside the source's {size} bytes.");
         return ranges is [{ From: { } first, To: { } last }] && last < size
             ? new ByteRange(first, last - first + 1)
             : throw S3Exception.InvalidValue(Header, text, $"bytes=first-last within the source's {size} bytes");

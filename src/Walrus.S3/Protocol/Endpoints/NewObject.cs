@@ -20,23 +20,24 @@ internal static class NewObject
         Bucket bucket = request.Bucket;
         Dictionary<string, string> headers = ObjectHeaders.Read(request);
         string owner = OwnerOf(request);
-        (Retention? retention, bool? hold) = LockDocument.FromHeaders(request, request.Now);
+        bool asksForServerKey = EncryptionHeaders.AsksForServerKey(request);
+        AccessContext sent = request.Permit.Context;
         ObjectAttributes attributes = new()
         {
             Owner = owner == bucket.Owner ? null : owner,
             Acl = ReadAcl(request, owner),
-            Tags = request.Tags,
+            Tags = sent.Tags,
             StorageClass = ReadStorageClass(request),
             CustomerKeyCheck = EncryptionHeaders.ReadCustomerKey(request)?.CreateCheck(),
-            Retention = retention,
-            LegalHold = hold == true ? true : null,
+            Retention = LockDocument.RequireBounded(sent.Retention, request.Now),
+            LegalHold = sent.LegalHold == true ? true : null,
         };
-        RequireMayLock(request, S3Action.PutObjectRetention, retention is not null);
-        RequireMayLock(request, S3Action.PutObjectLegalHold, hold == true);
+        if (attributes is not { Retention: null, LegalHold: null })
+            LockDocument.RequireLock(bucket);
 
 
         // A permanent blob could not be recalled when the object stops being public.
-        bool asksForKey = EncryptionHeaders.AsksForServerKey(request) || attributes.CustomerKeyCheck is not null
+        bool asksForKey = asksForServerKey || attributes.CustomerKeyCheck is not null
             || bucket.Settings.EncryptsAll || bucket.WithDefaults(attributes, request.Now).CompliantUntil is not null;
         return new ObjectMetadata(headers, attributes with { IsSealed = bucket.IsPublic && (asksForKey || !bucket.Publishes(attributes)) });
     }
@@ -46,7 +47,7 @@ internal static class NewObject
     {
         request.WriteVersion(stored);
         EncryptionHeaders.Write(request, stored.Attributes);
-        if (request.Bucket.Settings.Lifecycle is null || stored.Superseded is not null)
+        if (request.Bucket.Settings.Lifecycle is null || stored.Superseded is not null || request.Version is not null)
             return;
         if (new Lifecycle(request.Bucket.Settings, day).FindExpiry(stored) is var (time, rule))
         {
@@ -74,7 +75,7 @@ internal static class NewObject
         if (acl is null || (canned is AclDocument.OwnerFullControl or "bucket-owner-read" && owner == bucket.Owner))
             return null;
         AclDocument.RequireAllowed(acl, bucket);
-        return canned == "private" && !bucket.Settings.IsOpen ? null : acl;
+        return canned == "private" && bucket.Settings is { IsOpen: false, WasOpen: false } ? null : acl;
     }
 
     private static string? ReadStorageClass(S3Request request) => request.Header(StorageClassHeader) switch
@@ -84,13 +85,4 @@ internal static class NewObject
         string name => throw new S3Exception(
             400, "InvalidStorageClass", $"Invalid storage class '{name}': expected one of {string.Join(", ", StorageClasses)}."),
     };
-
-    /// <summary>The right to store does not include the right to make the owner pay for good.</summary>
-    private static void RequireMayLock(S3Request request, S3Action action, bool locks)
-    {
-        if (!locks)
-            return;
-        LockDocument.RequireLock(request.Bucket);
-        AccessRules.Authorize(request.Ask(action));
-    }
 }

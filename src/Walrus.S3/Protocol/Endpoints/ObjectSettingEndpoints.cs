@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
@@ -31,50 +30,45 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLoc
         return request.AnswerAsync(LockDocument.Describe(Find(request).LegalHold ?? throw NoLock("legal hold")));
     }
 
-    public Task PutAclAsync(S3Request request) => ChangeAsync(request, S3Action.PutObjectAcl, (bucket, version) =>
+    public Task PutAclAsync(S3Request request)
     {
-        ObjectAttributes stored = version.Summary.Attributes;
-        Grant[] acl = AclDocument.Read(request, stored.Owner ?? bucket.Owner, bucket.Owner);
-        AclDocument.RequireAllowed(acl, bucket);
-        return stored with { Acl = acl };
-    });
-
-    public Task PutTagsAsync(S3Request request)
-    {
-        request.Tags = TagDocument.Read(request.Document, TagDocument.MaxOnObject);
-        return ChangeAsync(request, S3Action.PutObjectTagging, (_, version) => version.Summary.Attributes with { Tags = request.Tags });
+        string owner = Find(request).Owner ?? request.Bucket.Owner;
+        Grant[] acl = AclDocument.Read(request, owner, request.Bucket.Owner);
+        return ChangeAsync(request, (bucket, stored) =>
+        {
+            if ((stored.Owner ?? bucket.Owner) != owner)
+                throw S3Exception.ObjectChanged();
+            AclDocument.RequireAllowed(acl, bucket);
+            return stored.Acl is null && AclDocument.RepeatsDefault(request, acl, bucket, owner) ? stored : stored with { Acl = acl };
+        });
     }
+
+    public Task PutTagsAsync(S3Request request) => ChangeAsync(request, (_, stored) => stored with { Tags = request.Permit.Context.Tags });
 
     public async Task DeleteTagsAsync(S3Request request)
     {
-        await ChangeAsync(request, S3Action.DeleteObjectTagging, static (_, version) => version.Summary.Attributes with { Tags = null });
+        await ChangeAsync(request, static (_, stored) => stored with { Tags = null });
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     public async Task PutRetentionAsync(S3Request request)
     {
-        Retention? retention = LockDocument.ReadRetention(request.Document, request.Now);
-
-        // A policy's conditions find the new values where a store would have them.
-        LockDocument.WriteHeaders(request.Http.Request.Headers, retention, hold: null);
-        ObjectSummary changed = await ChangeAsync(request, S3Action.PutObjectRetention, (bucket, version) =>
+        Retention? retention = request.Permit.Context.Retention;
+        ObjectSummary changed = await ChangeAsync(request, (bucket, stored) =>
         {
             LockDocument.RequireLock(bucket);
-            return version.Summary.Attributes.WithRetention(retention, request.Now, request.BypassesGovernance(request.Key, version));
+            if (retention != stored.Retention)
+                LockDocument.RequireBounded(retention, request.Now);
+            return stored.WithRetention(retention, request.Now, request.Permit.BypassesGovernance);
         });
         await locker.SecureAsync(changed, request.Aborted);
     }
 
-    public Task PutHoldAsync(S3Request request)
+    public Task PutHoldAsync(S3Request request) => ChangeAsync(request, (bucket, stored) =>
     {
-        bool hold = LockDocument.ReadHold(request.Document);
-        LockDocument.WriteHeaders(request.Http.Request.Headers, retention: null, hold);
-        return ChangeAsync(request, S3Action.PutObjectLegalHold, (bucket, version) =>
-        {
-            LockDocument.RequireLock(bucket);
-            return version.Summary.Attributes with { LegalHold = hold };
-        });
-    }
+        LockDocument.RequireLock(bucket);
+        return stored with { LegalHold = request.Permit.Context.LegalHold };
+    });
 
     private static ObjectAttributes Find(S3Request request)
     {
@@ -85,17 +79,16 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLoc
 
     private static S3Exception NoLock(string kind) => new(404, "NoSuchObjectLockConfiguration", $"The version has no {kind}.");
 
-    /// <summary>Authorizes against the version that the transaction finds, and with the values that the document has.</summary>
-    private async Task<ObjectSummary> ChangeAsync(S3Request request, S3Action action, Func<Bucket, StoredObject, ObjectAttributes> change)
+    private async Task<ObjectSummary> ChangeAsync(S3Request request, Func<Bucket, ObjectAttributes, ObjectAttributes> change)
     {
+        request.RequireObject(request.Found.Object);
         ObjectSummary changed = await catalog.WriteAsync(
             async db =>
             {
                 (Bucket bucket, _, StoredObject? current) = await db.FindKeyAsync(request.Bucket, request.Key);
                 StoredObject? found = request.Version is null ? current : await db.FindVersionAsync(bucket, request.Key, request.Version);
-                RequestAccess.AuthorizeOn(request.Ask(action) with { Bucket = bucket }, request.Version, found);
-                StoredObject version = request.RequireObject(found);
-                ObjectSummary summary = version.Summary with { Attributes = change(bucket, version) };
+                StoredObject version = request.RequireObject(request.Permit.RequireUnchanged(found));
+                ObjectSummary summary = version.Summary with { Attributes = change(bucket, version.Summary.Attributes) };
                 if (summary.Attributes.Acl != version.Summary.Attributes.Acl)
                     await BucketSettingEndpoints.RequireUsersAsync(db, summary.Attributes.Acl, bucket.Owner, summary.Attributes.Owner);
                 await db.UpdateVersionAsync(bucket, version with { Summary = summary });

@@ -6,14 +6,33 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>The document of CompleteMultipartUpload: the parts that make the object.</summary>
-internal sealed class PartList(XElement list)
+internal sealed class PartList
 {
     private const long MinPartBytes = 5 << 20;
+
+    private readonly List<Entry> _entries = [];
+
+    private sealed record Entry(int Number, string ETag, (ChecksumAlgorithm Algorithm, string? Value)[] Checksums);
+
+    public PartList(byte[] document)
+    {
+        foreach (Entry entry in Parse(document, "CompleteMultipartUpload").Children("Part").Select(ReadEntry))
+        {
+            if (_entries is [.., Entry last] && entry.Number <= last.Number)
+            {
+                throw new S3Exception(
+                    400, "InvalidPartOrder", $"Part {entry.Number} follows part {last.Number}. List them in ascending order.");
+            }
+
+            _entries.Add(entry);
+        }
+    }
 
     /// <summary>Joins the listed parts into an object. No byte is read: its checksums follow from theirs.</summary>
     public StoredObject Assemble(S3Request request, MultipartUpload upload, IEnumerable<Part> uploaded, DateTimeOffset now)
     {
-        List<Part> parts = Select(uploaded);
+        ObjectAttributes attributes = upload.Metadata.Attributes;
+        List<Part> parts = Select(uploaded, attributes);
         long size = parts.Sum(static part => part.Size);
         if (request.HeaderNumber("x-amz-mp-object-size") is { } announced && announced != size)
             throw S3Exception.InvalidRequest($"The parts have {size} bytes, but x-amz-mp-object-size says {announced}.");
@@ -27,34 +46,24 @@ internal sealed class PartList(XElement list)
             throw S3Exception.InvalidRequest($"The upload was not created with the checksum algorithm {sent?.Name}.");
 
         byte[] checksum = upload.IsComposite
-            ? HashOfHashes(algorithm)
+            ? algorithm.Hash(parts.Select(part => part.Checksums[algorithm]))
             : algorithm.Combine(parts.Select(part => (part.Checksums[algorithm], part.Size)));
         sent?.Require(sent.Decode(request.Header(sent.Header)!.Split('-')[0], sent.Header, "InvalidRequest"), checksum);
 
-        string etag = $"\"{Convert.ToHexStringLower(HashOfHashes(ChecksumAlgorithm.Md5))}-{parts.Count}\"";
+        byte[] digest = ChecksumAlgorithm.Md5.Hash(parts.Select(part => part.DigestIn(attributes)));
+        string etag = $"\"{Convert.ToHexStringLower(digest)}-{parts.Count}\"";
         string text = Convert.ToBase64String(checksum) + (upload.IsComposite ? $"-{parts.Count}" : "");
-        ObjectSummary summary = new(upload.Key, now, size, etag, algorithm, text) { Attributes = upload.Metadata.Attributes };
+        ObjectSummary summary = new(upload.Key, now, size, etag, algorithm, text) { Attributes = attributes };
         return new StoredObject(summary, upload.Metadata.Headers, parts, upload.Token);
-
-        byte[] HashOfHashes(ChecksumAlgorithm hash) => hash.Hash(parts.Select(part => part.Checksums[hash]));
     }
 
     /// <summary>Those of the uploaded parts that the list names.</summary>
-    public List<Part> Select(IEnumerable<Part> uploaded)
+    public List<Part> Select(IEnumerable<Part> uploaded, ObjectAttributes owner)
     {
-        var byNumber = uploaded.ToDictionary(static part => (long)part.Number);
-        List<Part> parts = [];
-        foreach (XElement entry in list.Children("Part"))
-        {
-            long? listed = S3Request.ParseNumber("PartNumber", entry.Text("PartNumber"), 1, Part.MaxNumber);
-            if (listed is not { } number || entry.Text("ETag") is not { } etag)
-                throw S3Exception.MalformedXml("Every Part needs a PartNumber and an ETag.");
-            if (parts is [.., Part last] && number <= last.Number)
-                throw new S3Exception(400, "InvalidPartOrder", $"Part {number} follows part {last.Number}. List them in ascending order.");
-            if (!byNumber.TryGetValue(number, out Part? part) || etag.Trim().Trim('"') != part.ETag.Trim('"') || !HasChecksums(part, entry))
-                throw new S3Exception(400, "InvalidPart", $"Part {number} was not uploaded, or has another ETag or checksum.");
-            parts.Add(part);
-        }
+        var byNumber = uploaded.ToDictionary(static part => part.Number);
+        List<Part> parts = _entries.ConvertAll(entry => byNumber.GetValueOrDefault(entry.Number) is { } part && Names(entry, part, owner)
+            ? part
+            : throw new S3Exception(400, "InvalidPart", $"Part {entry.Number} was not uploaded, or has another ETag or checksum."));
 
         if (parts.SkipLast(1).FirstOrDefault(static part => part.Size < MinPartBytes) is { } small)
         {
@@ -65,7 +74,17 @@ internal sealed class PartList(XElement list)
         return parts.Count > 0 ? parts : throw S3Exception.MalformedXml("The list of parts is empty.");
     }
 
-    private static bool HasChecksums(Part part, XElement entry) => ChecksumAlgorithm.All.All(algorithm =>
-        entry.Text(algorithm.Element) is not { Length: > 0 } sent
-        || sent == Convert.ToBase64String(part.Checksums.GetValueOrDefault(algorithm, [])));
+    private static Entry ReadEntry(XElement xml)
+    {
+        long? listed = S3Request.ParseNumber("PartNumber", xml.Text("PartNumber"), 1, Part.MaxNumber);
+        if (listed is not { } number || xml.Text("ETag") is not { } etag)
+            throw S3Exception.MalformedXml("Every Part needs a PartNumber and an ETag.");
+        IEnumerable<(ChecksumAlgorithm, string? Value)> checksums = ChecksumAlgorithm.All.Select(known => (known, xml.Text(known.Element)));
+        return new Entry((int)number, $"\"{etag.Trim().Trim('"')}\"", [.. checksums.Where(static sum => sum.Value is { Length: > 0 })]);
+    }
+
+    /// <summary>Release 1.0 gave the plain MD5 as the ETag of every part, and its uploads may still be open.</summary>
+    private static bool Names(Entry entry, Part part, ObjectAttributes owner) =>
+        (entry.ETag == part.ETagIn(owner) || entry.ETag == part.ETagIn(ObjectAttributes.None))
+        && entry.Checksums.All(sent => sent.Value == Convert.ToBase64String(part.Checksums.GetValueOrDefault(sent.Algorithm, [])));
 }

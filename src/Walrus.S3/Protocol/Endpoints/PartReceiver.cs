@@ -1,5 +1,4 @@
 using Walrus.Client.Reading;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
@@ -14,17 +13,6 @@ internal sealed record NewPart(Dictionary<ChecksumAlgorithm, byte[]> Checksums, 
     /// <summary>Adds them to the catalog, inside the transaction that names them.</summary>
     public async Task<Part> AddAsync(SqlSession db, Bucket bucket, int number = 1) =>
         new(number, Checksums, await db.AddContentAsync(bucket.Id, Content));
-}
-
-/// <summary>
-/// The source of a copy, with the version that the request named, the key that opens it, and the tags that the caller may read.
-/// </summary>
-internal sealed record CopySource(Bucket Bucket, StoredObject Object, string? Version, CustomerKey? Key, Tag[]? Tags)
-{
-    /// <summary>A copy can use the same extents only if it is encrypted in the same way.</summary>
-    public bool CanShareWith(S3Request request, ObjectAttributes copy) =>
-        Bucket.Encrypts(Object.Summary.Attributes) == request.Bucket.Encrypts(copy)
-        && (Key is null ? copy.CustomerKeyCheck is null : copy.CustomerKeyCheck is { } check && Key.Passes(check));
 }
 
 /// <summary>Gets the bytes of a new object or part, from the request's body or from the source of a copy.</summary>
@@ -53,41 +41,33 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
             : throw new S3Exception(400, "EntityTooLarge", $"The form's policy allows {lengths.Max} bytes at most.");
     }
 
-    /// <summary>The source of a copy, if the caller may read it and its conditions hold.</summary>
-    public async Task<CopySource> FindSourceAsync(S3Request request)
+    /// <summary>The source of a copy, if its conditions hold and the request has its key.</summary>
+    public static StoredObject RequireSource(S3Request request)
     {
-        string[] source = request.Header(SourceHeader)!.Split("?versionId=", 2);
-        string? version = S3Request.ParseVersion(source.ElementAtOrDefault(1));
-        if (S3Request.Split(S3Request.Decode(source[0]).TrimStart('/')) is not (string name, { Length: > 0 } key))
-            throw S3Exception.InvalidValue(SourceHeader, source[0], "bucket/key");
+        StoredObject source = request.Source!.Object;
+        if (!Conditions.IsModified(request, source.Summary, $"{SourceHeader}-"))
+        {
+            bool hasTag = request.Header($"{SourceHeader}-If-None-Match") is not null;
+            throw S3Exception.PreconditionFailed($"{SourceHeader}-{(hasTag ? "If-None-Match" : "If-Modified-Since")}");
+        }
 
-        Bucket bucket = await catalog.QueryAsync(db => db.GetBucketAsync(name));
-        StoredObject? found = await catalog.QueryAsync(db => db.FindVersionAsync(bucket, key, version));
-        request.RequireExpectedOwner("x-amz-source-expected-bucket-owner", bucket);
-        AccessRequest reading = request.Ask(S3Action.GetObject, found?.Summary) with { Bucket = bucket, Key = key };
-        RequestAccess.AuthorizeOn(reading, version, found);
-        ObjectSummary summary = found?.Summary ?? throw (version is null ? S3Exception.NoSuchKey(key) : S3Exception.NoSuchVersion(key));
-        if (summary.IsMarker)
-            throw S3Exception.InvalidRequest("The source of a copy cannot be a delete marker.");
-        if (!Conditions.IsModified(request, summary, $"{SourceHeader}-"))
-            throw S3Exception.PreconditionFailed($"{SourceHeader}-If-None-Match or -If-Modified-Since");
-
-        request.Response.Headers[$"{SourceHeader}-version-id"] = summary.Version;
-        Tag[]? tags = AccessRules.Allows(reading with { Action = S3Action.GetObjectTagging }) ? summary.Attributes.Tags : null;
-        return new CopySource(
-            bucket, found, version, EncryptionHeaders.RequireCustomerKey(request, summary.Attributes, EncryptionHeaders.OfSource), tags);
+        FindSourceKey(request);
+        request.Response.Headers[$"{SourceHeader}-version-id"] = source.Summary.Version;
+        return source;
     }
 
     /// <summary>
     /// Copies a range. If the copy can share the source's extents, their bytes are read only if their checksums are unknown.
     /// </summary>
-    public async Task<NewPart> CopyAsync(
-        S3Request request, CopySource source, ByteRange range, ObjectAttributes target, ChecksumAlgorithm algorithm)
+    public async Task<NewPart> CopyAsync(S3Request request, ByteRange range, ObjectAttributes target, ChecksumAlgorithm algorithm)
     {
+        (CopySource source, CustomerKey? sourceKey) = (request.Source!, FindSourceKey(request));
         List<Segment> segments = source.Object.Slice(range);
         CustomerKey? key = EncryptionHeaders.RequireCustomerKey(request, target);
         using Digests digests = new(algorithm);
-        if (!source.CanShareWith(request, target))
+        bool isEncryptedAlike = source.Bucket.Encrypts(source.Object.Summary.Attributes) == request.Bucket.Encrypts(target)
+            && (sourceKey is null ? key is null : target.CustomerKeyCheck is { } check && sourceKey.Passes(check));
+        if (!isEncryptedAlike)
         {
             await using ContentStore.Upload upload = await StartAsync(request, target, range.Length);
             await ReadAsync(upload.WriteAsync);
@@ -101,7 +81,7 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
         return new NewPart(known?.Checksums ?? digests.GetAll(), new NewContent(Stored: [], Shared: segments));
 
         async Task ReadAsync(ByteSink sink) => await reader.CopyToAsync(
-            Unwrap(await catalog.QueryAsync(db => db.LocateAsync(segments)), source.Key),
+            Unwrap(await catalog.QueryAsync(db => db.LocateAsync(segments)), sourceKey),
             bytes =>
             {
                 digests.Append(bytes.Span);
@@ -112,6 +92,9 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
 
     public static IEnumerable<(Segment, Extent)> Unwrap(IEnumerable<(Segment Segment, Extent Extent)> content, CustomerKey? key) =>
         key is null ? content : content.Select(piece => (piece.Segment, key.Unwrap(piece.Extent)));
+
+    private static CustomerKey? FindSourceKey(S3Request request) =>
+        EncryptionHeaders.RequireCustomerKey(request, request.Source!.Object.Summary.Attributes, EncryptionHeaders.OfSource);
 
     private static NewContent Wrap(NewContent content, CustomerKey? key) =>
         key is null

@@ -79,6 +79,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
 
     public async Task GetPlacementAsync(S3Request request)
     {
+        Find(request);
         List<(Segment Segment, Extent Extent)> content = await catalog.ReadAsync(
             async db => await db.LocateAsync([.. (await FindAgainAsync(db, request)).Segments]));
         BlobLocation[] stored = [.. content.Select(static piece => piece.Extent.Location).OfType<BlobLocation>()];
@@ -93,8 +94,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
     private static async Task<StoredObject> FindAgainAsync(SqlSession db, S3Request request)
     {
         StoredObject? found = await db.FindVersionAsync(request.Bucket, request.Key, request.Version);
-        RequestAccess.AuthorizeOn(request.Ask(S3Action.GetObject), request.Version, found);
-        return request.RequireObject(found);
+        return request.RequireObject(request.Permit.RequireUnchanged(found));
     }
 
     /// <summary>Sets status and headers, and finds the first segments of the bytes to send. Most objects need no further query.</summary>
@@ -163,7 +163,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
 
         // Clients compare the checksum with the bytes that they get, so an arbitrary range has none.
         bool wantsChecksum = "ENABLED".Equals(request.Header("x-amz-checksum-mode"), StringComparison.OrdinalIgnoreCase);
-        if (wantsChecksum && (part is not null || range.Length == summary.Size))
+        if (wantsChecksum && ((part is not null && summary.IsComposite) || range.Length == summary.Size))
         {
             byte[]? ofPart = part?.Part.Checksums[summary.Algorithm];
             headers[summary.Algorithm.Header] = ofPart is null ? summary.Checksum : Convert.ToBase64String(ofPart);
@@ -173,7 +173,6 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         return range;
     }
 
-    /// <summary>The right to read an object does not include its tags and locks.</summary>
     private static void DescribeAttributes(S3Request request, ObjectSummary summary)
     {
         ObjectAttributes stored = summary.Attributes;
@@ -185,7 +184,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
             stored.Retention is not null && May(S3Action.GetObjectRetention) ? stored.Retention : null,
             stored.LegalHold is not null && May(S3Action.GetObjectLegalHold) ? stored.LegalHold : null);
 
-        bool May(S3Action action) => AccessRules.Allows(request.Ask(action, summary));
+        bool May(S3Action action) => request.Permit.Allows(action);
     }
 
     /// <summary>Returns false if the answer is 304.</summary>
@@ -239,7 +238,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
             "ObjectParts",
             Field("PartsCount", found.Parts.Count),
             Field("PartNumberMarker", marker),
-            Field("NextPartNumberMarker", rest.Take(limit).LastOrDefault()?.Number),
+            Field("NextPartNumberMarker", rest.Take(limit).LastOrDefault()?.Number ?? 0),
             Field("MaxParts", limit),
             Field("IsTruncated", rest.Length > limit),
             rest.Take(limit).Select(part => Element(

@@ -16,8 +16,6 @@ namespace Walrus.S3.Protocol.Endpoints;
 internal sealed class WriteEndpoints(
     S3Setup setup, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
 {
-    private const string MetadataDirective = "x-amz-metadata-directive", TaggingDirective = "x-amz-tagging-directive";
-
     // The machine's clock, because clients compare it with the times of their files.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
@@ -45,29 +43,28 @@ internal sealed class WriteEndpoints(
     {
         ObjectMetadata sent = NewObject.Read(request);
         ChecksumAlgorithm? wanted = ChecksumAlgorithm.Parse(request.Header("x-amz-checksum-algorithm"));
-        CopySource source = await parts.FindSourceAsync(request);
-        ObjectSummary original = source.Object.Summary;
-        ObjectMetadata metadata = new(
-            Replaces(request, MetadataDirective) ? sent.Headers : source.Object.Headers,
-            Replaces(request, TaggingDirective) ? sent.Attributes : sent.Attributes with { Tags = source.Tags });
-        if (source.Bucket.Id == request.Bucket.Id && original.Key == request.Key && source.Version is null && !ChangesSomething(request))
+        StoredObject source = PartReceiver.RequireSource(request);
+        ObjectSummary original = source.Summary;
+        ObjectMetadata metadata = request.Replaces(S3Request.MetadataDirective) ? sent : sent with { Headers = source.Headers };
+        if (request.Source!.Name == new CopyName(request.BucketName, request.Key, Version: null) && !ChangesSomething(request))
+        {
             throw S3Exception.InvalidRequest(
-                $"Copying an object onto itself changes nothing. To change its metadata, send {MetadataDirective}: REPLACE.");
+                $"Copying an object onto itself changes nothing. To change its metadata, send {S3Request.MetadataDirective}: REPLACE.");
+        }
 
         RequireReplaceable(request, request.Bucket, request.Found.Object, original.Size);
         ChecksumAlgorithm algorithm = wanted ?? original.Algorithm;
-        Task<ObjectSummary> copying = source.CanShareWith(request, metadata.Attributes) && algorithm == original.Algorithm
-            ? ShareAsync(request, source.Object, metadata)
-            : StoreCopyAsync();
-        ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, copying), clock.Underlying);
+        ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, StoreCopyAsync()), clock.Underlying);
         if (!request.Response.HasStarted)
             NewObject.Describe(request, stored, setup.Settings.Day);
         XElement?[] checksum = [Field(algorithm.Element, stored.Checksum), Field("ChecksumType", stored.ChecksumType)];
         await request.AnswerAsync("CopyObjectResult", Field("LastModified", stored.ModifiedSecond), Field("ETag", stored.ETag), checksum);
 
-        async Task<ObjectSummary> StoreCopyAsync() => await CommitAsync(
-            request, await parts.CopyAsync(request, source, new ByteRange(0, original.Size), metadata.Attributes, algorithm), algorithm,
-            metadata);
+        async Task<ObjectSummary> StoreCopyAsync()
+        {
+            NewPart part = await parts.CopyAsync(request, new ByteRange(0, original.Size), metadata.Attributes, algorithm);
+            return await CommitAsync(request, part, algorithm, metadata);
+        }
     }
 
     /// <summary>Checks conditions and quota: before the body, so that a refused upload stores nothing, and again at the commit.</summary>
@@ -79,28 +76,13 @@ internal sealed class WriteEndpoints(
         bucket.RequireRoomFor(size - (freesCurrent ? current!.Size : 0));
     }
 
-    private static bool Replaces(S3Request request, string directive) => request.Header(directive)?.ToUpperInvariant() switch
-    {
-        "REPLACE" => true,
-        null or "COPY" => false,
-        _ => throw S3Exception.InvalidValue(directive, request.Header(directive), "COPY or REPLACE"),
-    };
-
     private static bool ChangesSomething(S3Request request)
     {
         string[] headers = ["x-amz-checksum-algorithm", NewObject.StorageClassHeader, EncryptionHeaders.Own];
-        return Replaces(request, MetadataDirective) || Replaces(request, TaggingDirective)
-            || headers.Any(name => request.Header(name) is not null)
+        return request.Replaces(S3Request.MetadataDirective) || request.Replaces(S3Request.TaggingDirective)
+            || headers.Any(name => request.Header(name) is not null) || request.Bucket.Settings.EncryptsAll
             || EncryptionHeaders.ReadCustomerKey(request) is not null
             || EncryptionHeaders.ReadCustomerKey(request, EncryptionHeaders.OfSource) is not null;
-    }
-
-    private static async Task<ObjectSummary> PutAsync(SqlSession db, S3Request request, KeyState state, StoredObject stored)
-    {
-        ObjectAttributes attributes = stored.Summary.Attributes;
-        RequireReplaceable(request, state.Bucket, state.Current, stored.Summary.Size);
-        await BucketSettingEndpoints.RequireUsersAsync(db, attributes.Acl, state.Bucket.Owner, attributes.Owner);
-        return await db.PutObjectAsync(state, stored);
     }
 
     private async Task<ObjectSummary> SecureAsync(S3Request request, Task<ObjectSummary> storing) =>
@@ -112,19 +94,9 @@ internal sealed class WriteEndpoints(
             {
                 KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
                 Part added = await part.AddAsync(db, request.Bucket);
-                return await PutAsync(db, request, state, StoredObject.Of(request.Key, Now, added, algorithm, metadata));
+                RequireReplaceable(request, state.Bucket, state.Current, added.Size);
+                await BucketSettingEndpoints.RequireUsersAsync(db, metadata.Attributes.Acl, state.Bucket.Owner, metadata.Attributes.Owner);
+                return await db.PutObjectAsync(state, StoredObject.Of(request.Key, Now, added, algorithm, metadata));
             },
             request.Aborted);
-
-    /// <summary>Gives the parts of an object a second name.</summary>
-    private Task<ObjectSummary> ShareAsync(S3Request request, StoredObject source, ObjectMetadata metadata) => catalog.WriteAsync(
-        async db =>
-        {
-            KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
-            await db.RetainAsync(source.Segments);
-            ObjectSummary summary =
-                source.Summary with { Key = request.Key, Modified = Now, Attributes = metadata.Attributes, Superseded = null };
-            return await PutAsync(db, request, state, new StoredObject(summary, metadata.Headers, source.Parts));
-        },
-        request.Aborted);
 }

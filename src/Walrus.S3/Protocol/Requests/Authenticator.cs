@@ -62,9 +62,13 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
             : form.GetValueOrDefault("awsaccesskeyid");
         string signatureField = credential is null ? "signature" : "x-amz-signature";
         bool[] present = [key is not null, form.ContainsKey("policy"), form.ContainsKey(signatureField)];
-        return present.Distinct().Count() == 1
-            ? key
-            : throw S3Exception.InvalidArgument("A signed form needs an access key, a policy and a signature.");
+        const string Needs = "A signed form needs an access key, a policy and a signature.";
+        return present switch
+        {
+            [true, true, true] or [false, false, false] => key,
+            [false, true, false] when !form.ContainsKey("x-amz-signature") => throw S3Exception.AccessDenied(Needs),
+            _ => throw S3Exception.InvalidArgument(Needs),
+        };
     }
 
     public Caller VerifyForm(string accessKey, Dictionary<string, string> form, StoredKey? stored)
@@ -131,6 +135,10 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
             throw UnsupportedAlgorithm();
         if ((request.Parameter("Signature"), request.Number("Expires", long.MinValue, long.MaxValue)) is not ({ } signature, { } expires))
             throw S3Exception.AccessDenied($"A link with an {KeyParameterV2} also needs Signature and Expires.");
+
+        // Such a link does not say when it was made, so only the time that it has left can be limited.
+        if (expires > (Now + MaxSkew).ToUnixTimeSeconds() + MaxLinkSeconds)
+            throw new S3Exception(400, QueryError, $"A link must expire within {MaxLinkSeconds} seconds, which is 7 days.");
         return expires >= Now.ToUnixTimeSeconds()
             ? new ClaimV2(accessKey, signature, request.Query["Expires"])
             : throw S3Exception.AccessDenied("Request has expired");
@@ -205,9 +213,13 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         }
     }
 
-    /// <summary>Some SDKs move the x-amz headers of a presigned request into its query.</summary>
+    /// <summary>Some SDKs move the headers of a presigned request into its query.</summary>
     private static void CopyQueryToHeaders(S3Request request)
     {
+        // The holder of a link must not replace its condition with an unsigned header.
+        foreach ((string name, string value) in request.Query.Where(static pair => Conditions.IsCondition(pair.Key)))
+            request.Http.Request.Headers[name] = value;
+
         foreach ((string name, string value) in request.Query.Where(static pair => S3Request.IsAmazonHeader(pair.Key)))
         {
             if (name.Equals(S3Request.CopySourceHeader, StringComparison.OrdinalIgnoreCase) && request.Header(name) is null)

@@ -6,6 +6,10 @@ namespace Walrus.S3.Protocol.Requests;
 /// <summary>The <c>If-…</c> headers. Writes check them inside the transaction that changes the object.</summary>
 internal static class Conditions
 {
+    private static readonly string[] Names = ["If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since"];
+
+    public static bool IsCondition(string header) => Names.Contains(header, StringComparer.OrdinalIgnoreCase);
+
     public static void RequireForWrite(S3Request request, ObjectSummary? current)
     {
         if (request.Header("If-Match") is { } wanted && !Matches(wanted, (current ?? throw S3Exception.NoSuchKey(request.Key)).ETag))
@@ -30,7 +34,10 @@ internal static class Conditions
         // A proxy that compresses makes the tag weak.
         if (request.Header($"{prefix}If-None-Match") is { } unwanted)
             return !Matches(unwanted.Replace("W/", "", StringComparison.Ordinal), current.ETag);
-        return ParseTime(request.Header($"{prefix}If-Modified-Since")) is not { } since || current.ModifiedSecond > since;
+
+        // As on Amazon, a date in the future is ignored.
+        DateTimeOffset? since = ParseTime(request.Header($"{prefix}If-Modified-Since"));
+        return since is null || since > request.Now || current.ModifiedSecond > since;
     }
 
     /// <summary>False if the client resumes the download of an object that has changed.</summary>

@@ -13,7 +13,7 @@ internal static class EncryptionHeaders
     public static bool AsksForServerKey(S3Request request) => request.Header(Own) switch
     {
         null or "" => false,
-        _ when ReadCustomerKey(request) is not null =>
+        _ when request.Header($"{Own}-customer-key") is not null =>
             throw S3Exception.InvalidArgument($"{Own} cannot be combined with a customer's key."),
         Aes256 => true,
         "aws:kms" or "aws:kms:dsse" => throw S3Exception.NotImplemented($"KMS; use {Aes256}"),

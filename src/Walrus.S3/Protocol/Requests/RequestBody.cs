@@ -22,9 +22,6 @@ internal sealed class RequestBody(
     private const string AllForms = $"a SHA-256 in hex, {SignatureV4.UnsignedPayload}, {SignedChunks}, {SignedTrailer} or {UnsignedChunks}";
     private const int MaxLineBytes = 1024, MaxTrailerLines = 16;
 
-    // Room for 10,000 parts with checksums, or for 1000 keys in which every character is escaped.
-    private const int MaxDocumentBytes = 8 << 20;
-
     private readonly string _form = request.Header(PayloadHeader) ?? SignatureV4.UnsignedPayload;
     private readonly PipeReader _reader = formFile ?? request.Http.Request.BodyReader;
     private string? _trailingChecksum;
@@ -42,10 +39,8 @@ internal sealed class RequestBody(
     private bool IsChunked => _form is SignedChunks or SignedTrailer or UnsignedChunks;
 
     /// <summary>Reads a small body whole. In CompleteMultipartUpload, a checksum header describes the object and not the body.</summary>
-    public async Task<byte[]> ReadDocumentAsync(bool checksumCoversBody = true)
+    public async Task<byte[]> ReadDocumentAsync(int limit, bool checksumCoversBody)
     {
-        // No read has a body.
-        int limit = signatures is null && request.Http.Request.Method is "GET" or "HEAD" ? 0 : MaxDocumentBytes;
         RequireRoom(Length ?? 0);
         using MemoryStream document = new();
         using Digests digests = new(checksumCoversBody ? Algorithm : null);
@@ -77,6 +72,9 @@ internal sealed class RequestBody(
 
         if (digests.Length < announced)
             throw Incomplete($"The body ends after {digests.Length} of {announced} bytes.");
+        if (IsChunked && algorithm is not null && checksum is null && _trailingChecksum is null)
+            throw new S3Exception(400, "MalformedTrailerError", $"The body lacks the trailer {algorithm.Header}, which it announces.");
+
         if (md5 is not null)
             ChecksumAlgorithm.Md5.Require(md5, digests.Get(ChecksumAlgorithm.Md5));
         foreach (byte[] sent in new[] { checksum, Decode(_trailingChecksum) }.OfType<byte[]>())
@@ -120,7 +118,7 @@ internal sealed class RequestBody(
         await ReadTrailerAsync(_form == SignedTrailer ? chain : null);
     }
 
-    /// <summary>Clients differ in their empty lines and line ends here, and an unsigned trailer may be missing altogether.</summary>
+    /// <summary>Clients differ in their empty lines and line ends here.</summary>
     private async Task ReadTrailerAsync(SignatureChain? chain)
     {
         (string signed, string? signature) = ("", null);

@@ -5,6 +5,7 @@ using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
+using Walrus.Gateway.Http;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
@@ -21,6 +22,8 @@ internal sealed class S3Request
 
     public const string CopySourceHeader = "x-amz-copy-source", VersionHeader = "x-amz-version-id", MarkerHeader = "x-amz-delete-marker";
 
+    public const string MetadataDirective = "x-amz-metadata-directive", TaggingDirective = "x-amz-tagging-directive";
+
     private const int MaxKeyBytes = 1024;
 
     /// <summary>Parameters that choose another operation on a bucket or object.</summary>
@@ -33,16 +36,18 @@ internal sealed class S3Request
         "walrus-receipt", "website",
     ];
 
-    public S3Request(HttpContext http, IReadOnlyList<string> domains, DateTimeOffset now)
+    public S3Request(HttpContext http, S3Setup setup, DateTimeOffset now)
     {
         (Http, Now) = (http, now);
+        TrustedProxies proxies = setup.Gateway.Proxies;
+        From = new RequestSource(TrustedProxies.AddressOf(http), proxies.IsSecure(http), proxies.HidesClient(http));
         string[] target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?', 2);
 
         // A client that takes the server for a proxy sends the whole URL.
         string rawPath = target[0].StartsWith('/') ? target[0] : "/" + target[0].Split('/', 4).ElementAtOrDefault(3);
         Path = Decode(rawPath);
         Query = ParseQuery(target.ElementAtOrDefault(1));
-        string? inHost = FindBucket(http.Request.Headers.Host.ToString().Split(':')[0], domains);
+        string? inHost = FindBucket(http.Request.Headers.Host.ToString().Split(':')[0], setup.Settings.Domains);
         (BucketName, Key) = inHost is null ? Split(Path[1..]) : (inHost, Path[1..]);
         RawResource = inHost is null ? rawPath : $"/{inHost}{rawPath}";
         IsForm = Key.Length == 0 && Query.Count == 0;
@@ -80,9 +85,9 @@ internal sealed class S3Request
 
     public bool IsPresigned => Query.ContainsKey(Authenticator.SignatureParameter) || Query.ContainsKey(Authenticator.KeyParameterV2);
 
-    public bool IsSecure => Http.Request.IsHttps || Header("X-Forwarded-Proto") == "https";
+    public RequestSource From { get; }
 
-    public string Origin => $"{(IsSecure ? "https" : "http")}://{Header("Host")}";
+    public string Origin => $"{(From.IsSecure ? "https" : "http")}://{Header("Host")}";
 
     // S3Api fills in the following as the request passes its checks.
     public Caller Caller { get; set; } = Caller.Anonymous;
@@ -91,12 +96,19 @@ internal sealed class S3Request
 
     public Bucket Bucket => Found.Bucket ?? throw S3Exception.NoSuchBucket(BucketName);
 
-    /// <summary>The tags that the request gives an object.</summary>
+    /// <summary>The tags in its header or form.</summary>
     public Tag[]? Tags { get; set; }
 
     public RequestBody Body { get; set; } = null!;
 
     public byte[] Document { get; set; } = [];
+
+    /// <summary>What the caller was allowed. A bulk delete has a permit for each of its <see cref="Deletions"/> instead.</summary>
+    public Permit Permit { get; set; } = null!;
+
+    public Deletions Deletions { get; set; } = null!;
+
+    public CopySource? Source { get; set; }
 
     public string? Header(string name) => Http.Request.Headers.TryGetValue(name, out StringValues values) ? values.ToString() : null;
 
@@ -114,26 +126,46 @@ internal sealed class S3Request
         if (found is { Summary.IsMarker: false })
             return found;
 
+        // A setting always belongs to a version, even if the request names none.
+        bool isSetting = Query.ContainsKey("tagging") || (Query.ContainsKey("acl") && Http.Request.Method == "PUT");
         S3Exception error = (Version, found) switch
         {
-            (null, _) => S3Exception.NoSuchKey(Key),
-            (_, null) => Bucket.Settings.Versioning == Versioning.Off ? S3Exception.NoSuchKey(Key) : S3Exception.NoSuchVersion(Key),
-            _ => new S3Exception(405, "MethodNotAllowed", "This version is a delete marker, which can only be deleted."),
+            (_, not null) when Version is not null || isSetting =>
+                new(405, "MethodNotAllowed", "This version is a delete marker, which can only be deleted."),
+            (not null, _) when Bucket.Settings.Versioning != Versioning.Off => S3Exception.NoSuchVersion(Key, Version),
+            _ => S3Exception.NoSuchKey(Key),
         };
         throw new S3Exception(error.Status, error.Code, error.Message)
         {
+            Details = error.Details,
             Headers = found is null
                 ? [(MarkerHeader, "false")]
-                : [(MarkerHeader, "true"), (VersionHeader, found.Summary.Version ?? ObjectTable.NullVersion)],
+                : [(MarkerHeader, "true"), (VersionHeader, found.Summary.VersionName), ("Allow", "DELETE")],
         };
     }
 
     /// <summary>Names the version in the answer, unless versions mean nothing here.</summary>
     public void WriteVersion(ObjectSummary version)
     {
-        if (version.Version is not null || Version is not null || Bucket.Settings.Versioning == Versioning.Enabled)
-            Response.Headers[VersionHeader] = version.Version ?? ObjectTable.NullVersion;
+        bool namesVersion = Version is not null || Source is not null || Http.Request.Method is "GET" or "HEAD";
+        if (version.Version is not null || Bucket.Settings.Versioning is Versioning.Enabled
+            || (namesVersion && Bucket.Settings.Versioning is Versioning.Suspended))
+            Response.Headers[VersionHeader] = version.VersionName;
     }
+
+    public void RequireExpectedOwner(string header, Bucket? bucket)
+    {
+        if (Header(header) is { Length: > 0 } expected && bucket is not null && bucket.Owner != expected)
+            throw S3Exception.AccessDenied($"The bucket '{bucket.Name}' does not belong to '{expected}'.");
+    }
+
+    /// <summary>Whether a copy takes its metadata or tags from the request instead of the source.</summary>
+    public bool Replaces(string directive) => Header(directive)?.ToUpperInvariant() switch
+    {
+        "REPLACE" => true,
+        null or "COPY" => false,
+        _ => throw S3Exception.InvalidValue(directive, Header(directive), "COPY or REPLACE"),
+    };
 
     /// <summary>The algorithm whose <c>x-amz-checksum-…</c> header the request has.</summary>
     public ChecksumAlgorithm? FindChecksumHeader() =>

@@ -12,6 +12,12 @@ internal static class S3Xml
 {
     private const int MaxDepth = 8, MaxAttributes = 16;
 
+    // A tree takes about 100 bytes for each node. This is room for 10,000 parts with all their fields.
+    private const int MaxNodes = 150_000;
+
+    // The reader takes in all attributes of an element before it reports the first.
+    private const int MaxBytesBetweenTags = 64 << 10;
+
     // botocore gives up after a minute of silence.
     private static readonly TimeSpan KeepAlivePeriod = TimeSpan.FromSeconds(10);
     private static readonly byte[] Declaration = [.. "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"u8];
@@ -38,6 +44,10 @@ internal static class S3Xml
     };
 
     public static string Format(DateTimeOffset time) => time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)[..23] + "Z";
+
+    /// <summary>A time as Amazon's listings have it.</summary>
+    public static XElement? Second(string name, DateTimeOffset time) =>
+        Field(name, DateTimeOffset.FromUnixTimeSeconds(time.ToUnixTimeSeconds()));
 
     public static XElement User(string name, string user) => Element(name, Field("ID", user), Field("DisplayName", user));
 
@@ -71,22 +81,16 @@ internal static class S3Xml
         "Error",
         new XElement("Code", error.Code),
         new XElement("Message", error.Message.Visible()),
+        error.Details.Select(static detail => new XElement(detail.Name, detail.Value)),
         new XElement("Resource", http.Request.Path.ToUriComponent()),
         new XElement("RequestId", http.TraceIdentifier),
-        new XElement("HostId", "walrus")));
+        new XElement("HostId", http.TraceIdentifier)));
 
     public static XElement Parse(byte[] document, string root)
     {
         try
         {
-            // Building a deep tree takes quadratic time.
-            using var scan = XmlReader.Create(new MemoryStream(document), Reading);
-            while (scan.Read())
-            {
-                if (scan.Depth > MaxDepth || scan.AttributeCount > MaxAttributes)
-                    throw new XmlException("It is nested too deeply, or has too many attributes.");
-            }
-
+            RequireSmallTree(document);
             using var reader = XmlReader.Create(new MemoryStream(document), Reading);
             var element = XElement.Load(reader);
             return element.Name.LocalName == root ? element : throw new XmlException($"Its root is {element.Name.LocalName}.");
@@ -116,6 +120,24 @@ internal static class S3Xml
         parent?.Elements().FirstOrDefault(child => !names.Contains(child.Name.LocalName)) is { } unknown
             ? throw S3Exception.MalformedXml($"{parent.Name.LocalName} has the unknown element {unknown.Name.LocalName}.")
             : parent;
+
+    /// <summary>Building a deep tree takes quadratic time, and a wide one much more memory than its text.</summary>
+    private static void RequireSmallTree(byte[] document)
+    {
+        foreach (Range range in new ReadOnlySpan<byte>(document).Split((byte)'<'))
+        {
+            if (document.AsSpan(range).Length > MaxBytesBetweenTags)
+                throw new XmlException($"A tag or a value has more than {MaxBytesBetweenTags} bytes.");
+        }
+
+        using var scan = XmlReader.Create(new MemoryStream(document), Reading);
+        for (int nodes = 0; scan.Read();)
+        {
+            nodes += scan.NodeType is XmlNodeType.EndElement or XmlNodeType.Text or XmlNodeType.Whitespace ? 0 : 1 + scan.AttributeCount;
+            if (scan.Depth > MaxDepth || scan.AttributeCount > MaxAttributes || nodes > MaxNodes)
+                throw new XmlException("It is nested too deeply, or has too many elements or attributes.");
+        }
+    }
 
     private static async Task WriteAsync(HttpContext http, XElement root)
     {

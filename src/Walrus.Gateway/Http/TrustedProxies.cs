@@ -1,0 +1,76 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.HttpOverrides;
+using IPNetwork = System.Net.IPNetwork;
+
+namespace Walrus.Gateway.Http;
+
+/// <summary>The proxies whose <c>X-Forwarded-For</c> and <c>X-Forwarded-Proto</c> count.</summary>
+internal sealed class TrustedProxies(IPNetwork[] ranges)
+{
+    public const string Expected = "a comma list of addresses or ranges, such as 127.0.0.1,10.0.0.0/8";
+
+    public static readonly TrustedProxies None = new([]);
+
+    private static readonly TrustedProxies Private =
+        TryParse("127.0.0.0/8,10.0.0.0/8,100.64.0.0/10,169.254.0.0/16,172.16.0.0/12,192.168.0.0/16,::1,fc00::/7,fe80::/10")!;
+
+    private static readonly string[] ForwardingHeaders =
+        ["X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Host", "X-Real-IP", "Forwarded"];
+
+    /// <summary>Returns null if any entry is invalid.</summary>
+    public static TrustedProxies? TryParse(string text)
+    {
+        IPNetwork?[] all = [.. text.Split(',', StringSplitOptions.TrimEntries).Select(TryParseRange)];
+        return all.Contains(null) ? null : new TrustedProxies([.. all.OfType<IPNetwork>()]);
+    }
+
+    public static IPAddress? AddressOf(HttpContext http) =>
+        http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : http.Connection.RemoteIpAddress;
+
+    /// <summary>Gives requests from these proxies the address and the scheme of their clients.</summary>
+    public void Use(IApplicationBuilder application)
+    {
+        if (ranges is [])
+            return;
+
+        ForwardedHeadersOptions options = new()
+        {
+            ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto,
+            ForwardLimit = null,
+        };
+        options.KnownProxies.Clear();
+        options.KnownIPNetworks.Clear();
+        Array.ForEach(ranges, options.KnownIPNetworks.Add);
+        application.Use(NoteHiddenClient).UseForwardedHeaders(options);
+    }
+
+    /// <summary>Whether a proxy has passed the request on, and its client's address is unknown.</summary>
+    public bool HidesClient(HttpContext http) => ranges is [] ? IsForwarded(http) : http.Items.ContainsKey(this);
+
+    /// <summary>Until the operator names proxies, any peer in a private network may say that its client uses HTTPS.</summary>
+    public bool IsSecure(HttpContext http) => http.Request.IsHttps
+        || (ranges is [] && http.Request.Headers["X-Forwarded-Proto"] == "https" && (AddressOf(http) is null || Private.Sent(http)));
+
+    private static bool IsForwarded(HttpContext http) => Array.Exists(ForwardingHeaders, http.Request.Headers.ContainsKey);
+
+    /// <summary>The parser of addresses would take "10" for 0.0.0.10.</summary>
+    private static IPNetwork? TryParseRange(string text) => text switch
+    {
+        _ when !text.Contains(':', StringComparison.Ordinal) && text.AsSpan().Count('.') != 3 => null,
+        _ when IPNetwork.TryParse(text, out IPNetwork range) => range,
+        _ => IPAddress.TryParse(text, out IPAddress? one) ? new IPNetwork(one, 8 * one.GetAddressBytes().Length) : null,
+    };
+
+    private bool Sent(HttpContext http) => AddressOf(http) is { } peer && Array.Exists(ranges, range => range.Contains(peer));
+
+    /// <summary>A proxy that does not name its client must not lend it its own address.</summary>
+    private Task NoteHiddenClient(HttpContext http, RequestDelegate next)
+    {
+        string? client = http.Request.Headers.GetCommaSeparatedValues("X-Forwarded-For").LastOrDefault();
+        if (Sent(http) && IsForwarded(http) && !IPEndPoint.TryParse(client ?? "", out _))
+            http.Items[this] = null;
+        return next(http);
+    }
+}

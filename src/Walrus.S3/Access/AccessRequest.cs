@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Net;
+using Walrus.Client.S3;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Access;
+
+/// <summary>The sender of a request; without a key it is anonymous.</summary>
+internal sealed record Caller(S3KeyBody? Key)
+{
+    public static readonly Caller Anonymous = new(Key: null);
+
+    /// <summary>A key reaches the buckets of its user, or one of them. The root key reaches all.</summary>
+    public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
+
+    /// <summary>Outside its bucket, a key for one bucket can do no more than an anonymous caller.</summary>
+    public string? UserIn(Bucket bucket) => Key is { } key && (key.Bucket ?? bucket.Name) == bucket.Name ? key.User : null;
+}
+
+/// <summary>How an action relates to the request that implies it.</summary>
+internal enum Purpose
+{
+    /// <summary>The request asks for the action itself.</summary>
+    Direct,
+
+    /// <summary>A header of a store sets up the new object.</summary>
+    SetsUpObject,
+
+    /// <summary>The same, with an ACL that names nobody but the writer and the bucket's owner. Only a denial refuses it.</summary>
+    GrantsNothing,
+
+    /// <summary>It adds to a multipart upload, whose creation has met the conditions on the new object.</summary>
+    ContinuesUpload,
+}
+
+/// <summary>A question for <see cref="AccessRules"/>. <c>Bucket</c> is the one that the request names, if it exists.</summary>
+internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Bucket)
+{
+    /// <summary>The object's key; empty for an action on the bucket.</summary>
+    public string Key { get; init; } = "";
+
+    /// <summary>The attributes of the version that the action concerns, if it exists.</summary>
+    public ObjectAttributes? Object { get; init; }
+
+    public Purpose Purpose { get; init; }
+
+    public AccessContext Context { get; init; } = new();
+
+    /// <summary>The same question about one version of a key, or about its current object.</summary>
+    public AccessRequest About(string key, string? versionId, StoredObject? found) => this with
+    {
+        Key = key,
+        Object = found is { Summary.IsMarker: false } ? found.Summary.Attributes : null,
+        Context = Context with { VersionId = versionId },
+    };
+
+    /// <summary>The same question with another action. Without versioning, the version "null" is just the object.</summary>
+    public AccessRequest For(S3Action action)
+    {
+        bool isVersion = Context.VersionId is not null && Bucket?.Settings.Versioning is not (null or Versioning.Off);
+        return this with { Action = isVersion ? action.ForVersion() : action };
+    }
+}
+
+/// <summary>Where a request comes from. A proxy that the operator has not named hides the address.</summary>
+internal readonly record struct RequestSource(IPAddress? Address, bool IsSecure, bool IsHidden = false);
+
+/// <summary>The values that a policy's conditions can test.</summary>
+internal sealed record AccessContext
+{
+    public const string RequestTag = "s3:requestobjecttag/";
+
+    // The keys of ten tags.
+    private const int MaxTagLetters = 1280;
+
+    public DateTimeOffset Now { get; init; }
+
+    public RequestSource Source { get; init; }
+
+    public string? VersionId { get; init; }
+
+    /// <summary>The tags that the request gives an object.</summary>
+    public Tag[]? Tags { get; init; }
+
+    public Retention? Retention { get; init; }
+
+    public bool? LegalHold { get; init; }
+
+    /// <summary>Headers and parameters, by their condition keys in lower case.</summary>
+    public ImmutableDictionary<string, string> Values { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>The most letters that one condition compares.</summary>
+    public int LongestValue => Values.Values.Select(static value => value.Length).Append(MaxTagLetters).Max();
+
+    /// <summary>Sets or removes one of the <see cref="Values"/>.</summary>
+    public AccessContext With(string key, string? value) =>
+        this with { Values = value is null ? Values.Remove(key) : Values.SetItem(key, value) };
+
+    /// <summary>Null if the request has no value for this key.</summary>
+    public string[]? Find(string key)
+    {
+        if (key == "s3:requestobjecttagkeys")
+            return Tags?.Select(static tag => tag.Key).ToArray();
+
+        string? value = key switch
+        {
+            "aws:sourceip" => Source.Address?.ToString(),
+            "aws:securetransport" => Source.IsSecure ? "true" : "false",
+            "aws:currenttime" or "aws:epochtime" => Show(Now.ToUnixTimeSeconds()),
+            "s3:versionid" => VersionId,
+            "s3:object-lock-mode" => Retention?.Mode.ToString().ToUpperInvariant(),
+            "s3:object-lock-retain-until-date" => Retention?.Until.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
+            "s3:object-lock-remaining-retention-days" => Retention is null ? null : Show(DaysUntil(Retention.Until)),
+            "s3:object-lock-legal-hold" => LegalHold switch { true => "ON", false => "OFF", null => null },
+            _ when key.StartsWith(RequestTag, StringComparison.Ordinal) => Tags?.FirstOrDefault(tag => RequestTag + tag.Key == key)?.Value,
+            _ => Values.GetValueOrDefault(key),
+        };
+        return value is null ? null : [value];
+    }
+
+    private long DaysUntil(DateTimeOffset date) => (long)Math.Ceiling((date - Now).TotalDays);
+
+    private static string Show(long number) => number.ToString(CultureInfo.InvariantCulture);
+}

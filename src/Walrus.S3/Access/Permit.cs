@@ -1,0 +1,47 @@
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Access;
+
+/// <summary>A question that <see cref="AccessRules"/> has allowed. <c>Extras</c> are the optional actions that come with it.</summary>
+internal sealed record Permit(AccessRequest Question, S3Action[] Extras)
+{
+    private readonly bool _dependsOnObject = AccessRules.DependsOnObject(Question);
+
+    public AccessContext Context => Question.Context;
+
+    public bool BypassesGovernance => Allows(S3Action.BypassGovernanceRetention);
+
+    /// <exception cref="S3Exception">The question, or one of those that it implies, is refused.</exception>
+    public static Permit Require(AccessRequest question, IEnumerable<AccessRequest> implied, IEnumerable<S3Action> optional)
+    {
+        // A caller who may list the bucket may also learn that a key does not exist.
+        bool readsNothing = question is { Object: null, Action: S3Action.GetObject or S3Action.GetObjectVersion };
+        if (readsNothing && AccessRules.Allows(AsListing(question)))
+            return new Permit(question, Extras: []);
+
+        if (implied.Prepend(question).Select(AccessRules.FindRefusal).FirstOrDefault(static refusal => refusal is not null) is { } reason)
+            throw S3Exception.AccessDenied(reason);
+        return Of(question, optional);
+    }
+
+    /// <summary>The permit for a question that is known to be allowed.</summary>
+    public static Permit Of(AccessRequest question, IEnumerable<S3Action> optional) =>
+        new(question, [.. optional.Where(action => AccessRules.Allows(question.For(action)))]);
+
+    public bool Allows(S3Action optional) => Extras.Contains(optional);
+
+    /// <summary>A transaction calls this with the version that it finds. After a change, the client must repeat the request.</summary>
+    public StoredObject? RequireUnchanged(StoredObject? found)
+    {
+        if (!_dependsOnObject || found is not { Summary: { IsMarker: false, Attributes: var now } })
+            return found;
+
+        ObjectAttributes judged = Question.Object ?? ObjectAttributes.None;
+        bool isSame = (now.Owner, now.LegalHold, now.Acl is null) == (judged.Owner, judged.LegalHold, judged.Acl is null)
+            && now.Acl.AsSpan().SequenceEqual(judged.Acl) && now.Tags.AsSpan().SequenceEqual(judged.Tags);
+        return isSame ? found : throw S3Exception.ObjectChanged();
+    }
+
+    private static AccessRequest AsListing(AccessRequest read) =>
+        read.For(S3Action.ListBucket) with { Context = read.Context.With("s3:prefix", read.Key) };
+}

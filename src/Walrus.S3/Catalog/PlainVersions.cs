@@ -1,0 +1,87 @@
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Catalog;
+
+/// <summary>
+/// The versions that a backup has unencrypted, and that have been stored again since. A ledger from that backup lacks their new blobs, so
+/// they get their old bytes back. Maintenance then encrypts them once more.
+/// </summary>
+internal sealed class PlainVersions
+{
+    private readonly List<(StoredObject Now, List<Part> Saved)> _versions = [];
+
+    // The new extent for each one of the backup; null until its bytes have come.
+    private readonly Dictionary<long, Segment?> _extents = [];
+
+    public static async Task<PlainVersions> FindAsync(SqlSession db, Stream savedRows)
+    {
+        HashSet<long> encrypted = [.. await db.QueryAsync(
+            """
+            SELECT id FROM (SELECT id, attributes FROM object UNION ALL SELECT id, attributes FROM object_version) o
+            WHERE attributes LIKE '%"IsSealed":true%'
+            """,
+            static row => row.GetInt64(0))];
+        PlainVersions found = new();
+        foreach (Func<string, object?> saved in encrypted.Count == 0 ? [] : SnapshotFormat.ReadVersions(savedRows))
+        {
+            long id = (long)saved("id")!;
+            if (encrypted.Contains(id) && !ObjectAttributes.Decode(saved("attributes") as string).IsSealed)
+                found.AddIfSame((await db.FindVersionsAsync([id]))[0], saved);
+        }
+
+        return found;
+    }
+
+    /// <summary>Gives each version whose bytes are all among the copies those bytes back. Returns the number of new extents.</summary>
+    public async Task<long> RestoreAsync(SqlSession db, IEnumerable<ExtentCopy> copies)
+    {
+        if (_versions.Count == 0)
+            return 0;
+
+        foreach (ExtentCopy copy in copies.Where(copy => _extents.ContainsKey(copy.Id)))
+        {
+            Extent plain = new(Id: 0, copy.Bytes.Length, SealedKey: null, copy.Bytes, Location: null);
+            NewContent content = new([new NewExtent(plain, plain.Length, Placement: null)], Shared: []);
+            _extents[copy.Id] = (await db.AddContentAsync(BlobTable.NoBucket, content))[0];
+            await db.FlushAsync();
+        }
+
+        foreach ((StoredObject now, List<Part> saved) in _versions)
+        {
+            if (saved.SelectMany(static part => part.Segments).All(segment => _extents[segment.Extent] is not null))
+                await ReplaceAsync(db, now, saved.ConvertAll(Renumber));
+        }
+
+        Segment[] added = [.. _extents.Values.OfType<Segment>()];
+        db.Release(added);
+        return added.Length;
+    }
+
+    private static async Task ReplaceAsync(SqlSession db, StoredObject now, List<Part> parts)
+    {
+        const string BucketOf = "SELECT bucket FROM object WHERE id = $1 UNION ALL SELECT bucket FROM object_version WHERE id = $1";
+        Bucket bucket = (await db.FindBucketAsync(await db.NumberAsync(BucketOf, now.Summary.Id)))!;
+        ObjectSummary summary = now.Summary with { Attributes = now.Summary.Attributes with { IsSealed = false } };
+        StoredObject plain = now with { Summary = summary, Parts = parts };
+        await db.RetainAsync(plain.Segments);
+        long[] extents = [.. plain.Segments.Select(static segment => segment.Extent)];
+        db.Execute($"UPDATE extent SET bucket = $2 WHERE id {db.InList}", extents, bucket.Id);
+        db.Release(now.Segments);
+        await db.UpdateVersionAsync(bucket, plain);
+    }
+
+    /// <summary>A restored catalog gives ids out again.</summary>
+    private void AddIfSame(StoredObject now, Func<string, object?> saved)
+    {
+        if (!Equals(saved("modified"), now.Summary.Modified.ToUnixTimeMilliseconds()) || !Equals(saved("etag"), now.Summary.ETag))
+            return;
+
+        List<Part> parts = Part.Decode((byte[])saved("parts")!);
+        _versions.Add((now, parts));
+        foreach (Segment segment in parts.SelectMany(static part => part.Segments))
+            _extents[segment.Extent] = null;
+    }
+
+    private Part Renumber(Part part) =>
+        part with { Segments = [.. part.Segments.Select(segment => segment with { Extent = _extents[segment.Extent]!.Value.Extent })] };
+}

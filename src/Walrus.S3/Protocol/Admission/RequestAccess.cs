@@ -1,0 +1,212 @@
+using System.Collections.Immutable;
+using Walrus.S3.Access;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+using Walrus.S3.Protocol.Documents;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol.Admission;
+
+/// <summary>What a request brings besides its action and key.</summary>
+internal enum RequestKind
+{
+    Plain,
+
+    /// <summary>Its headers set up a new object.</summary>
+    Store,
+    Copy,
+
+    /// <summary>It adds to a multipart upload, or completes one.</summary>
+    Part,
+    PartCopy,
+
+    // The remaining kinds are judged by their documents.
+    Tags,
+    Retention,
+    LegalHold,
+    Deletes,
+}
+
+/// <summary>
+/// Puts all that a request implies to <see cref="AccessRules"/>, once and before any transaction. Operations get the result as a
+/// <see cref="Permit"/>, and ask nothing themselves.
+/// </summary>
+internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budget)
+{
+    private const string CustomerAlgorithm = $"{EncryptionHeaders.Own}-customer-algorithm";
+
+    // A store with all its headers, or a read with all its details.
+    private const int MostQuestions = 5;
+
+    public async Task DecideAsync(S3Request request, S3Action action, RequestKind kind)
+    {
+        AccessRequest question = Ask(request).For(action);
+        if (kind >= RequestKind.Tags)
+            await ReadDocumentAsync(request, question, kind);
+        if (kind == RequestKind.Deletes)
+        {
+            request.Deletions = await DecideDeletesAsync(request, question);
+            return;
+        }
+
+        if (kind is RequestKind.Copy or RequestKind.PartCopy)
+            request.Source = await DecideSourceAsync(request, question);
+        question = Complete(request, question, kind);
+        await PayAsync(request, question);
+        IEnumerable<AccessRequest> implied = kind is RequestKind.Store or RequestKind.Copy ? AskAboutNewObject(request, question) : [];
+        request.Permit = Permit.Require(question, implied, FindOptionalActions(request, question));
+    }
+
+    /// <summary>The question for the request's own bucket, key and version. Only a policy looks at headers and parameters.</summary>
+    private static AccessRequest Ask(S3Request request)
+    {
+        AccessContext context = new() { Now = request.Now, Source = request.From };
+        if (request.Found.Bucket?.Settings.Policy is not null || request.Header(S3Request.CopySourceHeader) is not null)
+            context = context with { Values = ReadValues(request) };
+        AccessRequest question = new(request.Caller, default, request.Found.Bucket) { Context = context };
+        return question.About(request.Key, request.Version, request.Found.Object);
+    }
+
+    private static ImmutableDictionary<string, string> ReadValues(S3Request request)
+    {
+        (string Key, string? Value)[] values =
+        [
+            .. PolicyCondition.Headers.Select(known => (known.Key, request.Header(known.Value))),
+            ("s3:prefix", request.Key.Length == 0 ? request.Parameter("prefix") ?? "" : null),
+            ("s3:delimiter", request.Parameter("delimiter")),
+            ("s3:max-keys", request.Parameter("max-keys")),
+        ];
+        return values.Where(static pair => pair.Value is not null)
+            .ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value!);
+    }
+
+    /// <summary>Adds the values that the request gives its object.</summary>
+    private static AccessRequest Complete(S3Request request, AccessRequest question, RequestKind kind)
+    {
+        AccessContext context = question.Context;
+        if (request.Source is { } source)
+            context = context.With($"s3:{S3Request.CopySourceHeader}", source.Name.Path);
+        if (kind is RequestKind.Store or RequestKind.Copy)
+        {
+            (Retention? retention, bool? hold) = LockDocument.FromHeaders(request, request.Now);
+            bool copiesTags = kind == RequestKind.Copy && !request.Replaces(S3Request.TaggingDirective);
+            context = context with { Tags = copiesTags ? request.Source!.Tags : request.Tags, Retention = retention, LegalHold = hold };
+        }
+
+        context = kind switch
+        {
+            RequestKind.Tags => context with { Tags = TagDocument.Read(request.Document, TagDocument.MaxOnObject) },
+            RequestKind.Retention => context with { Retention = LockDocument.ReadRetention(request.Document, request.Now) },
+            RequestKind.LegalHold => context with { LegalHold = LockDocument.ReadHold(request.Document) },
+            _ => context,
+        };
+        Purpose purpose = kind is RequestKind.Part or RequestKind.PartCopy ? Purpose.ContinuesUpload : Purpose.Direct;
+        return question with { Context = context, Purpose = purpose };
+    }
+
+    /// <summary>Each header of a store needs the action that would set the same later.</summary>
+    private static IEnumerable<AccessRequest> AskAboutNewObject(S3Request request, AccessRequest store)
+    {
+        AccessRequest setUp = store with { Object = null, Purpose = Purpose.SetsUpObject };
+        string owner = request.Bucket.Owner, writer = request.Caller.UserIn(request.Bucket) ?? owner;
+        if (AclDocument.FromHeaders(request, writer, owner) is { } acl)
+        {
+            bool grantsNothing = acl.All(grant => grant.User == writer || grant.User == owner);
+            yield return setUp with { Action = S3Action.PutObjectAcl, Purpose = grantsNothing ? Purpose.GrantsNothing : setUp.Purpose };
+        }
+
+        if (store.Context.Tags is not null)
+            yield return setUp with { Action = S3Action.PutObjectTagging };
+        if (store.Context.Retention is not null)
+            yield return setUp with { Action = S3Action.PutObjectRetention };
+        if (store.Context.LegalHold == true)
+            yield return setUp with { Action = S3Action.PutObjectLegalHold };
+    }
+
+    /// <summary>Actions that the request can do without. The right to read an object does not include its tags and locks.</summary>
+    private static IEnumerable<S3Action> FindOptionalActions(S3Request request, AccessRequest question)
+    {
+        if (question.Action is S3Action.GetObject or S3Action.GetObjectVersion)
+            return [S3Action.GetObjectTagging, S3Action.GetObjectRetention, S3Action.GetObjectLegalHold];
+        if (question is { Action: S3Action.CreateBucket, Bucket: not null })
+            return [S3Action.PutBucketAcl];
+
+        bool bypasses = bool.TryParse(request.Header("x-amz-bypass-governance-retention"), out bool asks) && asks;
+        return bypasses && question.Action.ConcernsObject() ? [S3Action.BypassGovernanceRetention] : [];
+    }
+
+    private async Task ReadDocumentAsync(S3Request request, AccessRequest question, RequestKind kind)
+    {
+        if (AccessRules.FindEarlyRefusal(question) is { } refusal)
+            throw S3Exception.AccessDenied(refusal);
+        await budget.ReadDocumentAsync(request, kind == RequestKind.Deletes ? RequestBudget.MaxListBytes : RequestBudget.MaxSettingBytes);
+    }
+
+    private ValueTask PayAsync(S3Request request, AccessRequest question) => budget.PayAsync(request, MostQuestions * StepsFor(question));
+
+    private static long StepsFor(AccessRequest question) =>
+        question.Bucket is { } bucket && BucketPolicy.Of(bucket) is { } policy ? policy.StepsFor(question) : 0;
+
+    /// <summary>The source is judged as a read of it would be: with its own bucket, version and key.</summary>
+    private async Task<CopySource> DecideSourceAsync(S3Request request, AccessRequest copy)
+    {
+        (CopyName name, Bucket bucket, StoredObject? found) = await FindSourceAsync(request);
+        request.RequireExpectedOwner("x-amz-source-expected-bucket-owner", bucket);
+        AccessContext context = copy.Context with
+        {
+            Values = copy.Context.Values.RemoveRange(copy.Context.Values.Keys.Where(static key => key is ['s', '3', ..])),
+        };
+        context = context.With($"s3:{S3Request.CopySourceHeader}", name.Path)
+            .With($"s3:{CustomerAlgorithm}", request.Header($"{EncryptionHeaders.OfSource}-customer-algorithm"));
+        AccessRequest read = (copy with { Bucket = bucket, Context = context })
+            .About(name.Key, name.Version, found).For(S3Action.GetObject);
+        await PayAsync(request, read);
+        bool showsTags = Permit.Require(read, implied: [], [S3Action.GetObjectTagging]).Allows(S3Action.GetObjectTagging);
+        return new CopySource(name, bucket, found, showsTags ? found?.Summary.Attributes.Tags : null);
+    }
+
+    private async Task<(CopyName, Bucket, StoredObject?)> FindSourceAsync(S3Request request)
+    {
+        CopyName[] names = CopyName.Read(request);
+        Bucket bucket = await catalog.QueryAsync(db => db.GetBucketAsync(names[0].Bucket));
+        foreach (CopyName name in names)
+        {
+            if (await catalog.QueryAsync(db => db.FindVersionAsync(bucket, name.Key, name.Version)) is { } found)
+                return (name, bucket, found);
+        }
+
+        return (names[0], bucket, null);
+    }
+
+    /// <summary>Each entry is judged as a request of its own, with its own version and ETag.</summary>
+    private async Task<Deletions> DecideDeletesAsync(S3Request request, AccessRequest all)
+    {
+        Deletions list = DeleteDocument.Read(request.Document);
+        Deletion[] entries = list.Entries;
+        StoredObject?[] found = new StoredObject?[entries.Length];
+        long steps = 2 * entries.Sum(entry => StepsFor(AskAbout(entry, found: null)));
+        await budget.PayAsync(request, steps + (request.Caller.Key is null ? entries.Length * RequestBudget.StepsPerRow : 0));
+        if (AccessRules.DependsOnObject(all))
+            await catalog.ReadAsync(FindAllAsync);
+        return list with { Entries = [.. entries.Zip(found, Decide)] };
+
+        AccessRequest AskAbout(Deletion entry, StoredObject? found) =>
+            (all with { Context = all.Context.With("s3:if-match", entry.ETag) })
+                .About(entry.Key, entry.Version, found).For(S3Action.DeleteObject);
+
+        async Task<bool> FindAllAsync(SqlSession db)
+        {
+            foreach ((int index, Deletion entry) in entries.Index().Where(static entry => entry.Item.Refusal is null))
+                found[index] = await db.FindVersionAsync(request.Bucket, entry.Key, entry.Version);
+            return true;
+        }
+
+        Deletion Decide(Deletion entry, StoredObject? version)
+        {
+            AccessRequest question = AskAbout(entry, version);
+            return AccessRules.FindRefusal(question) is { } reason
+                ? entry with { Refusal = S3Exception.AccessDenied(reason) }
+                : entry with { Permit = Permit.Of(question, FindOptionalActions(request, question)) };
+        }
+    }
+}

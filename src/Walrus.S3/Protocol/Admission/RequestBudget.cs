@@ -1,0 +1,118 @@
+using System.Threading.RateLimiting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Walrus.Http;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol.Admission;
+
+/// <summary>
+/// Keeps costly requests from taking the processor and the memory of all others. Work is counted in steps of about two nanoseconds, and
+/// paid for before it is done. Ordinary requests are free. Unsigned ones have their own budget, so they cannot use up that of the keys.
+/// </summary>
+internal sealed class RequestBudget : IDisposable
+{
+    /// <summary>Room for 10,000 parts with checksums, or for 1000 keys in which every character is escaped.</summary>
+    public const int MaxListBytes = 8 << 20;
+
+    public const int MaxSettingBytes = 256 << 10;
+
+    /// <summary>The cost of one row in the write transaction, for which all other writes wait.</summary>
+    public const long StepsPerRow = 100_000;
+
+    private const long StepsPerToken = 1000, FreeSteps = 200_000, MaxSteps = 250_000_000, StepsPerParsedByte = 16;
+    private const int FreeBodyBytes = 8 << 10, PeriodsPerSecond = 4;
+
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
+
+    private readonly Share _signed = new(stepsPerSecond: 200_000_000, documentBytes: 64 << 20);
+    private readonly Share _unsigned = new(stepsPerSecond: 40_000_000, documentBytes: 16 << 20);
+    private readonly TokenBucketRateLimiter _refusals = CreateBucket(size: 2000, perSecond: 200);
+
+    private sealed class Share(long stepsPerSecond, int documentBytes)
+    {
+        public TokenBucketRateLimiter Work { get; } = CreateBucket(TokensFor(MaxSteps), TokensFor(stepsPerSecond));
+
+        public ConcurrencyLimiter Documents { get; } = Limiters.Create(documentBytes, waiting: int.MaxValue);
+    }
+
+    /// <summary>Waits until the request may do this much work.</summary>
+    public async ValueTask PayAsync(S3Request request, long steps)
+    {
+        if (steps <= FreeSteps)
+            return;
+        if (steps > MaxSteps)
+        {
+            throw S3Exception.InvalidRequest(
+                "The bucket's rules would take too long to check this request. Send shorter headers, or fewer keys at a time.");
+        }
+
+        _ = await TryAcquireAsync(ShareOf(request).Work, TokensFor(steps), request.Http) ?? throw Busy();
+    }
+
+    /// <summary>Reads a small body whole, into <see cref="S3Request.Document"/>. Its memory counts until the request ends.</summary>
+    public async Task ReadDocumentAsync(S3Request request, int maxBytes, bool checksumCoversBody = true)
+    {
+        // No read has a body.
+        maxBytes = request.Caller.Key is null && request.Http.Request.Method is "GET" or "HEAD" ? 0 : maxBytes;
+        long bytes = request.Body.Length ?? (HasBody(request.Http) ? maxBytes : 0);
+        if (bytes > FreeBodyBytes && bytes <= maxBytes)
+        {
+            if (request.Caller.Key is null)
+                await PayAsync(request, bytes * StepsPerParsedByte);
+            RateLimitLease memory = await TryAcquireAsync(ShareOf(request).Documents, (int)bytes, request.Http) ?? throw Busy();
+            request.Response.RegisterForDispose(memory);
+        }
+
+        request.Document = await request.Body.ReadDocumentAsync(maxBytes, checksumCoversBody);
+    }
+
+    /// <summary>
+    /// Delays the refusal of a stranger while there are too many. The web server reads the rest of a refused body, so that the client gets
+    /// to see the answer. Returns false if the budget has no room for that.
+    /// </summary>
+    public async Task<bool> PayForRefusalAsync(HttpContext http)
+    {
+        await TryAcquireAsync(_refusals, 1, http);
+        long bytes = http.Request.ContentLength ?? (HasBody(http) ? MaxListBytes : 0);
+        return bytes <= FreeBodyBytes || (bytes <= MaxSteps && _unsigned.Work.AttemptAcquire(TokensFor(bytes)).IsAcquired);
+    }
+
+    public void Dispose()
+    {
+        _signed.Work.Dispose();
+        _unsigned.Work.Dispose();
+        _refusals.Dispose();
+    }
+
+    private static bool HasBody(HttpContext http) => http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false;
+
+    private static int TokensFor(long steps) => (int)(steps / StepsPerToken);
+
+    private static S3Exception Busy() => S3Exception.SlowDown("The server has too many costly requests.");
+
+    private static TokenBucketRateLimiter CreateBucket(int size, int perSecond) => new(new TokenBucketRateLimiterOptions
+    {
+        TokenLimit = size,
+        TokensPerPeriod = perSecond / PeriodsPerSecond,
+        ReplenishmentPeriod = TimeSpan.FromSeconds(1) / PeriodsPerSecond,
+        QueueLimit = int.MaxValue,
+    });
+
+    /// <summary>Null if the wait is too long, or the client has left.</summary>
+    private static async ValueTask<RateLimitLease?> TryAcquireAsync(RateLimiter limiter, int permits, HttpContext http)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+        limit.CancelAfter(MaxWait);
+        try
+        {
+            return await limiter.AcquireAsync(permits, limit.Token) is { IsAcquired: true } lease ? lease : null;
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private Share ShareOf(S3Request request) => request.Caller.Key is null ? _unsigned : _signed;
+}

@@ -1,0 +1,41 @@
+using System.Text;
+using System.Xml.Linq;
+using Walrus.S3.Catalog;
+using Walrus.S3.Protocol.Requests;
+using static Walrus.S3.Protocol.Requests.S3Xml;
+
+namespace Walrus.S3.Protocol.Documents;
+
+/// <summary>The keys and versions of a bulk delete as XML.</summary>
+internal static class DeleteDocument
+{
+    public static Deletions Read(byte[] document)
+    {
+        XElement root = Parse(document, "Delete");
+        XElement[] entries = [.. root.Children("Object")];
+        if (entries.Length is 0 or > S3Request.MaxPageSize || !entries.All(static entry => IsKey(entry.Text("Key"))))
+            throw S3Exception.MalformedXml($"A request deletes 1 to {S3Request.MaxPageSize} objects, each with a Key of valid Unicode.");
+        return new Deletions(Array.ConvertAll(entries, ReadEntry), bool.TryParse(root.Text("Quiet"), out bool isQuiet) && isQuiet);
+    }
+
+    /// <summary>Half of a surrogate pair would be encoded as the replacement character, which is another key.</summary>
+    private static bool IsKey(string? key) => key is { Length: > 0 } && Encoding.UTF8.GetString(key.ToUtf8()) == key;
+
+    /// <summary>An invalid entry is refused by itself.</summary>
+    private static Deletion ReadEntry(XElement xml)
+    {
+        Deletion entry = new(xml.Text("Key")!, xml.Text("VersionId"), xml.Text("ETag"));
+        try
+        {
+            S3Request.RequireKeyLength(entry.Key);
+            return (xml.Text("Size") ?? xml.Text("LastModifiedTime")) is null
+                ? entry with { Version = S3Request.ParseVersion(entry.Version) }
+                : throw S3Exception.NotImplemented("conditions on size or time");
+        }
+        catch (S3Exception invalid)
+        {
+            bool isVersion = invalid.Details is [(_, "versionId"), ..];
+            return entry with { Refusal = isVersion ? S3Exception.NoSuchVersion(entry.Key, entry.Version!) : invalid };
+        }
+    }
+}

@@ -1,0 +1,14 @@
+using Walrus.S3.Access;
+
+namespace Walrus.S3.Protocol.Requests;
+
+/// <summary>The document of DeleteObjects.</summary>
+internal sealed record Deletions(Deletion[] Entries, bool IsQuiet);
+
+/// <summary>A key or version to delete. Once it is judged, it has a permit or a refusal.</summary>
+internal sealed record Deletion(string Key, string? Version, string? ETag)
+{
+    public Permit? Permit { get; init; }
+
+    public S3Exception? Refusal { get; init; }
+}

@@ -1,0 +1,38 @@
+using System.Text.RegularExpressions;
+using CsCheck;
+using Walrus.S3.Access;
+
+namespace Walrus.S3.Tests.Access;
+
+public sealed class PolicyPatternTests
+{
+    [Fact]
+    public void A_pattern_matches_what_its_regular_expression_matches() =>
+        Gen.Select(Gen.String[Gen.Char["aab*?"], 0, 9], Gen.String[Gen.Char["aab"], 0, 12]).ForAll(
+            static (pattern, text) =>
+            {
+                string expression = $"^{pattern.Replace('?', '.').Replace("*", ".*", StringComparison.Ordinal)}$";
+                Assert.Equal(Regex.IsMatch(text, expression), new PolicyPattern(pattern).Matches(text, user: null));
+            },
+            iter: 3000);
+
+    [Theory]
+    [InlineData("home/${aws:username}/*", "home/a*/x", "a*", true)]
+    [InlineData("home/${aws:username}/*", "home/ab/x", "a*", false)]
+    [InlineData("home/${aws:username}/*", "home//x", null, false)]
+    [InlineData("a${*}", "a*", null, true)]
+    [InlineData("a${*}", "ab", null, false)]
+    public void A_variable_is_ordinary_text(string pattern, string text, string? user, bool matches) =>
+        Assert.Equal(matches, new PolicyPattern(pattern).Matches(text, user));
+
+    /// <summary>A search that starts again at every letter would take 10^11 steps here.</summary>
+    [Theory]
+    [InlineData(""), InlineData("*")]
+    public void Time_grows_with_the_sum_of_both_lengths(string end)
+    {
+        PolicyPattern pattern = new($"*{new string('a', 15_000)}b{end}");
+
+        Assert.False(pattern.Matches(new string('a', 10_000_000), user: null));
+        Assert.InRange(pattern.Cost.For(30_000), 15_000, 46_000);
+    }
+}

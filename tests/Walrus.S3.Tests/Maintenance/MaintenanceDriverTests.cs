@@ -1,0 +1,47 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans;
+using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
+using Walrus.Testing;
+
+namespace Walrus.S3.Tests.Maintenance;
+
+public sealed class MaintenanceDriverTests(Networks networks)
+{
+    [Fact]
+    public async Task Snapshots_do_not_wait_for_a_bucket_with_long_work()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        IGrainFactory grains = DispatchProxy.Create<IGrainFactory, EndlessBuckets>();
+        using MaintenanceDriver driver = ActivatorUtilities.CreateInstance<MaintenanceDriver>(network.Services(0), grains);
+
+        // A file that seems to wait for a quilt keeps the bucket busy.
+        await bucket.PutAsync("key", [1]);
+        await bucket.Service<CatalogDatabase>().WriteAsync(
+            static db => db.Execute("UPDATE extent SET created = created - 90000"), CancellationToken.None);
+        await driver.RunPeriodAsync(TestContext.Current.CancellationToken);
+        await driver.RunPeriodAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(["bucket", "snapshots", "snapshots"], ((EndlessBuckets)grains).Calls);
+    }
+
+    /// <summary>Stands in for the factory of grains. The work of a bucket never ends.</summary>
+    public class EndlessBuckets : DispatchProxy
+    {
+        internal List<string> Calls { get; } = [];
+
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            bool hasSnapshots = args is [BlobTable.NoBucket, ..];
+            Calls.Add(hasSnapshots ? "snapshots" : "bucket");
+            return new Work(hasSnapshots ? Task.FromResult(false) : new TaskCompletionSource<bool>().Task);
+        }
+
+        private sealed class Work(Task<bool> result) : IBucketGrain
+        {
+            public Task<bool> KeepAsync() => result;
+        }
+    }
+}

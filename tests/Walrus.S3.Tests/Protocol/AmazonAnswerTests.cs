@@ -1,0 +1,124 @@
+using System.Text;
+using System.Xml.Linq;
+using Walrus.Client.S3;
+using Walrus.S3.Catalog;
+
+namespace Walrus.S3.Tests.Protocol;
+
+/// <summary>Details of Amazon's answers that clients and provisioning tools rely on.</summary>
+public sealed class AmazonAnswerTests(Networks networks)
+{
+    [Theory]
+    [InlineData("PUT key", "If-None-Match: *", "Condition", "If-None-Match")]
+    [InlineData("PUT key", "If-None-Match: *", "Message", "At least one of the pre-conditions you specified did not hold")]
+    [InlineData("GET missing", "", "Key", "missing")]
+    [InlineData("GET /missing-bucket/key", "", "BucketName", "missing-bucket")]
+    [InlineData("GET key?uploadId=unknown", "", "UploadId", "unknown")]
+    [InlineData("GET ?max-keys=many", "", "ArgumentName", "max-keys")]
+    [InlineData("GET ?replication", "", "Code", "ReplicationConfigurationNotFoundError")]
+    public async Task An_error_names_what_it_is_about(string line, string headers, string element, string value)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.PutAsync("key", []);
+
+        Assert.Equal([value], (await bucket.SendAsync(line, headers: headers)).All(element));
+    }
+
+    [Fact]
+    public async Task A_provisioning_tool_creates_a_bucket_and_reads_all_its_settings()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync() with { Name = networks.NewName() };
+        await bucket.SetAsync("", "CreateBucketConfiguration", "<Tags><Tag><Key>team</Key><Value>ops</Value></Tag></Tags>");
+        await bucket.SetAsync(
+            "?lifecycle", "LifecycleConfiguration", "<Rule><Status>Enabled</Status><Expiration><Days>1</Days></Expiration></Rule>");
+
+        Assert.Equal(["ops"], (await bucket.GetAsync("?tagging")).All("Value"));
+        Reply rules = await bucket.GetAsync("?lifecycle");
+        Assert.Equal("all_storage_classes_128K", rules.Headers["x-amz-transition-default-minimum-object-size"]);
+        foreach (string setting in new[] { "notification", "logging", "accelerate" })
+            Assert.False(XElement.Parse((await bucket.GetAsync($"?{setting}")).Text).HasElements);
+        await bucket.SetAsync("?logging", "BucketLoggingStatus", "");
+        byte[] logging = "<BucketLoggingStatus><LoggingEnabled/></BucketLoggingStatus>".ToUtf8();
+        (await bucket.SendAsync("PUT ?logging", logging)).Is("501 NotImplemented");
+    }
+
+    [Theory]
+    [InlineData("list-type=2&start-after="), InlineData("marker="), InlineData("versions&key-marker="), InlineData("uploads&key-marker=")]
+    [InlineData("versions&version-id-marker=null&key-marker="), InlineData("uploads&upload-id-marker=0&key-marker=")]
+    public async Task A_listing_continues_behind_the_folder_of_its_marker(string query)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        foreach (string key in new[] { "d/1", "d/2", "e/1" })
+            await Task.WhenAll(bucket.PutAsync(key, []), bucket.StartUploadAsync(key));
+
+        foreach (string marker in new[] { "d/", "d/1" })
+            Assert.Equal(["e/"], (await bucket.GetAsync($"?delimiter=/&{query}{marker}")).All("CommonPrefixes"));
+    }
+
+    [Fact]
+    public async Task A_token_replaces_start_after()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await Task.WhenAll(bucket.PutAsync("1", []), bucket.PutAsync("2", []), bucket.PutAsync("3", []));
+
+        string token = (await bucket.GetAsync("?list-type=2&max-keys=1")).All("NextContinuationToken")[0];
+
+        Assert.Equal(["2", "3"], (await bucket.GetAsync($"?list-type=2&continuation-token={token}&start-after={token}")).All("Key"));
+    }
+
+    [Fact]
+    public async Task A_plus_in_a_copy_source_is_a_space_if_that_key_exists()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.PutAsync("a+b", [1]);
+        Assert.Equal([1], await CopyAsync("a+b"));
+
+        await bucket.PutAsync("a b", [2]);
+        Assert.Equal([2], await CopyAsync("a+b"));
+        Assert.Equal([1], await CopyAsync("a%2Bb"));
+
+        async Task<byte[]> CopyAsync(string source)
+        {
+            await bucket.PutAsync("copy", [], $"x-amz-copy-source: {bucket.Name}/{source}");
+            return (await bucket.GetAsync("copy")).Body;
+        }
+    }
+
+    [Fact]
+    public async Task A_condition_in_a_link_holds_whatever_header_its_holder_sends()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        S3Signer signer = new(new Uri(bucket.Network.S3.Url), bucket.Key!.AccessKey, bucket.Key.SecretKey, TimeProvider.System);
+        Uri link = signer.Presign(HttpMethod.Put, $"/{bucket.Name}/key", TimeSpan.FromHours(1), new() { ["If-None-Match"] = "*" });
+
+        (await bucket.SendAsync(new HttpRequestMessage(HttpMethod.Put, link))).Is("200");
+        (await bucket.SendAsync(new HttpRequestMessage(HttpMethod.Put, link) { Headers = { { "If-None-Match", "\"other\"" } } }))
+            .Is("412 PreconditionFailed");
+    }
+
+    [Fact]
+    public async Task A_completed_upload_can_be_aborted_and_its_copy_is_one_part()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string upload = await bucket.StartUploadAsync("parts");
+        string md5 = (await bucket.PutAsync($"parts?partNumber=1&uploadId={upload}", [1, 2])).Headers["ETag"];
+        (await bucket.CompleteAsync("parts", upload, [(1, md5)])).Is("200");
+
+        await bucket.DeleteAsync($"parts?uploadId={upload}");
+
+        Assert.Equal([md5], (await bucket.PutAsync("copy", [], $"x-amz-copy-source: {bucket.Name}/parts")).All("ETag"));
+        await bucket.AssertHoldsAsync("parts", [1, 2]);
+    }
+
+    [Fact]
+    public async Task A_policy_may_have_a_byte_order_mark()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string policy = """{"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "*"}}""";
+        foreach (Encoding encoding in new[] { Encoding.UTF8, Encoding.Unicode })
+        {
+            (await bucket.SendAsync("PUT ?policy", [.. encoding.Preamble, .. encoding.GetBytes(policy)])).Is("204");
+            Assert.Equal(policy, (await bucket.GetAsync("?policy")).Text);
+        }
+    }
+}
