@@ -81,7 +81,7 @@ install_for_suite() {
       from_npm s3-sdks @aws-sdk/client-s3@3.1194.0 @aws-sdk/lib-storage@3.1193.0 @aws-sdk/s3-request-presigner@3.1184.0 minio@8.0.7
       from_conda_forge s3-clients tofu awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu
       # s3fs pins its own boto3.
-      from_conda_forge s3-python python minio s3fs boto3
+      from_conda_forge s3-python python minio 's3fs>=2025' boto3
       ;;
     release)
       from_debian /usr/lib/wine/wine64 wine64 /usr/bin/wine wine /usr/bin/qemu-aarch64 qemu-user

@@ -12,6 +12,7 @@ internal sealed record PackedFileCopy(long Copied, long Missing, string? Gap = n
 internal sealed class RunningS3 : IDisposable
 {
     private const int Attempts = 5;
+    private const string Unreadable = "the server cannot read them; run 'walrus s3 verify', and back up again if it finds nothing";
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3);
 
@@ -45,7 +46,7 @@ internal sealed class RunningS3 : IDisposable
     public async Task<bool> HasBucketsAsync(CancellationToken cancellationToken) =>
         (await AskStatusAsync(cancellationToken)).Status?.Buckets.Length > 0;
 
-    /// <summary>Copies the stored bytes of packed files. A file that has been deleted since the names were read is not missed.</summary>
+    /// <summary>Copies the stored bytes of packed files. An encrypted one that has been deleted in the meantime is not missed.</summary>
     public async Task<PackedFileCopy> CopyAsync(
         CatalogExport names, Stream content, ProgressLog progress, CancellationToken cancellationToken)
     {
@@ -87,7 +88,7 @@ internal sealed class RunningS3 : IDisposable
 
         return unreadable == 0
             ? new PackedFileCopy(copied, 0)
-            : new PackedFileCopy(copied, unreadable, "the server cannot read them; run 'walrus s3 verify'", IsFaulty: true);
+            : new PackedFileCopy(copied, unreadable, Unreadable, IsFaulty: true);
     }
 
     public void Dispose() => _network.Dispose();
@@ -128,14 +129,14 @@ internal sealed class RunningS3 : IDisposable
         return files;
     }
 
-    /// <summary>Null if the network cannot deliver it.</summary>
+    /// <summary>Null if the network cannot deliver it, or the server is of release 1.0, which lacks this call.</summary>
     private async Task<byte[]?> TryReadPlaceAsync(S3BlobPlace place, CancellationToken cancellationToken)
     {
         try
         {
             return await RetryAsync(() => _client.ReadBlobAsync(place, cancellationToken), cancellationToken);
         }
-        catch (S3ClientException lost) when (lost.Code is "ServiceUnavailable" or "AccessDenied")
+        catch (S3ClientException lost) when (lost.Code is "ServiceUnavailable" or "AccessDenied" or "NoSuchKey" or "MethodNotAllowed")
         {
             return null;
         }

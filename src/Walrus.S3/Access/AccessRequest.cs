@@ -27,7 +27,7 @@ internal enum Purpose
     /// <summary>A header of a store sets up the new object.</summary>
     SetsUpObject,
 
-    /// <summary>The same, with an ACL that names nobody but the writer and the bucket's owner. Only a denial refuses it.</summary>
+    /// <summary>Only a denial refuses it: it adds nothing to the request's own action, as an ACL that names only the writer.</summary>
     GrantsNothing,
 
     /// <summary>It adds to a multipart upload, whose creation has met the conditions on the new object.</summary>
@@ -63,7 +63,7 @@ internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Buc
     }
 }
 
-/// <summary>Where a request comes from. A proxy that the operator has not named hides the address.</summary>
+/// <summary>Where a request comes from. It is hidden if a proxy has passed it on, and its client is unknown.</summary>
 internal readonly record struct RequestSource(IPAddress? Address, bool IsSecure, bool IsHidden = false);
 
 /// <summary>The values that a policy's conditions can test.</summary>
@@ -71,8 +71,8 @@ internal sealed record AccessContext
 {
     public const string RequestTag = "s3:requestobjecttag/";
 
-    // The keys of ten tags.
-    private const int MaxTagLetters = 1280;
+    // The keys of ten tags; a tag's value or a user's name; an address, a date or a number.
+    private const int MaxTagKeysLength = 1280, MaxNameLength = 256, MaxOtherLength = 48;
 
     public DateTimeOffset Now { get; init; }
 
@@ -90,8 +90,14 @@ internal sealed record AccessContext
     /// <summary>Headers and parameters, by their condition keys in lower case.</summary>
     public ImmutableDictionary<string, string> Values { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The most letters that one condition compares.</summary>
-    public int LongestValue => Values.Values.Select(static value => value.Length).Append(MaxTagLetters).Max();
+    /// <summary>The most letters that a condition on this key compares.</summary>
+    public int MaxLengthOf(string key) => key switch
+    {
+        "s3:requestobjecttagkeys" => MaxTagKeysLength,
+        "aws:username" or "aws:userid" => MaxNameLength,
+        _ when key.Contains('/', StringComparison.Ordinal) => MaxNameLength,
+        _ => Values.GetValueOrDefault(key)?.Length ?? MaxOtherLength,
+    };
 
     /// <summary>Sets or removes one of the <see cref="Values"/>.</summary>
     public AccessContext With(string key, string? value) =>

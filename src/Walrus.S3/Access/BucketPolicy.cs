@@ -15,21 +15,21 @@ internal sealed class BucketPolicy
 {
     public const string ArnPrefix = "arn:aws:s3:::";
 
-    private const int MaxBytes = 20 << 10;
+    private const int MaxBytes = 20 << 10, TextBytesPerStep = 4;
 
     private static readonly ConditionalWeakTable<string, BucketPolicy> Parsed = [];
 
     // Policies that were written for Amazon or MinIO name these too. They have no route of their own here.
     private static readonly string[] ForeignActions =
     [
-        "GetObjectAttributes", "GetObjectVersionAttributes", "GetObjectTorrent", "GetObjectVersionTorrent", "RestoreObject",
-        "PutBucketWebsite", "PutBucketRequestPayment", "ReplicateObject", "ReplicateDelete", "ReplicateTags",
-        "GetObjectVersionForReplication", "PutAccelerateConfiguration",
+        "GetObjectTorrent", "GetObjectVersionTorrent", "RestoreObject", "PutBucketWebsite", "PutBucketRequestPayment", "ReplicateObject",
+        "ReplicateDelete", "ReplicateTags", "GetObjectVersionForReplication", "PutAccelerateConfiguration",
     ];
 
     private readonly string _bucketArn;
     private readonly Statement[] _statements;
-    private readonly MatchCost _resourceCost, _conditionCost;
+    private readonly MatchCost _resourceCost;
+    private readonly (string Key, MatchCost Cost)[] _conditionCosts;
 
     /// <summary>A list of patterns. With <c>IsNegated</c>, it matches what none of them matches.</summary>
     private sealed record Selector<T>(T[] Values, bool IsNegated)
@@ -76,8 +76,10 @@ internal sealed class BucketPolicy
 
         PolicyCondition[] conditions = [.. _statements.SelectMany(static statement => statement.Conditions)];
         IEnumerable<PolicyPattern> resources = _statements.SelectMany(static statement => statement.Resources.Values);
-        _resourceCost = MatchCost.Sum(resources.Select(static pattern => pattern.Cost).Append(new MatchCost(text.Length, 0)));
-        _conditionCost = MatchCost.Sum(conditions.Select(static condition => condition.Cost));
+        MatchCost overhead = new(text.Length / TextBytesPerStep, StepsPerLetter: 0);
+        _resourceCost = MatchCost.Sum(resources.Select(static pattern => pattern.Cost).Append(overhead));
+        _conditionCosts =
+            [.. conditions.GroupBy(static one => one.Key, static one => one.Cost, static (key, all) => (key, MatchCost.Sum(all)))];
         IsPublic = _statements.Any(static statement => statement.IsPublic);
         TestsExistingTags = conditions.Any(static condition => condition.TestsExistingTag);
     }
@@ -127,8 +129,8 @@ internal sealed class BucketPolicy
     }
 
     /// <summary>The most steps that <see cref="Evaluate"/> takes.</summary>
-    public long StepsFor(AccessRequest request) =>
-        _resourceCost.For(_bucketArn.Length + request.Key.Length) + _conditionCost.For(request.Context.LongestValue);
+    public long StepsFor(AccessRequest request) => _resourceCost.For(_bucketArn.Length + request.Key.Length)
+        + _conditionCosts.Sum(test => test.Cost.For(request.Context.MaxLengthOf(test.Key)));
 
     /// <summary>Whether it allows this user the action on any object, under any condition.</summary>
     public bool CanAllow(S3Action action, string? user) =>

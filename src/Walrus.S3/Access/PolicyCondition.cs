@@ -11,7 +11,7 @@ internal sealed class PolicyCondition
     private const string ExistingTag = "s3:existingobjecttag/", SourceIp = "aws:sourceip";
 
     // Parsing an address, a number or a date costs more than comparing its letters.
-    private const int StepsPerParsedValue = 200, StepsPerParsedLetter = 8;
+    private const int StepsPerParse = 200, StepsPerParsedLetter = 8, StepsPerComparison = 10;
 
     /// <summary>The keys that stand for a header, with the header's name.</summary>
     public static readonly IReadOnlyDictionary<string, string> Headers = new[]
@@ -34,6 +34,8 @@ internal sealed class PolicyCondition
     private readonly string _key, _operator;
     private readonly string[] _values;
     private readonly PolicyPattern[] _patterns;
+    private readonly IPNetwork[] _ranges;
+    private readonly decimal[] _numbers;
     private readonly bool _isNegated, _isOptional;
 
     // True for ForAllValues, false for ForAnyValue.
@@ -54,13 +56,17 @@ internal sealed class PolicyCondition
         if (Array.Find(values, value => !IsValid(value, name)) is { } wrong)
             throw BucketPolicy.Malformed($"Invalid value '{wrong}' for {name} on {key}.");
         _patterns = IsOnText ? Array.ConvertAll(values, static value => new PolicyPattern(value)) : [];
+        _ranges = _operator == "IpAddress" ? Array.ConvertAll(values, static value => ParseRange(value)!.Value) : [];
+        _numbers = IsOrdering("Numeric") || IsOrdering("Date") ? Array.ConvertAll(values, value => ParseNumber(value)!.Value) : [];
     }
+
+    public string Key => _key;
 
     public MatchCost Cost => _operator switch
     {
         "StringLike" => MatchCost.Sum(_patterns.Select(static pattern => pattern.Cost)),
         _ when IsOnText => new MatchCost(_patterns.Sum(static pattern => pattern.Cost.Steps), StepsPerLetter: 0),
-        _ => new MatchCost(StepsPerParsedValue * _values.Length, StepsPerParsedLetter),
+        _ => new MatchCost(StepsPerParse + StepsPerComparison * _values.Length, StepsPerParsedLetter),
     };
 
     public bool TestsExistingTag => _key.StartsWith(ExistingTag, StringComparison.Ordinal);
@@ -68,7 +74,7 @@ internal sealed class PolicyCondition
     /// <summary>Whether only certain users or addresses can meet it, so that its statement is not public.</summary>
     public bool LimitsCallers => !_isNegated && !_isOptional && _needsAll != true && (_key, _operator) switch
     {
-        (SourceIp, "IpAddress") => _values.All(static range => IsNarrow(ParseRange(range)!.Value)),
+        (SourceIp, "IpAddress") => _ranges.All(IsNarrow),
         ("aws:username" or "aws:userid", "StringEquals") => !_values.Any(static name => name.Contains('$', StringComparison.Ordinal)),
         _ => false,
     };
@@ -148,8 +154,8 @@ internal sealed class PolicyCondition
         "StringEqualsIgnoreCase" => _patterns.Any(wanted => actual.Equals(wanted.Expand(user), StringComparison.OrdinalIgnoreCase)),
         "StringLike" => _patterns.Any(wanted => wanted.Matches(actual, user)),
         "Bool" => _values.Contains(actual, StringComparer.OrdinalIgnoreCase),
-        "IpAddress" => IPAddress.TryParse(actual, out IPAddress? ip) && _values.Any(range => ParseRange(range)!.Value.Contains(ip)),
-        _ => ParseNumber(actual) is { } number && _values.Any(wanted => IsInOrder(number.CompareTo(ParseNumber(wanted)!.Value))),
+        "IpAddress" => IPAddress.TryParse(actual, out IPAddress? ip) && _ranges.Any(range => range.Contains(ip)),
+        _ => ParseNumber(actual) is { } number && _numbers.Any(wanted => IsInOrder(number.CompareTo(wanted))),
     };
 
     private bool IsInOrder(int order) => order == 0

@@ -52,6 +52,8 @@ internal enum S3Action
     // All further actions concern an object.
     GetObject,
     GetObjectVersion,
+    GetObjectAttributes,
+    GetObjectVersionAttributes,
     PutObject,
     DeleteObject,
     DeleteObjectVersion,
@@ -94,6 +96,7 @@ internal static class S3Actions
     {
         ListBucket => ListBucketVersions,
         GetObject => GetObjectVersion,
+        GetObjectAttributes => GetObjectVersionAttributes,
         DeleteObject => DeleteObjectVersion,
         GetObjectAcl => GetObjectVersionAcl,
         PutObjectAcl => PutObjectVersionAcl,

@@ -11,7 +11,7 @@ internal sealed record ExtentSummary(long Id, long Length, DateTimeOffset Create
 /// <summary>The table <c>extent</c>. An extent lives as long as segments refer to it, and it keeps its blob alive.</summary>
 internal static class ExtentTable
 {
-    /// <summary>A restore makes files of any size pending. The bytes of those come with <see cref="FindWholeExtentAsync"/>.</summary>
+    /// <summary>A restore makes files of any size pending. The bytes of those come with <see cref="FindExtentRangeAsync"/>.</summary>
     public const string Columns = $"CASE WHEN e.length <= 1048576 THEN e.data END AS data, {OtherColumns}";
 
     public const string JoinBlob = "LEFT JOIN blob l ON l.id = e.blob";
@@ -64,8 +64,11 @@ internal static class ExtentTable
     public static Task<List<Extent>> FindExtentsAsync(this SqlSession db, IEnumerable<long> ids) =>
         db.QueryAsync($"SELECT {Columns} FROM extent e {JoinBlob} WHERE e.id {db.InList}", Reader.Read, ids.ToArray());
 
-    public static async Task<Extent> FindWholeExtentAsync(this SqlSession db, long id) =>
-        await db.FindAsync($"SELECT e.data, {OtherColumns} FROM extent e {JoinBlob} WHERE e.id = $1", Reader.Read, id)
+    /// <summary>If the extent is pending, its <c>Data</c> has only this range.</summary>
+    public static async Task<Extent> FindExtentRangeAsync(this SqlSession db, long id, int offset, int length) =>
+        await db.FindAsync(
+            $"SELECT substr(e.data, CAST($2 AS int), CAST($3 AS int)) AS data, {OtherColumns} FROM extent e {JoinBlob} WHERE e.id = $1",
+            Reader.Read, id, offset + 1, length)
         ?? throw S3Exception.SlowDown("The object was overwritten or deleted while it was being read.");
 
     public static async Task<List<(Segment Segment, Extent Extent)>> LocateAsync(this SqlSession db, IReadOnlyList<Segment> segments)
@@ -76,10 +79,13 @@ internal static class ExtentTable
     }
 
     /// <summary>Small files of a bucket that only the database holds, oldest first.</summary>
-    public static Task<List<ExtentSummary>> ListPendingAsync(this SqlSession db, long bucket, DateTimeOffset createdBy, int limit) =>
-        db.QueryAsync(
-            "SELECT id, length, created FROM extent WHERE blob IS NULL AND bucket = $1 AND created <= $2 ORDER BY created LIMIT $3",
-            ReadSummary, bucket, createdBy, limit);
+    public static Task<List<ExtentSummary>> ListPendingAsync(
+        this SqlSession db, long bucket, DateTimeOffset createdBy, bool onlyEncrypted, int limit) => db.QueryAsync(
+        $"""
+        SELECT id, length, created FROM extent
+        WHERE blob IS NULL AND bucket = $1 AND created <= $2 {(onlyEncrypted ? "AND sealed_key IS NOT NULL" : "")} ORDER BY created LIMIT $3
+        """,
+        ReadSummary, bucket, createdBy, limit);
 
     public static Task<List<ExtentSummary>> ListExtentsInAsync(this SqlSession db, IEnumerable<long> blobs) =>
         db.QueryAsync($"SELECT id, length, created FROM extent WHERE blob IS NOT NULL AND blob {db.InList}", ReadSummary, blobs.ToArray());

@@ -88,11 +88,12 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
     public async Task CopyStoredAsync(Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
     {
         bool lacksBytes = extent is { Location: null, Data: null };
-        Extent whole = lacksBytes ? await catalog.QueryAsync(db => db.FindWholeExtentAsync(extent.Id)) : extent;
-        if (whole.Location is null)
-            await sink(whole.Data.AsMemory((int)range.Offset, (int)range.Length));
+        Extent found =
+            lacksBytes ? await catalog.QueryAsync(db => db.FindExtentRangeAsync(extent.Id, (int)range.Offset, (int)range.Length)) : extent;
+        if (found.Location is null)
+            await sink(found.Data.AsMemory(lacksBytes ? 0 : (int)range.Offset, (int)range.Length));
         else
-            await network.ReadAsync(whole, range, sink, cancellationToken);
+            await network.ReadAsync(found, range, sink, cancellationToken);
     }
 
     /// <summary>Returns how many bytes were copied before the first sign of a lie.</summary>

@@ -84,8 +84,13 @@ internal sealed partial class BlobMaintenance(
     /// <summary>Moves small files from the database into full quilts, and into a partial one when they have waited too long.</summary>
     public async Task<int> PackAsync(long bucket, CancellationToken cancellationToken)
     {
-        (List<ExtentSummary> files, DateTimeOffset now) = await catalog.QueryAsync(
-            async db => (await db.ListPendingAsync(bucket, db.Now - SettlingTime, QuiltsPerBatch * network.FilesPerQuilt), db.Now));
+        (List<ExtentSummary> files, DateTimeOffset now) = await catalog.ReadAsync(async db =>
+        {
+            // The walk will encrypt the files of a closed bucket. They must not reach the network before that.
+            bool onlyEncrypted = await db.FindBucketAsync(bucket) is { IsOpen: false, Settings.HasExposedObjects: true };
+            int limit = QuiltsPerBatch * network.FilesPerQuilt;
+            return (await db.ListPendingAsync(bucket, db.Now - SettlingTime, onlyEncrypted, limit), db.Now);
+        });
         bool isOverdue = files is [var oldest, ..] && now - oldest.Created >= MaxWaitForFullQuilt;
         int count = isOverdue ? files.Count : files.Count - files.Count % network.FilesPerQuilt;
         await MoveAsync(bucket, files[..count], lockedEpoch: null, cancellationToken);

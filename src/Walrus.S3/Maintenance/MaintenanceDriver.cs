@@ -25,6 +25,9 @@ internal sealed partial class MaintenanceDriver(
     // The latest call of the periodic rounds to each bucket that was too slow to wait for.
     private readonly Dictionary<long, Task<bool>> _slow = [];
 
+    // A round starts behind this bucket, so that slow ones cannot keep all places.
+    private long _lastSlow = long.MaxValue;
+
     // A server on which S3 is never used creates neither the database nor the services below.
     private bool IsInUse => engine.MayExist || account.WasUsed;
 
@@ -115,7 +118,8 @@ internal sealed partial class MaintenanceDriver(
     {
         List<long> busy = await services.GetRequiredService<BlobMaintenance>().FindBusyBucketsAsync();
         busy.AddRange(await services.GetRequiredService<ObjectMaintenance>().FindBusyBucketsAsync());
-        long[] buckets = [.. busy.Union([BlobTable.NoBucket]).OrderDescending()];
+        long[] buckets =
+            [.. busy.Except([BlobTable.NoBucket]).OrderDescending().OrderBy(bucket => bucket >= _lastSlow), BlobTable.NoBucket];
         Health.ForgetTasksExcept(buckets);
         bool hasWorked = false;
         foreach (long bucket in buckets)
@@ -143,6 +147,7 @@ internal sealed partial class MaintenanceDriver(
         if (call.IsCompleted)
             return await call;
         _slow[bucket] = call;
+        _lastSlow = bucket == BlobTable.NoBucket ? _lastSlow : bucket;
         return false;
     }
 

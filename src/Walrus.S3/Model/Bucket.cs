@@ -23,11 +23,11 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
 
     /// <summary>Whether a policy's statements for everyone leave out this object. See <see cref="BucketSettings.WasOpen"/>.</summary>
     public bool KeepsPrivate(ObjectAttributes? stored) =>
-        Settings.WasOpen && HasAcls && stored?.Acl?.Any(static grant => grant.LetsAllRead) == false;
+        Settings.WasOpen && stored?.Acl?.Any(static grant => grant.LetsAllRead) == false;
 
-    /// <summary>Whether the network shows the bytes of a version that is no longer public. An old one is public only by its ACL.</summary>
+    /// <summary>Whether the network shows the bytes of a version that is no longer public, or no longer current.</summary>
     public bool Exposes(ObjectSummary version) => !version.IsMarker && !Encrypts(version.Attributes)
-        && (!Publishes(version.Attributes) || version is { Superseded: not null, Attributes.Acl: null });
+        && (!Publishes(version.Attributes) || version.Superseded is not null);
 
     /// <summary>The attributes that a new version gets at this time.</summary>
     public ObjectAttributes WithDefaults(ObjectAttributes sent, DateTimeOffset now) =>

@@ -28,6 +28,7 @@ internal sealed class CrossOrigin(CatalogDatabase catalog, RequestBudget budget)
         {
             // A cache must not give a page the answer that it got for a request without an origin.
             headers.Vary = "Origin";
+            method = request.Header("Access-Control-Request-Method") ?? method;
             if (request.Header("Origin") is { } origin && Array.Find(rules, rule => rule.Allows(origin, method, [])) is { } match)
                 Apply(match, origin, headers);
         }

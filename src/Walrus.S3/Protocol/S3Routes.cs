@@ -69,7 +69,8 @@ internal sealed class S3Routes(
         ("DELETE", "") => Route("DeleteObject", S3Action.DeleteObject, deletes.DeleteAsync),
         ("GET", "") => Route("GetObject", S3Action.GetObject, reads.GetAsync),
         ("HEAD", "") => Route("HeadObject", S3Action.GetObject, reads.GetAsync),
-        ("GET", "attributes") => Route("GetObjectAttributes", S3Action.GetObject, ReadEndpoints.GetAttributesAsync),
+        ("GET", "attributes") =>
+            Route("GetObjectAttributes", S3Action.GetObject, ReadEndpoints.GetAttributesAsync) with { Kind = RequestKind.Attributes },
         ("GET", "walrus") => Route("GetObjectPlacement", S3Action.GetObject, reads.GetPlacementAsync),
         ("POST", "uploads") => Route("CreateMultipartUpload", S3Action.PutObject, multipart.CreateAsync) with { Kind = RequestKind.Store },
         ("PUT", "uploadId") when isCopy =>

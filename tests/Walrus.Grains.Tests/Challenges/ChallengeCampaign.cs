@@ -65,7 +65,7 @@ public sealed class ChallengeCampaign
         WalrusTestNode node = network.Nodes[Wiped];
         await node.InjectAsync(new NodeFault(NodeFaultKind.Wipe));
         BlobId[] blobs = [.. network.Ledger.Read(static machine => machine.CertifiedBlobs(0, 10_000)).Select(static blob => blob.BlobId)];
-        await Until("the node has its slivers again", () => blobs.All(blob => node.Store.ListSlivers(blob).Count() == 2 * node.Weight));
+        await Until("the node has its slivers again", () => blobs.All(blob => node.Store.ListSlivers(blob).Count == 2 * node.Weight));
     }
 
     private static void AssertWipedUnpaid(WalrusNetwork network)

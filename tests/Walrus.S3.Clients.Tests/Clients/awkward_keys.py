@@ -29,7 +29,8 @@ def minio(*options):
     from minio import Minio
 
     scheme, host = endpoint.split("://")
-    client = Minio(host, access_key=os.environ["AWS_ACCESS_KEY_ID"], secret_key=os.environ["AWS_SECRET_ACCESS_KEY"], secure=scheme == "https")
+    key, secret = os.environ["AWS_ACCESS_KEY_ID"], os.environ["AWS_SECRET_ACCESS_KEY"]
+    client = Minio(host, access_key=key, secret_key=secret, secure=scheme == "https")
     return [entry.object_name for entry in client.list_objects(bucket, recursive=True, **dict.fromkeys(options, True))]
 
 

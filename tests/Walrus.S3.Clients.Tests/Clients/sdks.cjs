@@ -41,6 +41,10 @@ function minio() {
     async *list() {
       for await (const entry of client.listObjectsV2(Bucket, '', true)) yield entry.name;
     },
+    // The client's parser for version 2 reads the key 01000 as a number, whatever the server.
+    async *listExactly() {
+      for await (const entry of client.listObjects(Bucket, '', true)) yield entry.name;
+    },
     remove: keys => client.removeObjects(Bucket, keys),
     drop: () => client.removeBucket(Bucket),
   };
@@ -72,7 +76,7 @@ async function main(sdk) {
 }
 
 async function list(sdk) {
-  for await (const key of sdk.list()) console.log(key);
+  for await (const key of (sdk.listExactly ?? sdk.list)()) console.log(key);
 }
 
 (process.argv[3] === 'list' ? list : main)({ aws, minio }[process.argv[2]]());

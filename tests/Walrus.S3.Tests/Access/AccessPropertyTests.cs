@@ -68,12 +68,15 @@ public sealed class AccessPropertyTests(Networks networks)
                 model = model with { Policy = kind == 0 ? [] : [.. model.Policy.Where(static statement => statement.Effect == "Allow")] };
                 TestBucket bucket = root with { Name = (await SetUpAsync(users[AmazonModel.Owner], model, createsPublic: kind < 2)).Name };
                 string[] before = await FindReadsAsync(bucket.Name, users.Values);
+                int written = 0;
                 foreach (string target in Settings.Select(static name => $"?{name}").Concat(Keys.Select(static key => $"{key}?acl")))
                 {
                     if (await bucket.SendAsync($"GET {target}") is { Status: 200 } read)
-                        await bucket.SendAsync($"PUT {target}", read.Body);
+                        written += (await bucket.SendAsync($"PUT {target}", read.Body)).Status < 300 ? 1 : 0;
                 }
 
+                // A bucket that blocks or disables ACLs refuses some of them.
+                Assert.InRange(written, 2, int.MaxValue);
                 Assert.Equal(before, await FindReadsAsync(bucket.Name, users.Values));
             },
             iter: 20);

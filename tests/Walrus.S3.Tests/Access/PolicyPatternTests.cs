@@ -25,14 +25,14 @@ public sealed class PolicyPatternTests
     public void A_variable_is_ordinary_text(string pattern, string text, string? user, bool matches) =>
         Assert.Equal(matches, new PolicyPattern(pattern).Matches(text, user));
 
-    /// <summary>A search that starts again at every letter would take 10^11 steps here.</summary>
+    /// <summary>A search that starts again at every letter would take 3 × 10^11 steps here.</summary>
     [Theory]
     [InlineData(""), InlineData("*")]
-    public void Time_grows_with_the_sum_of_both_lengths(string end)
+    public async Task Time_grows_with_the_sum_of_both_lengths(string end)
     {
         PolicyPattern pattern = new($"*{new string('a', 15_000)}b{end}");
 
-        Assert.False(pattern.Matches(new string('a', 10_000_000), user: null));
+        Assert.False(await Task.Run(() => pattern.Matches(new string('a', 20_000_000), user: null)).WaitAsync(TimeSpan.FromSeconds(30)));
         Assert.InRange(pattern.Cost.For(30_000), 15_000, 46_000);
     }
 }

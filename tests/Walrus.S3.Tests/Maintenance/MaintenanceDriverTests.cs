@@ -1,6 +1,5 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
-using Orleans;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
 using Walrus.Testing;

@@ -88,8 +88,9 @@ public sealed class ObjectMaintenanceTests(Networks networks)
     }
 
     [Theory]
-    [InlineData(Database.Sqlite, false), InlineData(Database.Postgres, true)]
-    public async Task A_deleted_public_file_leaves_the_network_whatever_shares_its_quilt(Database database, bool hasVersions)
+    [InlineData(Database.Sqlite, false, ""), InlineData(Database.Postgres, true, "")]
+    [InlineData(Database.Sqlite, true, "x-amz-acl: public-read")]
+    public async Task A_deleted_public_file_leaves_the_network_whatever_shares_its_quilt(Database database, bool hasVersions, string acl)
     {
         await using WalrusNetwork network = await networks.StartAsync(database);
         TestBucket bucket = await TestBucket.CreateAsync(network, isPublic: true);
@@ -98,7 +99,7 @@ public sealed class ObjectMaintenanceTests(Networks networks)
         for (int index = 0; index < 4; index++)
             await bucket.PutAsync($"private {index}", TestBucket.Bytes(1000, index), "x-amz-acl: private");
         byte[] bytes = TestBucket.Bytes(1001);
-        Reply stored = await bucket.PutAsync("public", bytes);
+        Reply stored = await bucket.PutAsync("public", bytes, acl);
         await bucket.WaitAsync(minutes: 5);
         string file = $"/v1/blobs/by-quilt-patch-id/{(await bucket.GetAsync("public")).Headers["x-walrus-quilt-patch-id"]}";
         Assert.Equal(bytes, await network.Gateway.GetByteArrayAsync(file));

@@ -111,6 +111,54 @@ public sealed class AmazonAnswerTests(Networks networks)
     }
 
     [Fact]
+    public async Task A_copy_that_is_too_large_for_Amazon_keeps_its_parts_and_reads_nothing()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.PutAsync("part", TestBucket.Bytes(16 << 20));
+        string upload = await bucket.StartUploadAsync("large");
+        List<(int, string)> parts = [];
+        for (int number = 1; number <= 321; number++)
+        {
+            string target = $"large?partNumber={number}&uploadId={upload}";
+            Reply part = await bucket.PutAsync(target, [], $"x-amz-copy-source: {bucket.Name}/part");
+            parts.Add((number, part.All("ETag")[0]));
+        }
+
+        string etag = (await bucket.CompleteAsync("large", upload, [.. parts])).Is("200").All("ETag")[0];
+
+        Assert.Equal([etag], (await bucket.PutAsync("copy", [], $"x-amz-copy-source: {bucket.Name}/large")).All("ETag"));
+    }
+
+    [Fact]
+    public async Task A_long_policy_of_the_usual_kind_allows_the_largest_bulk_delete()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string ranges = string.Join(',', Enumerable.Range(0, 700).Select(static number => $"\"10.{number / 256}.{number % 256}.0/24\""));
+        string[] conditions =
+        [
+            $$"""{"IpAddress": {"aws:SourceIp": [{{ranges}}]} }""", .. Enumerable.Repeat("""{"Bool": {"aws:SecureTransport": true}}""", 30),
+        ];
+        string statements = string.Join(',', conditions.Select(static condition =>
+            $$"""{"Effect": "Deny", "Principal": "*", "Action": "s3:*", "Resource": "*", "Condition": {{condition}} }"""));
+        (await bucket.SendAsync("PUT ?policy", $$"""{"Statement": [{{statements}}]}""".ToUtf8())).Is("204");
+
+        string keys = string.Concat(Enumerable.Range(0, 1000).Select(static number => $"<Object><Key>{number}</Key></Object>"));
+        Assert.Equal(1000, (await bucket.SendAsync("POST ?delete", $"<Delete>{keys}</Delete>".ToUtf8())).Is("200").All("Deleted").Length);
+    }
+
+    [Fact]
+    public async Task A_policy_can_deny_the_attributes_of_a_readable_object()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await bucket.PutAsync("key", [1]);
+        string policy = """{"Statement": {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObjectAttributes", "Resource": "*"}}""";
+        (await bucket.SendAsync("PUT ?policy", policy.ToUtf8())).Is("204");
+
+        (await bucket.SendAsync("GET key?attributes", headers: "x-amz-object-attributes: ETag")).Is("403 AccessDenied");
+        await bucket.AssertHoldsAsync("key", [1]);
+    }
+
+    [Fact]
     public async Task A_policy_may_have_a_byte_order_mark()
     {
         TestBucket bucket = await networks.CreateBucketAsync();

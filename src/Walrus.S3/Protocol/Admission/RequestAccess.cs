@@ -11,6 +11,7 @@ namespace Walrus.S3.Protocol.Admission;
 internal enum RequestKind
 {
     Plain,
+    Attributes,
 
     /// <summary>Its headers set up a new object.</summary>
     Store,
@@ -53,7 +54,12 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             request.Source = await DecideSourceAsync(request, question);
         question = Complete(request, question, kind);
         await PayAsync(request, question);
-        IEnumerable<AccessRequest> implied = kind is RequestKind.Store or RequestKind.Copy ? AskAboutNewObject(request, question) : [];
+        IEnumerable<AccessRequest> implied = kind switch
+        {
+            RequestKind.Store or RequestKind.Copy => AskAboutNewObject(request, question),
+            RequestKind.Attributes => [question.For(S3Action.GetObjectAttributes) with { Purpose = Purpose.GrantsNothing }],
+            _ => [],
+        };
         request.Permit = Permit.Require(question, implied, FindOptionalActions(request, question));
     }
 

@@ -8,7 +8,7 @@ namespace Walrus.S3.Protocol.Admission;
 
 /// <summary>
 /// Keeps costly requests from taking the processor and the memory of all others. Work is counted in steps of about two nanoseconds, and
-/// paid for before it is done. Ordinary requests are free. Unsigned ones have their own budget, so they cannot use up that of the keys.
+/// paid for before it is done. Ordinary requests are free. Strangers and the holders of links have budgets of their own, apart from keys.
 /// </summary>
 internal sealed class RequestBudget : IDisposable
 {
@@ -26,6 +26,7 @@ internal sealed class RequestBudget : IDisposable
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly Share _signed = new(stepsPerSecond: 200_000_000, documentBytes: 64 << 20);
+    private readonly Share _links = new(stepsPerSecond: 40_000_000, documentBytes: 16 << 20);
     private readonly Share _unsigned = new(stepsPerSecond: 40_000_000, documentBytes: 16 << 20);
     private readonly TokenBucketRateLimiter _refusals = CreateBucket(size: 2000, perSecond: 200);
 
@@ -54,11 +55,12 @@ internal sealed class RequestBudget : IDisposable
     public async Task ReadDocumentAsync(S3Request request, int maxBytes, bool checksumCoversBody = true)
     {
         // No read has a body.
-        maxBytes = request.Caller.Key is null && request.Http.Request.Method is "GET" or "HEAD" ? 0 : maxBytes;
+        bool hasKey = ShareOf(request) == _signed;
+        maxBytes = !hasKey && request.Http.Request.Method is "GET" or "HEAD" ? 0 : maxBytes;
         long bytes = request.Body.Length ?? (HasBody(request.Http) ? maxBytes : 0);
         if (bytes > FreeBodyBytes && bytes <= maxBytes)
         {
-            if (request.Caller.Key is null)
+            if (!hasKey)
                 await PayAsync(request, bytes * StepsPerParsedByte);
             RateLimitLease memory = await TryAcquireAsync(ShareOf(request).Documents, (int)bytes, request.Http) ?? throw Busy();
             request.Response.RegisterForDispose(memory);
@@ -81,6 +83,7 @@ internal sealed class RequestBudget : IDisposable
     public void Dispose()
     {
         _signed.Work.Dispose();
+        _links.Work.Dispose();
         _unsigned.Work.Dispose();
         _refusals.Dispose();
     }
@@ -114,5 +117,6 @@ internal sealed class RequestBudget : IDisposable
         }
     }
 
-    private Share ShareOf(S3Request request) => request.Caller.Key is null ? _unsigned : _signed;
+    private Share ShareOf(S3Request request) =>
+        request.Caller.Key is null ? _unsigned : request.Header("Authorization") is null ? _links : _signed;
 }

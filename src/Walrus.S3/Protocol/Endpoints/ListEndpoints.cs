@@ -20,7 +20,6 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
         string? marker = request.Parameter(isV2 ? "start-after" : "marker"), token = isV2 ? request.Parameter("continuation-token") : null;
 
         // A token replaces start-after. Some clients repeat it there.
-        marker = string.IsNullOrEmpty(token) ? marker : null;
         byte[] start = string.IsNullOrEmpty(token) ? page.Range.After(marker ?? "") : ParseToken(token);
 
         List<ObjectSummary> rows = await catalog.QueryAsync(db => page.Range.ListObjectsAsync(db, start, page.Size + 1));
@@ -105,7 +104,6 @@ internal sealed class ListEndpoints(CatalogDatabase catalog)
 
     private static byte[] ParseToken(string token)
     {
-
         byte[] bytes = new byte[token.Length];
         return Base64Url.DecodeFromChars(token, bytes, out _, out int length) == OperationStatus.Done
             && Encoding.UTF8.GetString(bytes, 0, length) is [('1' or '2') and var kind, .. string last]

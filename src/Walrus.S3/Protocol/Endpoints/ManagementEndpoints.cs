@@ -138,6 +138,10 @@ internal sealed class ManagementEndpoints(
     {
         if (!BlobId.TryParse(id, out BlobId blob) || request.Number("size", min: 1) is not { } size)
             throw S3Exception.InvalidArgument("The path needs a blob id, and the query the file's size.");
+        if (!account.IsCertified(blob))
+            await account.CatchUpAsync(request.Aborted);
+        if (!account.IsCertified(blob))
+            throw S3Exception.NoSuchKey(id);
 
         long? first = request.Number("first-column", max: ushort.MaxValue), end = request.Number("end-column", max: ushort.MaxValue);
         QuiltColumns? columns = first < end ? new QuiltColumns(new SliverIndex((int)first.Value), new SliverIndex((int)end.Value)) : null;

@@ -56,6 +56,15 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
         return source;
     }
 
+    /// <summary>Whether a copy is encrypted just like its source.</summary>
+    public static bool CanShare(S3Request request, ObjectAttributes target) =>
+        request.Source!.Bucket.Encrypts(request.Source.Object.Summary.Attributes) == request.Bucket.Encrypts(target)
+        && (FindSourceKey(request), target.CustomerKeyCheck) switch
+        {
+            ({ } key, { } check) => key.Passes(check),
+            var pair => pair is (null, null),
+        };
+
     /// <summary>
     /// Copies a range. If the copy can share the source's extents, their bytes are read only if their checksums are unknown.
     /// </summary>
@@ -65,9 +74,7 @@ internal sealed class PartReceiver(CatalogDatabase catalog, CatalogSnapshots sna
         List<Segment> segments = source.Object.Slice(range);
         CustomerKey? key = EncryptionHeaders.RequireCustomerKey(request, target);
         using Digests digests = new(algorithm);
-        bool isEncryptedAlike = source.Bucket.Encrypts(source.Object.Summary.Attributes) == request.Bucket.Encrypts(target)
-            && (sourceKey is null ? key is null : target.CustomerKeyCheck is { } check && sourceKey.Passes(check));
-        if (!isEncryptedAlike)
+        if (!CanShare(request, target))
         {
             await using ContentStore.Upload upload = await StartAsync(request, target, range.Length);
             await ReadAsync(upload.WriteAsync);

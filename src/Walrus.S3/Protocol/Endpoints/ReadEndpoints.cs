@@ -163,7 +163,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
 
         // Clients compare the checksum with the bytes that they get, so an arbitrary range has none.
         bool wantsChecksum = "ENABLED".Equals(request.Header("x-amz-checksum-mode"), StringComparison.OrdinalIgnoreCase);
-        if (wantsChecksum && ((part is not null && summary.IsComposite) || range.Length == summary.Size))
+        if (wantsChecksum && (part is not null || range.Length == summary.Size))
         {
             byte[]? ofPart = part?.Part.Checksums[summary.Algorithm];
             headers[summary.Algorithm.Header] = ofPart is null ? summary.Checksum : Convert.ToBase64String(ofPart);

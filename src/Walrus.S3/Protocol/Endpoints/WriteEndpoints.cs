@@ -16,6 +16,9 @@ namespace Walrus.S3.Protocol.Endpoints;
 internal sealed class WriteEndpoints(
     S3Setup setup, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
 {
+    // A copy gets an MD5 as its ETag, for which a multipart source must be read. Amazon copies nothing larger than this.
+    private const long MaxHashedCopy = 5L << 30;
+
     // The machine's clock, because clients compare it with the times of their files.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
@@ -54,7 +57,10 @@ internal sealed class WriteEndpoints(
 
         RequireReplaceable(request, request.Bucket, request.Found.Object, original.Size);
         ChecksumAlgorithm algorithm = wanted ?? original.Algorithm;
-        ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, StoreCopyAsync()), clock.Underlying);
+        bool keepsParts = original.Size > MaxHashedCopy && algorithm == original.Algorithm
+            && PartReceiver.CanShare(request, metadata.Attributes);
+        Task<ObjectSummary> copying = keepsParts ? ShareAsync(request, source, metadata) : StoreCopyAsync();
+        ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, copying), clock.Underlying);
         if (!request.Response.HasStarted)
             NewObject.Describe(request, stored, setup.Settings.Day);
         XElement?[] checksum = [Field(algorithm.Element, stored.Checksum), Field("ChecksumType", stored.ChecksumType)];
@@ -94,9 +100,27 @@ internal sealed class WriteEndpoints(
             {
                 KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
                 Part added = await part.AddAsync(db, request.Bucket);
-                RequireReplaceable(request, state.Bucket, state.Current, added.Size);
-                await BucketSettingEndpoints.RequireUsersAsync(db, metadata.Attributes.Acl, state.Bucket.Owner, metadata.Attributes.Owner);
-                return await db.PutObjectAsync(state, StoredObject.Of(request.Key, Now, added, algorithm, metadata));
+                return await PutAsync(db, request, state, StoredObject.Of(request.Key, Now, added, algorithm, metadata));
             },
             request.Aborted);
+
+    /// <summary>Gives the parts of an object a second name.</summary>
+    private Task<ObjectSummary> ShareAsync(S3Request request, StoredObject source, ObjectMetadata metadata) => catalog.WriteAsync(
+        async db =>
+        {
+            KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
+            await db.RetainAsync(source.Segments);
+            ObjectSummary summary =
+                source.Summary with { Key = request.Key, Modified = Now, Attributes = metadata.Attributes, Superseded = null };
+            return await PutAsync(db, request, state, new StoredObject(summary, metadata.Headers, source.Parts));
+        },
+        request.Aborted);
+
+    private static async Task<ObjectSummary> PutAsync(SqlSession db, S3Request request, KeyState state, StoredObject stored)
+    {
+        ObjectAttributes attributes = stored.Summary.Attributes;
+        RequireReplaceable(request, state.Bucket, state.Current, stored.Summary.Size);
+        await BucketSettingEndpoints.RequireUsersAsync(db, attributes.Acl, state.Bucket.Owner, attributes.Owner);
+        return await db.PutObjectAsync(state, stored);
+    }
 }
