@@ -45,7 +45,7 @@ internal static class CommandLine
         }
         catch (Exception exception) when (Failure.Explain(exception) is { } failure)
         {
-            console.Error.WriteLine($"Error: {failure.Message.Visible()}");
+            console.Error.WriteLine($"Error: {failure.Message.WithoutPassword().Visible()}");
             console.Error.WriteLine(failure.Next);
             return ExitCodes.Failed;
         }
@@ -140,7 +140,7 @@ internal static class CommandLine
         }
 
         foreach (string message in UsageErrors.Describe(parsed))
-            console.Error.WriteLine($"Error: {message.Visible()}");
+            console.Error.WriteLine($"Error: {message.WithoutPassword().Visible()}");
         console.Error.WriteLine($"'{NameOf(parsed.CommandResult)} --help' shows how to use it.");
         return ExitCodes.WrongUsage;
     }

@@ -12,8 +12,12 @@ internal static class UsageErrors
     {
         Command command = parsed.CommandResult.Command;
         if (FindUnknownOption(parsed) is { } option)
-            return [Describe(
-                "option", option, OptionsOf(parsed.CommandResult).SelectMany(static known => known.Aliases.Prepend(known.Name)))];
+        {
+            // Its value may be a secret.
+            IEnumerable<string> names = OptionsOf(parsed.CommandResult).SelectMany(static known => known.Aliases.Prepend(known.Name));
+            return [Describe("option", option.Split('=')[0], names)];
+        }
+
         if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens is [{ } name, ..])
             return [Describe("command", name, command.Subcommands.SelectMany(static known => known.Aliases.Prepend(known.Name)))];
         if (command.Subcommands.Count > 0)

@@ -1,3 +1,4 @@
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 
@@ -22,7 +23,7 @@ public sealed class WalrusAccount : IDisposable
     /// <summary>The account in a key file, as <c>walrus generate-wallet</c> and a development server write it.</summary>
     /// <exception cref="InvalidDataException">The file holds something else.</exception>
     public static WalrusAccount FromFile(string path) => FromSeed(
-        AccountKeyFile.Parse(File.ReadAllText(path))
+        AccountKeyFile.Parse(TextFile.Read(path))
         ?? throw new InvalidDataException($"'{path}' is not a key file: {AccountKeyFile.Expected}."));
 
     /// <inheritdoc/>

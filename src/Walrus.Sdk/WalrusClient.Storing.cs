@@ -23,6 +23,7 @@ public sealed partial class WalrusClient
 
     /// <summary>Stores a stream from its current position. Transient failures are retried under one idempotency key.</summary>
     /// <exception cref="WalrusException">The store failed. It says why, whether WAL may have been spent, and whether to retry.</exception>
+    /// <exception cref="ArgumentException">A stream has content, but is at its end.</exception>
     public Task<WalrusBlob> StoreAsync(Stream content, StoreOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(content);
@@ -101,6 +102,7 @@ public sealed partial class WalrusClient
             WalrusBlob blob = _verified is null
                 ? await StoreAtGatewayAsync(store, EpochCalendar.Of(network!), cancellationToken).ConfigureAwait(false)
                 : await StoreVerifiedAsync(store, _verified, cancellationToken).ConfigureAwait(false);
+            buffers.IsStored = true;
             activity?.SetTag("walrus.blob", blob.BlobId.ToString());
             return blob;
         }

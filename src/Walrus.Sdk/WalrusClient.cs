@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Walrus.Client.Files;
+using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core;
-using Walrus.Core.Bcs;
 using Walrus.Ledger.Errors;
-using Walrus.Ledger.Networks;
 using Walrus.Sdk;
 
 namespace Walrus;
@@ -30,8 +30,7 @@ public sealed partial class WalrusClient : IDisposable
 
     /// <summary>Creates a client for the gateway at this address.</summary>
     public WalrusClient(Uri gateway, WalrusClientOptions? options = null)
-        : this(new HttpClient(CreateHandler()) { BaseAddress = RequireGateway(gateway), Timeout = Timeout.InfiniteTimeSpan }, options) =>
-            _ownsHttp = true;
+        : this(CreateHttp(RequireGateway(gateway)), options) => _ownsHttp = true;
 
     /// <summary>
     /// Creates a client for the gateway at the base address of <paramref name="http"/>, whose timeout also limits uploads.
@@ -49,13 +48,15 @@ public sealed partial class WalrusClient : IDisposable
         _gateway = new GatewayConnection(http, options);
         try
         {
-            _verified = options.TrustedGenesis is { } genesis
-                ? new VerifiedNetwork(_gateway, BcsFormat.FromBytes<Genesis>(genesis.Span))
-                : null;
+            _verified = options.TrustedGenesis is { } file ? new VerifiedNetwork(_gateway, LedgerFiles.ReadGenesis(file)) : null;
+        }
+        catch (WrongFileException wrong)
+        {
+            throw new ArgumentException($"TrustedGenesis {wrong.Message}", nameof(options), wrong);
         }
         catch (Exception invalid) when (invalid is ProtocolException or LedgerException)
         {
-            throw new ArgumentException($"TrustedGenesis is not a genesis file: {invalid.Message}", nameof(options), invalid);
+            throw new ArgumentException($"TrustedGenesis is not a valid genesis: {invalid.Message}", nameof(options), invalid);
         }
 
         _account = options.Account is { } account ? new WalrusAccountClient(_gateway, _verified, account) : null;
@@ -88,9 +89,12 @@ public sealed partial class WalrusClient : IDisposable
             _gateway.Http.Dispose();
     }
 
-    // Connections are renewed, so that a client that lives as long as its program follows changes of DNS.
-    internal static SocketsHttpHandler CreateHandler() =>
-        new() { PooledConnectionLifetime = TimeSpan.FromMinutes(5), ConnectTimeout = TimeSpan.FromSeconds(10) };
+    internal static SocketsHttpHandler CreateSockets()
+    {
+        SocketsHttpHandler sockets = HttpHandlers.CreateSockets();
+        sockets.ConnectTimeout = TimeSpan.FromSeconds(10);
+        return sockets;
+    }
 
     internal static Uri RequireGateway(Uri gateway)
     {
@@ -99,4 +103,7 @@ public sealed partial class WalrusClient : IDisposable
             ? gateway
             : throw new ArgumentException("The address of a gateway starts with http:// or https:// and has no path.", nameof(gateway));
     }
+
+    private static HttpClient CreateHttp(Uri gateway) =>
+        new(new ProxyBlame { InnerHandler = CreateSockets() }) { BaseAddress = gateway, Timeout = Timeout.InfiniteTimeSpan };
 }

@@ -6,7 +6,10 @@ public sealed record WalrusClientOptions
     /// <summary>The owner of stored blobs; by default, the gateway. With a <see cref="TrustedGenesis"/> it also pays.</summary>
     public WalrusAccount? Account { get; set; }
 
-    /// <summary>The network's genesis file. If set, the client verifies stores and reads instead of trusting the gateway.</summary>
+    /// <summary>
+    /// The network's genesis file, binary or in a gateway's JSON. If set, the client verifies stores and reads instead of trusting
+    /// the gateway.
+    /// </summary>
     public ReadOnlyMemory<byte>? TrustedGenesis { get; set; }
 
     /// <summary>Refuses proofs from before this block. Pass the <see cref="WalrusClient.VerifiedHeight"/> of an earlier run.</summary>

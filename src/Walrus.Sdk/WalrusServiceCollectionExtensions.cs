@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Http;
 
 namespace Walrus;
 
@@ -22,7 +23,8 @@ public static class WalrusServiceCollectionExtensions
         services.AddKeyedSingleton(
             serviceKey, (provider, _) => new WalrusClient(provider.GetRequiredService<IHttpClientFactory>().CreateClient(name), options));
         return services.AddHttpClient(name, http => (http.BaseAddress, http.Timeout) = (gateway, Timeout.InfiniteTimeSpan))
-            .ConfigurePrimaryHttpMessageHandler(WalrusClient.CreateHandler)
+            .ConfigurePrimaryHttpMessageHandler(WalrusClient.CreateSockets)
+            .AddHttpMessageHandler(static () => new ProxyBlame())
             .SetHandlerLifetime(Timeout.InfiniteTimeSpan)
             .ConfigureAdditionalHttpMessageHandlers(static (handlers, _) =>
             {

@@ -44,6 +44,26 @@ public sealed class TlsTests : IDisposable
 
     [Fact]
     [Suite(Suite.Deployments)]
+    public async Task A_machine_that_trusts_a_new_root_still_sends_its_cross_signed_form()
+    {
+        TestAuthority old = new();
+        IssuedCertificate issued = _authority.Issue();
+        string[] tls = (issued with { Chain = issued.Chain + old.CrossSign(_authority) }).Install(_files.Path);
+        string root = Path.Combine(_files.Path, "root.pem");
+        await File.WriteAllTextAsync(root, _authority.RootPem);
+        await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
+            ServerProcessHandle.Arguments(_ports, _data.Path, ["--nodes", "4", "--shards", "10", .. tls]),
+            new Dictionary<string, string> { ["SSL_CERT_FILE"] = root });
+
+        foreach (TestAuthority trusted in new[] { old, _authority })
+        {
+            using HttpClient http = trusted.CreateClient();
+            Assert.Contains("nShards", await http.GetStringAsync($"{Gateway}/v1/ledger/info"));
+        }
+    }
+
+    [Fact]
+    [Suite(Suite.Deployments)]
     public async Task Gateways_with_certificates_of_different_authorities_forward_uploads()
     {
         string keys = Path.Combine(_data.Path, "keys"), genesis = Path.Combine(_data.Path, "genesis.bin");

@@ -19,7 +19,8 @@ internal static class GenerateWalletCommand
     public static Command Create(CommandConsole console)
     {
         Option<string> path =
-            new("--path") { Description = $"Key file to write, mode 0600; {DefaultPath} if not given.", HelpName = "FILE" };
+            new Option<string>("--path") { Description = $"Key file to write, mode 0600; {DefaultPath} if not given.", HelpName = "FILE" }
+                .AcceptOutputPath();
         Option<string> faucet = Flag.Create("--use-faucet", $"Get {Gift} WAL for the account, from the faucet of a development network.");
         Option<string> url = NetworkOptions.Url();
         Option<string> network =

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Cli.Verification;
 using Walrus.Client.Founding;
 using Walrus.Client.Text;
 using Walrus.Core.Bcs;
@@ -83,9 +84,7 @@ internal static class ClusterCommand
             new("import", "Seals the key files of an existing network with the secret, and stores them in the database.") { keys, file };
         return command.Runs(console, async (registry, parsed, cancellationToken) =>
         {
-            Genesis? genesis = parsed.GetValue(file) is { } path
-                ? BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(path, cancellationToken))
-                : null;
+            Genesis? genesis = parsed.GetValue(file) is { } path ? EvidenceFiles.ReadGenesis(path) : null;
             SealedFounding founding = await registry.ImportAsync(parsed.GetValue(keys)!, genesis, cancellationToken);
             IEnumerable<string> needed = founding.Genesis.Nodes
                 .SelectMany(static node => new[] { $"{node.Name}.account.key", $"{node.Name}.protocol.key" })
@@ -102,7 +101,8 @@ internal static class ClusterCommand
 
     private static Command CreateGenesis(CommandConsole console)
     {
-        Option<string> output = new("--out") { Description = "The file to write.", HelpName = "FILE", Required = true };
+        Option<string> output =
+            new Option<string>("--out") { Description = "The file to write.", HelpName = "FILE", Required = true }.AcceptOutputPath();
         Command command = new("genesis", "Writes the cluster's genesis file, for verifying clients and independent nodes.") { output };
         return command.Runs(console, async (registry, parsed, cancellationToken) =>
         {

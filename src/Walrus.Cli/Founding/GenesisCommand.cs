@@ -26,7 +26,9 @@ internal static class GenesisCommand
 
     public static Command Create(CommandConsole console)
     {
-        Option<string> output = new("--out") { Description = "The genesis file to write.", HelpName = "FILE", Required = true };
+        Option<string> output =
+            new Option<string>("--out") { Description = "The genesis file to write.", HelpName = "FILE", Required = true }
+                .AcceptOutputPath();
         Option<string> keys = new("--keys")
         {
             Description = "Folder of the key files, which are made where they are missing, mode 0600. Required without --operator.",

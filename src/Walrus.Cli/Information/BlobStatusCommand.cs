@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using Walrus.Cli.Blobs;
 using Walrus.Cli.Network;
+using Walrus.Cli.Objects;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Ledger;
@@ -18,6 +20,11 @@ internal static class BlobStatusCommand
 
     public static Command Create(CommandConsole console)
     {
+        Argument<string> named = new Argument<string>("ID")
+        {
+            Description = "The blob id, or the id of a blob object.",
+            Arity = ArgumentArity.ZeroOrOne,
+        }.AcceptBlobOrObjectId();
         Option<string> file = new("--file") { Description = "Ask for the blob with the content of this file.", HelpName = "FILE" };
         Option<string> blob = new Option<string>("--blob-id") { Description = "Ask for this blob.", HelpName = "ID" }.AcceptBlobId();
         Option<string> timeout = new Option<string>("--timeout")
@@ -27,18 +34,20 @@ internal static class BlobStatusCommand
         }.Accept(
             static text => Quantity.TryParseDuration(text, out TimeSpan time) && time > TimeSpan.Zero,
             "a duration such as 500ms or 1s");
-        Command command = new("blob-status", "Shows whether the storage nodes have a blob, and until when.") { file, blob, timeout };
+        Command command =
+            new("blob-status", "Shows whether the storage nodes have a blob, and until when.") { named, file, blob, timeout };
         command.Validators.Add(result =>
         {
-            if (result.GetResult(file) is null == result.GetResult(blob) is null)
-                result.AddError($"Use one of {blob.Name} and {file.Name}.");
+            SymbolResult?[] choices = [result.GetResult(named), result.GetResult(blob), result.GetResult(file)];
+            if (choices.Count(static choice => choice is { Tokens.Count: > 0 }) != 1)
+                result.AddError($"Use one of {named.Name}, {blob.Name} and {file.Name}.");
         });
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             string? path = parsed.GetValue(file);
             BlobId id = path is null
-                ? BlobId.Parse(parsed.GetValue(blob)!)
+                ? await gateway.Ledger.ResolveBlobAsync(parsed.GetValue(named) ?? parsed.GetValue(blob)!, cancellationToken)
                 : NetworkBlobId.Compute(path, network.Info, console, cancellationToken);
             _ = Quantity.TryParseDuration(parsed.GetValue(timeout) ?? DefaultTimeout, out TimeSpan nodeTimeout);
             using NodeConnections nodes = new(console, network.Info, nodeTimeout);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Walrus.Cli.Configuration;
+using Walrus.Client.Text;
 using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
@@ -29,10 +30,12 @@ internal static class AccountKey
     /// <summary>The seed in the key file that an option names.</summary>
     public static byte[] ReadSeed(string path, string option)
     {
+        if (!File.Exists(path) && IsKey(path))
+            throw new CommandFailedException($"{option} takes the name of a key file, not the key.", "Write the key into a file.");
         if (!File.Exists(path))
             throw new CommandFailedException($"There is no key file '{path}'.", $"Check the path after {option}.");
 
-        return AccountKeyFile.Parse(File.ReadAllText(path)) ?? throw new CommandFailedException(
+        return AccountKeyFile.Parse(TextFile.Read(path)) ?? throw new CommandFailedException(
             $"'{path}' is not a key file: {AccountKeyFile.Expected}.",
             $"Restore the file from a backup, or choose another one with {option}.");
     }
@@ -43,7 +46,10 @@ internal static class AccountKey
         return parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(Variable) ?? configured;
     }
 
-    private static Ed25519Account Read(string path) => File.Exists(path)
+    /// <summary>No error may repeat a key that was given in place of its file.</summary>
+    private static bool IsKey(string path) => AccountKeyFile.Parse(path) is not null;
+
+    private static Ed25519Account Read(string path) => File.Exists(path) || IsKey(path)
         ? Ed25519Account.FromSeed(ReadSeed(path, "--wallet"))
         : throw new CommandFailedException(
             $"There is no key file '{path}'.",

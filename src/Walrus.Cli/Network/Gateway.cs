@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Parameters;
 
@@ -14,7 +14,7 @@ internal sealed class Gateway : IDisposable
     /// <summary>Connects by <paramref name="network"/>, which is not disposed; by sockets if it is null.</summary>
     public Gateway(Uri url, HttpMessageHandler? network)
     {
-        _sockets = network is null ? GatewaySockets.CreateHandler() : null;
+        _sockets = network is null ? HttpHandlers.Create() : null;
         HttpMessageHandler handler = network ?? _sockets!;
         Http = new HttpClient(handler, disposeHandler: false) { BaseAddress = url, Timeout = RequestLimit };
         Uploads = new HttpClient(handler, disposeHandler: false) { BaseAddress = url, Timeout = Timeout.InfiniteTimeSpan };
@@ -59,54 +59,5 @@ internal sealed class Gateway : IDisposable
         Http.Dispose();
         Uploads.Dispose();
         _sockets?.Dispose();
-    }
-}
-
-/// <summary>
-/// Connections to a gateway. An upload has no time limit, as large blobs take long; so the system finds out whether the other side is still
-/// there, and ends the connection if not.
-/// </summary>
-internal static class GatewaySockets
-{
-    private const int SecondsOfSilence = 30;
-    private const int SecondsBetweenProbes = 10;
-    private const int Probes = 3;
-
-    public static HttpMessageHandler CreateHandler(bool followsRedirects = true)
-    {
-        GatewayProxy proxy = GatewayProxy.OfProcess();
-        return new ProxyBlame(
-            new SocketsHttpHandler { ConnectCallback = ConnectAsync, Proxy = proxy, AllowAutoRedirect = followsRedirects }, proxy);
-    }
-
-    private static void KeepAlive(Socket socket)
-    {
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        try
-        {
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, SecondsOfSilence);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, SecondsBetweenProbes);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
-        }
-        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.ProtocolOption)
-        {
-            // Wine and old versions of Windows lack these options, so their default times apply.
-        }
-    }
-
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
-    {
-        Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            KeepAlive(socket);
-            await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
     }
 }

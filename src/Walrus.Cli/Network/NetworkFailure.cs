@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Authentication;
 using Walrus.Cli.Options;
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
@@ -15,9 +14,6 @@ internal static class NetworkFailure
     private const string NotReached =
         "Is the network running? `walrus up` starts one on this machine. Choose another gateway with --url or WALRUS_URL.";
 
-    private const string CheckCertificate = "Use https:// only with a server that has a certificate, and use a host name that is in it. "
-        + "To trust a private authority, name its PEM file in SSL_CERT_FILE (Linux) or add it to the system's trust store.";
-
     /// <summary>The failure that an exception means, or null if the network has nothing to do with it.</summary>
     public static CommandFailedException? Explain(Exception exception) => exception switch
     {
@@ -29,7 +25,8 @@ internal static class NetworkFailure
             failed.IsTransient ? "`walrus health` shows which storage nodes are down." : "Check the arguments of the command."),
         LedgerApiException { Reason: LedgerApiException.NotAGateway } other =>
             new(other.Message, "Name the gateway with --url or WALRUS_URL."),
-        LedgerApiException or GatewayUnreachableException when AdviseOnTls(exception) is { } advice => new(exception.Message, advice),
+        LedgerApiException or GatewayUnreachableException when ConnectionFailure.AdviseOnTls(exception) is not null =>
+            new(exception.Message, "Or choose another gateway with --url or WALRUS_URL."),
         LedgerApiException { Code: null } silent => new(silent.Message, NotReached),
         LedgerApiException { Reason: "OUTCOME_UNKNOWN" } unknown =>
             new(unknown.Message, "The transaction may have gone through. Check its result before you run the command again."),
@@ -49,9 +46,6 @@ internal static class NetworkFailure
             new(failed.Message, "Deposits that were not spent stay in the read balance: `walrus read-balance show`."),
         _ => null,
     };
-
-    /// <summary>The advice after a failed TLS handshake; null for other failures.</summary>
-    public static string? AdviseOnTls(Exception failure) => failure.GetBaseException() is AuthenticationException ? CheckCertificate : null;
 
     /// <summary>The failure that an exception means, of the network or of this machine; null if it is a fault of this program.</summary>
     public static CommandFailedException? ExplainAny(Exception exception) =>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Walrus.Cli.Objects;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Slivers;
@@ -8,7 +9,6 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
-using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Network;
 
@@ -21,7 +21,8 @@ internal static class ReadCommand
 
     public static Command Create(CommandConsole console)
     {
-        Argument<string> blob = new Argument<string>("BLOB_ID") { Description = "The blob id." }.AcceptBlobId();
+        Argument<string> blob =
+            new Argument<string>("BLOB_ID") { Description = "The blob id, or the id of a blob object." }.AcceptBlobOrObjectId();
         Option<string> output =
             new("--out") { Description = "Write the blob to this file; to standard output if it is - or not given.", HelpName = "FILE" };
         Option<string> strict =
@@ -42,6 +43,8 @@ internal static class ReadCommand
                 result.AddError($"Use only one of {strict.Name} and {skip.Name}.");
             else if (result.GetResult(genesis) is not null && (result.GetResult(strict) ?? result.GetResult(skip)) is { } check)
                 result.AddError($"Use only one of {genesis.Name} and {check.Option.Name}.");
+            else if (result.GetResult(genesis) is not null && result.GetResult(blob)?.Tokens is [{ } id] && IsObjectId(id.Value))
+                result.AddError($"Use {genesis.Name} with a blob id: no proof shows which blob an object has.");
         });
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
@@ -52,17 +55,18 @@ internal static class ReadCommand
             CopyBlob copy = parsed.GetValue(genesis) is { } trusted
                 ? Verified(gateway, trusted, console)
                 : payment.Open(parsed, gateway, account, console, check).ReadAsync;
-            await ReadAsync(
-                console, copy, BlobId.Parse(parsed.GetValue(blob)!), parsed.GetValue(output),
-                parsed.Has(SharedOptions.Json), cancellationToken);
+            BlobId wanted = await gateway.Ledger.ResolveBlobAsync(parsed.GetValue(blob)!, cancellationToken);
+            await ReadAsync(console, copy, wanted, parsed.GetValue(output), parsed.Has(SharedOptions.Json), cancellationToken);
         }));
         return command;
     }
 
+    private static bool IsObjectId(string id) => !BlobId.TryParse(id, out _) && ObjectId.TryParse(id, out _);
+
     private static CopyBlob Verified(Gateway gateway, string genesisFile, CommandConsole console) =>
         async (blob, destination, cancellationToken) =>
         {
-            byte[] genesis = BcsFormat.ToBytes(EvidenceFiles.Read<Genesis>(genesisFile, "genesis"));
+            byte[] genesis = BcsFormat.ToBytes(EvidenceFiles.ReadGenesis(genesisFile));
             using WalrusClient walrus = new(gateway.Http, new() { TrustedGenesis = genesis, NodeHandler = console.Network });
             await using Stream content = await walrus.OpenReadAsync(blob, cancellationToken);
             await content.CopyToAsync(destination, cancellationToken);

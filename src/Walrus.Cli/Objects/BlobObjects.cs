@@ -60,6 +60,11 @@ internal static class BlobObjects
         await ledger.FindBlobAsync(id, cancellationToken)
         ?? throw new CommandFailedException($"There is no blob object {id}.", "`walrus list-blobs` shows the blob objects of the account.");
 
+    /// <summary>The blob that a user named by its id, or by that of a blob object.</summary>
+    /// <exception cref="CommandFailedException">There is no such object.</exception>
+    public static async Task<BlobId> ResolveBlobAsync(this LedgerClient ledger, string id, CancellationToken cancellationToken) =>
+        BlobId.TryParse(id, out BlobId blob) ? blob : (await ledger.RequireBlobAsync(ObjectId.Parse(id), cancellationToken)).BlobId;
+
     public static bool IsOver(this LedgerBlob blob, NetworkDetails network) => blob.Storage.End <= network.Info.Epoch;
 
     private static string EndOf(LedgerBlob blob, NetworkDetails network) =>

@@ -14,22 +14,31 @@ internal static class DeleteCommand
 {
     public static Command Create(CommandConsole console)
     {
+        Argument<string[]> ids = new Argument<string[]>("IDS")
+        {
+            Description = "Ids of blobs or of blob objects.",
+            Arity = ArgumentArity.ZeroOrMore,
+        }.AcceptBlobOrObjectId();
         Option<string[]> files = List("--files", "--file", "FILE", "Delete the blobs with the content of these files.");
         Option<string[]> blobs = List("--blob-ids", "--blob-id", "ID", "Delete the blobs with these ids.").AcceptBlobIds();
         Option<string[]> objects = List("--object-ids", "--object-id", "ID", "Delete these blob objects.").AcceptObjectIds();
         Option<string> yes = SharedOptions.Yes();
         Option<string> noCheck = Flag.Create("--no-status-check", "Do not ask the storage nodes for the status of deleted blobs.");
-        Command command = new("delete", "Deletes blobs that the account owns.") { files, blobs, objects, yes, noCheck };
+        Command command = new("delete", "Deletes blobs that the account owns.") { ids, files, blobs, objects, yes, noCheck };
         command.Validators.Add(result =>
         {
-            if (new[] { files, blobs, objects }.All(option => result.GetResult(option) is null))
-                result.AddError($"Say what to delete: {blobs.Name}, {objects.Name} or {files.Name}.");
+            if (result.GetResult(ids) is not { Tokens.Count: > 0 } && new[] { files, blobs, objects }.All(IsAbsent))
+                result.AddError($"Say what to delete: ids, {blobs.Name}, {objects.Name} or {files.Name}.");
+
+            bool IsAbsent(Option option) => result.GetResult(option) is null;
         });
         return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
             NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
             DeletionSearch search = new(session, network, console);
             List<Deletion> found = [];
+            foreach (string id in parsed.GetValue(ids) ?? [])
+                found.Add(await search.FindAsync(id, cancellationToken));
             foreach (string path in parsed.GetValue(files) ?? [])
                 found.Add(await search.FindFileAsync(path, cancellationToken));
             foreach (string blob in parsed.GetValue(blobs) ?? [])
@@ -96,6 +105,11 @@ internal static class DeleteCommand
 /// <summary>Finds the blob objects that a user wants to be deleted.</summary>
 internal sealed class DeletionSearch(AccountSession session, NetworkDetails network, CommandConsole console)
 {
+    /// <summary>All objects of a blob, or one object, depending on the kind of id.</summary>
+    public Task<Deletion> FindAsync(string id, CancellationToken cancellationToken) => BlobId.TryParse(id, out BlobId blob)
+        ? FindBlobAsync(blob, cancellationToken)
+        : FindObjectAsync(ObjectId.Parse(id), cancellationToken);
+
     /// <summary>All objects of a file's content.</summary>
     public Task<Deletion> FindFileAsync(string path, CancellationToken cancellationToken) =>
         FindBlobAsync("file", path, NetworkBlobId.Compute(path, network.Info, console, cancellationToken), cancellationToken);

@@ -77,6 +77,18 @@ internal static class ValueRule
         return argument;
     }
 
+    /// <summary>Refuses <c>-</c> where a command writes a file or a folder, and cannot write to standard output instead.</summary>
+    public static Option<string> AcceptOutputPath(this Option<string> option) =>
+        option.Accept(static text => text != "-", "a path, not standard output");
+
+    /// <summary>Refuses everything but the ids of blobs and of objects.</summary>
+    public static Argument<T> AcceptBlobOrObjectId<T>(this Argument<T> argument)
+    {
+        const string Either = $"{BlobIdForm}, or {ObjectIdForm}";
+        argument.Validators.Add(result => CheckAll(result, argument.Name, static text => IsBlobId(text) || IsObjectId(text), Either));
+        return argument;
+    }
+
     private static bool IsObjectId(string text) => ObjectId.TryParse(text, out _);
 
     private static bool IsBlobId(string text) => BlobId.TryParse(text, out _);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Walrus.Cli.Network;
+using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Slivers;
 using Walrus.Client.Ledger;
@@ -19,11 +20,11 @@ internal static class ReadQuiltCommand
     {
         QuiltSelection selection = new();
         ReadPayment payment = new();
-        Option<string> folder = new("--out")
+        Option<string> folder = new Option<string>("--out")
         {
             Description = "Write the files into this folder; one after another to standard output if not given.",
             HelpName = "DIR",
-        };
+        }.AcceptOutputPath();
         Command command = new("read-quilt", "Reads files of a quilt.") { folder };
         selection.AddTo(command);
         payment.AddTo(command);

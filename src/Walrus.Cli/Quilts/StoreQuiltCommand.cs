@@ -46,6 +46,7 @@ internal static class StoreQuiltCommand
             if (files.Length == 0)
                 throw new CommandFailedException("There are no files in these folders.", "Nothing was stored.");
             using InputFiles open = new([.. files.Select(static file => file.Path)], console);
+            options.CheckForSecrets(parsed, open, console);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             Quilt quilt = Pack(files, open, network.Info);
             if (options.IsDryRun(parsed))

@@ -15,7 +15,8 @@ internal static class ReceiptCommand
         Argument<string> name = new Argument<string>("OBJECT") { Description = "The object, as BUCKET/KEY or s3://BUCKET/KEY." }
             .Accept(static text => Split(text) is [{ Length: > 0 }, { Length: > 0 }], "BUCKET/KEY");
         Option<string> version = new("--version-id") { Description = "The version; the latest if not given.", HelpName = "ID" };
-        Option<string> file = new("--out") { Description = "File to write.", HelpName = "FILE", Required = true };
+        Option<string> file =
+            new Option<string>("--out") { Description = "File to write.", HelpName = "FILE", Required = true }.AcceptOutputPath();
         Command command = new("receipt", "Saves a proof that a version in compliance mode cannot be deleted.") { name, version, file };
         return command.Calls(console, async (s3, parsed, cancellationToken) =>
         {

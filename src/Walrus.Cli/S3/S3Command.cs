@@ -3,6 +3,7 @@ using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Http;
 using Walrus.Client.S3;
 
 namespace Walrus.Cli.S3;
@@ -153,7 +154,7 @@ internal static class S3Command
             }
             catch (S3ClientException failure)
             {
-                throw new CommandFailedException(failure.Message, NetworkFailure.AdviseOnTls(failure) ?? NextAfter(failure.Code));
+                throw new CommandFailedException(failure.Message, ConnectionFailure.AdviseOnTls(failure) ?? NextAfter(failure.Code));
             }
         });
 
@@ -164,7 +165,8 @@ internal static class S3Command
         S3Locator locator = new(command);
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
-            using HttpMessageHandler? sockets = console.Network is null ? GatewaySockets.CreateHandler(followsRedirects: false) : null;
+            using HttpMessageHandler? sockets =
+                console.Network is null ? HttpHandlers.Create(static handler => handler.AllowAutoRedirect = false) : null;
             HttpMessageHandler network = console.Network ?? sockets!;
             S3Environment server = await locator.FindAsync(parsed, console, network, cancellationToken);
             console.Write(await work(server, network, parsed, cancellationToken), parsed.Has(SharedOptions.Json));

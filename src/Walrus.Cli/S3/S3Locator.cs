@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text;
-using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Http;
@@ -92,7 +91,7 @@ internal sealed class S3Locator
         {
             throw new CommandFailedException(
                 $"The connection to the gateway at {gateway} failed: {broken.GetBaseException().Message.TrimEnd('.')}.",
-                NetworkFailure.AdviseOnTls(broken) ?? Choices);
+                ConnectionFailure.AdviseOnTls(broken) ?? Choices);
         }
     }
 }

@@ -15,7 +15,8 @@ internal static class DecodeCommand
         Argument<string> folder =
             new("DIR") { Description = $"Folder with {SliverFormat.MetadataName} and slivers, as encode writes them." };
         Option<string> shards = SharedOptions.RequiredShards();
-        Option<string> file = new("--out") { Description = "The file to write.", HelpName = "FILE", Required = true };
+        Option<string> file =
+            new Option<string>("--out") { Description = "The file to write.", HelpName = "FILE", Required = true }.AcceptOutputPath();
         Command command = new("decode", "Rebuilds a blob from verified slivers, without a network.") { folder, shards, file };
         command.SetAction(parsed =>
         {

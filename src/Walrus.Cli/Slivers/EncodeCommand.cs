@@ -17,11 +17,11 @@ internal static class EncodeCommand
     {
         Argument<string> file = SharedOptions.File("The file to encode.");
         Option<string> shards = SharedOptions.RequiredShards();
-        Option<string?> folder = new("--out")
+        Option<string> folder = new Option<string>("--out")
         {
             Description = $"Folder for {SliverFormat.MetadataName} and all slivers; created if it does not exist.",
             HelpName = "DIR",
-        };
+        }.AcceptOutputPath();
         Option<string> digests = Flag.Create("--digests", "Also print SHA-256 digests over all slivers.");
         Command command = new("encode", "Encodes a file, without a network.") { file, shards, folder, digests };
         command.SetAction(parsed =>

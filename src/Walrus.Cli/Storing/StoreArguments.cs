@@ -23,6 +23,8 @@ internal sealed class StoreArguments
     private readonly Option<string> _share =
         Flag.Create("--share", "Make the blob object public: it has no owner, and any account can extend it.");
     private readonly Option<string> _dryRun = Flag.Create("--dry-run", "Only show the encoded size and the cost.");
+    private readonly Option<string> _allowSecrets =
+        Flag.Create(SecretFiles.Override, "Store files that hold secret keys, although anyone can read them.");
     private readonly Option<string> _token = UploadTokens.Option();
     private readonly RelayOptions _relay = new();
     private readonly Option<string> _wallet =
@@ -31,7 +33,8 @@ internal sealed class StoreArguments
     public void AddTo(Command command)
     {
         _lifetime.AddTo(command);
-        foreach (Option<string> option in new[] { _permanent, _deletable, _force, _ignoreResources, _share, _dryRun, _wallet, _token })
+        Option<string>[] options = [_permanent, _deletable, _force, _ignoreResources, _share, _dryRun, _allowSecrets, _wallet, _token];
+        foreach (Option<string> option in options)
             command.Options.Add(option);
         _relay.AddTo(command);
         command.Validators.Add(result =>
@@ -39,6 +42,13 @@ internal sealed class StoreArguments
             if (result.GetResult(_permanent) is not null && result.GetResult(_deletable) is not null)
                 result.AddError($"Use only one of {_permanent.Name} and {_deletable.Name}.");
         });
+    }
+
+    /// <exception cref="CommandFailedException">A file holds a key, and that was not allowed.</exception>
+    public void CheckForSecrets(ParseResult parsed, InputFiles files, CommandConsole console)
+    {
+        if (!parsed.Has(_allowSecrets))
+            SecretFiles.Check(files, console);
     }
 
     public bool IsDryRun(ParseResult parsed) => parsed.Has(_dryRun);

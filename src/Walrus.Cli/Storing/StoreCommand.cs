@@ -29,6 +29,7 @@ internal static class StoreCommand
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             using InputFiles open = new(parsed.GetValue(files)!, console);
+            options.CheckForSecrets(parsed, open, console);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             open.RequireFit(Gateway.ParametersOf(network.Info));
             if (options.IsDryRun(parsed))

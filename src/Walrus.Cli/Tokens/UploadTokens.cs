@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.CommandLine;
 using Walrus.Cli.Output;
+using Walrus.Client.Text;
 
 namespace Walrus.Cli.Tokens;
 
@@ -51,7 +52,7 @@ internal sealed class UploadTokens
         }
 
         // It may be the secret itself.
-        return File.Exists(file) ? File.ReadAllText(file) : throw new CommandFailedException(
+        return File.Exists(file) ? TextFile.Read(file) : throw new CommandFailedException(
             $"There is no file of the name that {option.Name} gives.", "Expected the name of a file: other users can see a command line.");
     }
 

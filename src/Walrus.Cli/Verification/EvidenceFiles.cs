@@ -1,44 +1,29 @@
-using System.Text.Json;
-using Walrus.Core.Bcs;
+using Walrus.Client.Files;
+using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Verification;
 
-/// <summary>Files with the bytes of the ledger format, or with JSON that holds them in base64, as the ledger API answers it.</summary>
+/// <summary>Opens the files that <see cref="LedgerFiles"/> reads. Each error names its file.</summary>
 internal static class EvidenceFiles
 {
     private const int BytesMax = 256 << 20;
 
-    /// <summary>The value in a file, or under <paramref name="name"/> in a file of JSON.</summary>
+    public static Genesis ReadGenesis(string path) => Read(path, LedgerFiles.ReadGenesis);
+
     /// <exception cref="CommandFailedException">The file does not exist, or holds something else.</exception>
-    public static T Read<T>(string path, string name) where T : IBcs<T>
+    public static T Read<T>(string path, Func<ReadOnlyMemory<byte>, T> read)
     {
         if (!File.Exists(path))
             throw new CommandFailedException($"There is no file '{path}'.", "Check the path.");
         if (new FileInfo(path).Length > BytesMax)
-            throw new CommandFailedException($"'{path}' is too large for a {name}.", $"The limit is {BytesMax >> 20} MiB.");
-        byte[] bytes = File.ReadAllBytes(path);
+            throw new CommandFailedException($"'{path}' is too large.", $"The limit is {BytesMax >> 20} MiB.");
         try
         {
-            return BcsFormat.FromBytes<T>(bytes is [(byte)'{', ..] ? FromJson(bytes, name) : bytes);
+            return read(File.ReadAllBytes(path));
         }
-        catch (Exception damaged) when (damaged is JsonException or FormatException or Core.ProtocolException)
+        catch (WrongFileException wrong)
         {
-            // The decoder's complaint about plain text would be about a version that the first letter happens to spell.
-            string detail = damaged is Core.ProtocolException && IsText(bytes) ? "." : $", or it is damaged: {damaged.Message}";
-            throw SavedRefusal.Find(path, bytes)
-                ?? new CommandFailedException($"'{path}' is not a {name}{detail}", $"Fetch the {name} from the ledger API of a gateway.");
+            throw new CommandFailedException($"'{path}' {wrong.Message}", wrong.Advice);
         }
-    }
-
-    // The numbers of the ledger format always include zero bytes, text never does.
-    private static bool IsText(ReadOnlySpan<byte> bytes) => bytes.Length > 0 && !bytes.Contains((byte)0);
-
-    private static byte[] FromJson(byte[] bytes, string name)
-    {
-        using JsonDocument document = JsonDocument.Parse(bytes);
-        return document.RootElement.TryGetProperty(name, out JsonElement text)
-            && text.ValueKind == JsonValueKind.String && text.TryGetBytesFromBase64(out byte[]? value)
-            ? value
-            : throw new FormatException($"the JSON has no \"{name}\" in base64");
     }
 }

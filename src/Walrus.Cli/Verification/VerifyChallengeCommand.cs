@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Auditing;
+using Walrus.Client.Files;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Verification;
@@ -20,31 +20,13 @@ internal static class VerifyChallengeCommand
             new("challenge", "Recomputes an epoch's storage challenge, and says for each shard why it was paid or not.") { file, genesis };
         command.SetAction(parsed => Gateway.Run(_ =>
         {
-            ChallengeTranscript transcript = Read(parsed.GetValue(file)!);
+            ChallengeTranscript transcript = EvidenceFiles.Read(parsed.GetValue(file)!, LedgerFiles.ReadTranscript);
             if (parsed.GetValue(genesis) is { } path)
-                RequireNetwork(transcript, EvidenceFiles.Read<Genesis>(path, "genesis"));
-            console.Write(new ChallengeReport(Verify(transcript)), parsed.Has(SharedOptions.Json));
+                RequireNetwork(transcript, EvidenceFiles.ReadGenesis(path));
+            console.Write(new Verdict("The transcript is valid.", new ChallengeReport(Verify(transcript))), parsed.Has(SharedOptions.Json));
             return Task.CompletedTask;
         }));
         return command;
-    }
-
-    private static ChallengeTranscript Read(string path)
-    {
-        if (!File.Exists(path))
-            throw new CommandFailedException($"There is no file '{path}'.", "Check the path.");
-        try
-        {
-            using FileStream json = File.OpenRead(path);
-            return ChallengeTranscript.Read(json);
-        }
-        catch (JsonException damaged)
-        {
-            string place = damaged.LineNumber is { } line ? $" in line {line + 1}" : "";
-            throw SavedRefusal.Find(path)
-                ?? new CommandFailedException(
-                    $"'{path}' is not a transcript, or it is damaged{place}.", "Fetch it from a gateway: GET /v1/challenges/EPOCH.");
-        }
     }
 
     private static void RequireNetwork(ChallengeTranscript transcript, Genesis genesis)

@@ -24,19 +24,9 @@ internal static class VerifyLedgerCommand
             };
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
-            Genesis? expected = parsed.GetValue(genesis) is { } path ? EvidenceFiles.Read<Genesis>(path, "genesis") : null;
+            Genesis? expected = parsed.GetValue(genesis) is { } path ? EvidenceFiles.ReadGenesis(path) : null;
             LedgerAuditReport report = await VerifyAsync(console, parsed.GetValue(source)!, expected, cancellationToken);
-            FieldReport fields = ToReport(report);
-            console.Write(
-                new Report(
-                    output =>
-                    {
-                        output.WriteLine("The ledger is valid.");
-                        output.WriteLine();
-                        fields.WriteText(output);
-                    },
-                    fields.WriteJson),
-                parsed.Has(SharedOptions.Json));
+            console.Write(new Verdict("The ledger is valid.", ToReport(report)), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }

@@ -3,6 +3,7 @@ using System.Globalization;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Files;
 using Walrus.Client.LightClient;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Networks;
@@ -29,13 +30,14 @@ internal static class VerifyProofCommand
         Command command = new("proof", "Checks that a proof shows a blob to be certified.") { file, genesis, blob, height, url };
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
-            AvailabilityProof proof = EvidenceFiles.Read<AvailabilityProof>(parsed.GetValue(file)!, "proof");
+            AvailabilityProof proof = EvidenceFiles.Read(parsed.GetValue(file)!, LedgerFiles.ReadProof);
             Genesis network = parsed.GetValue(genesis) is { } path
-                ? EvidenceFiles.Read<Genesis>(path, "genesis")
+                ? EvidenceFiles.ReadGenesis(path)
                 : await FetchGenesisAsync(console, parsed.Gateway(url), cancellationToken);
             BlobId wanted = parsed.GetValue(blob) is { } text ? BlobId.Parse(text) : proof.Evidence.BlobId;
             AvailabilityStatement statement = Verify(proof, network, wanted, new ProofDemand((ulong)parsed.Number(height, 0)));
-            console.Write(ToReport(statement, proof, network), parsed.Has(SharedOptions.Json));
+            string verdict = $"The proof is valid: the blob was certified at height {statement.Height}.";
+            console.Write(new Verdict(verdict, ToReport(statement, proof, network)), parsed.Has(SharedOptions.Json));
         }));
         return command;
     }

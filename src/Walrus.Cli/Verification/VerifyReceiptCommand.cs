@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Files;
 using Walrus.Client.LightClient;
 using Walrus.Client.S3;
 using Walrus.Core;
@@ -27,41 +27,16 @@ internal static class VerifyReceiptCommand
         Command command = new("receipt", "Checks offline that the blobs of a locked S3 version are permanent.") { file, genesis };
         command.SetAction(parsed => Gateway.Run(_ =>
         {
-            S3ReceiptBody receipt = Read(parsed.GetRequiredValue(file));
-            console.Write(
-                Verify(receipt, EvidenceFiles.Read<Genesis>(parsed.GetRequiredValue(genesis), "genesis")), parsed.Has(SharedOptions.Json));
+            S3ReceiptBody receipt = EvidenceFiles.Read(parsed.GetRequiredValue(file), LedgerFiles.ReadReceipt);
+            Genesis network = EvidenceFiles.ReadGenesis(parsed.GetRequiredValue(genesis));
+            console.Write(Verify(receipt, network), parsed.Has(SharedOptions.Json));
             return Task.CompletedTask;
         }));
         return command;
     }
 
-    private static S3ReceiptBody Read(string path)
-    {
-        if (!File.Exists(path))
-            throw new CommandFailedException($"There is no file '{path}'.", "Check the path.");
-
-        S3ReceiptBody? receipt;
-        try
-        {
-            using FileStream content = File.OpenRead(path);
-            receipt = content.Length <= S3ReceiptBody.MaxBytes ? JsonSerializer.Deserialize(content, S3Json.Default.S3ReceiptBody) : null;
-        }
-        catch (JsonException)
-        {
-            receipt = null;
-        }
-
-        return receipt switch
-        {
-            { Format: > S3ReceiptBody.CurrentFormat } =>
-                throw new CommandFailedException($"The receipt has the format {receipt.Format}.", "Check it with a newer release."),
-            { Format: S3ReceiptBody.CurrentFormat, Blobs: not null, Records.Length: > 0, Proofs: not null } => receipt,
-            _ => throw new CommandFailedException($"'{path}' is not a receipt.", "`walrus s3 receipt` writes one."),
-        };
-    }
-
     /// <summary>The names are the server's word, so the report keeps them apart from what is proven.</summary>
-    private static FieldReport Verify(S3ReceiptBody receipt, Genesis genesis)
+    private static Verdict Verify(S3ReceiptBody receipt, Genesis genesis)
     {
         var client = LightClient.FromGenesis(genesis);
         (AvailabilityStatement Statement, Epoch End)[] proven = Array.ConvertAll(receipt.Proofs, proof => Verify(proof, client));
@@ -72,16 +47,23 @@ internal static class VerifyReceiptCommand
         // The epoch of a proof may have ended right after it.
         long atLeast = proven.Min(blob => long.CreateSaturating(
             blob.Statement.Time.ToUnixTimeMilliseconds() + (blob.End.Value - blob.Statement.Epoch.Value - 1.0) * genesis.EpochDurationMs));
-        return new FieldReport()
+        DateTimeOffset until = DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(atLeast, LastTime));
+        FieldReport facts = new FieldReport()
             .Add("permanentBlobs", named)
             .Add("permanentUntilEpoch", proven.Min(static blob => blob.End.Value))
-            .Add("permanentAtLeastUntil", Format(DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(atLeast, LastTime))))
+            .Add("permanentAtLeastUntil", Format(until))
             .Add("provenAt", Format(proven.Max(static blob => blob.Statement.Time)))
             .Add("networkId", NetworkId.Of(genesis).ToString())
             .Add("claimedObject", $"{receipt.Bucket}/{receipt.Key}")
             .Add("claimedVersionId", receipt.VersionId)
             .Add("claimedRetainUntil", Format(receipt.RetainUntil));
+        return new Verdict(Judge(until, receipt.RetainUntil), facts);
     }
+
+    private static string Judge(DateTimeOffset until, DateTimeOffset retention) =>
+        $"The receipt is valid: nobody can delete its blobs before {HumanText.Time(until)}. "
+        + (until < retention ? $"It does not cover the rest of the retention, to {HumanText.Time(retention)}. " : "")
+        + "That the blobs hold the object is the server's claim.";
 
     private static long LastTime => DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Auditing;
@@ -22,12 +23,21 @@ public sealed record ChallengeTranscript(
 {
     /// <summary>Reads the JSON form.</summary>
     /// <exception cref="JsonException">It is something else.</exception>
-    public static ChallengeTranscript Read(Stream json) =>
-        JsonSerializer.Deserialize(json, TranscriptJson.Default.ChallengeTranscript)
-        ?? throw new JsonException("A transcript is an object.");
+    public static ChallengeTranscript Read(Stream json)
+    {
+        ArgumentNullException.ThrowIfNull(json);
+        using MemoryStream file = new();
+        json.CopyTo(file);
+        return Parse(file.GetBuffer().AsMemory(0, (int)file.Length));
+    }
 
     /// <summary>Writes the JSON form.</summary>
     public void Write(Stream json) => JsonSerializer.Serialize(json, this, TranscriptJson.Default.ChallengeTranscript);
+
+    /// <inheritdoc cref="Read"/>
+    internal static ChallengeTranscript Parse(ReadOnlyMemory<byte> file) =>
+        JsonSerializer.Deserialize(TextFile.ToUtf8(file).Span, TranscriptJson.Default.ChallengeTranscript)
+        ?? throw new JsonException("A transcript is an object.");
 }
 
 /// <summary>A member of the committee.</summary>

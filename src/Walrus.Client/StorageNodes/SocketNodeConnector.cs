@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using Walrus.Client.Http;
 
 namespace Walrus.Client.StorageNodes;
 
@@ -51,18 +52,16 @@ public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
             handler.Dispose();
     }
 
-    private SocketsHttpHandler CreateHandler(TimeSpan connectTimeout) => new()
+    private SocketsHttpHandler CreateHandler(TimeSpan connectTimeout)
     {
-        MaxConnectionsPerServer = _connectionsPerNode,
-        ConnectTimeout = connectTimeout,
-        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
+        SocketsHttpHandler handler = HttpHandlers.CreateDirect();
+        handler.MaxConnectionsPerServer = _connectionsPerNode;
+        handler.ConnectTimeout = connectTimeout;
+        handler.PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30);
         // Nodes may move to another address; connections are renewed so that DNS is asked again.
-        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        UseProxy = false,
-        AutomaticDecompression = DecompressionMethods.None,
-    };
+        handler.PooledConnectionLifetime = TimeSpan.FromMinutes(5);
+        return handler;
+    }
 
     /// <summary>Its connections use TLS whatever the scheme of a request says.</summary>
     private SocketsHttpHandler CreatePinnedHandler(byte[] networkKey)

@@ -9,6 +9,7 @@ using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;
 using Walrus.Storage.Clusters;
+using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Backups;
@@ -23,6 +24,7 @@ internal sealed record BackupResult(BackupManifest Manifest, string? Gap, bool I
 internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressLog progress)
 {
     private const string SameOptions = "Give this command the options and connection strings of the server.";
+    private const string LockFile = "lock";
 
     public bool SkipsPackedFiles { get; init; }
 
@@ -51,11 +53,37 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
             CatalogSummary catalog = names.Summary;
             saved = new SavedNames(catalog.Owner, catalog.Version, catalog.Buckets, catalog.Objects, copy.Copied, copy.Missing);
             (gap, isFaulty) = (copy.Gap, copy.IsFaulty);
+            if (gap is not null && !isFaulty && !SkipsPackedFiles && await IsServerRunningAsync(store, cancellationToken))
+                (gap, isFaulty) = ("a server is running, but nothing listens at the address in s3.env", true);
         }
 
         BackupManifest manifest = new(BackupArchive.Format, taken, network, keys, options.ClusterSecret is not null, ledger, saved);
         await archive.FinishAsync(manifest);
         return new BackupResult(manifest, gap, isFaulty);
+    }
+
+    /// <summary>A refused connection does not show that it has stopped: S3 may be starting, turned off, or in a container.</summary>
+    private async Task<bool> IsServerRunningAsync(LedgerStore? store, CancellationToken cancellationToken) =>
+        new LedgerTraces(options).IsAnySliverFolderLocked() || store switch
+        {
+            null => false,
+            LocalLedgerStore local => IsLocked(local.Place),
+            _ => await store.FindUserAsync(cancellationToken) is not null,
+        };
+
+    /// <summary>Becoming the journal's writer would repair it, and keep a starting server out for as long as that takes.</summary>
+    private static bool IsLocked(string ledgerFolder)
+    {
+        try
+        {
+            if (File.Exists(Path.Combine(ledgerFolder, LockFile)))
+                new LocalDevice(ledgerFolder).Lock(LockFile).Dispose();
+            return false;
+        }
+        catch (DeviceLockedException)
+        {
+            return true;
+        }
     }
 
     /// <summary>Refuses a ledger that the server would refuse, such as the one that stayed behind after a move to PostgreSQL.</summary>

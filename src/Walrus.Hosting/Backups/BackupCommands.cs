@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
+using Walrus.Client.Files;
 using Walrus.Client.Text;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
@@ -39,6 +41,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         Command command = isBackup
             ? new("backup", "Writes the keys, the ledger and S3's names into one archive. The server may be running.") { _file }
             : new("restore", "Puts a backup into the stores of a stopped server.") { _file, _only, _replace };
+        _file.Validators.Add(RequireFile);
         command.Options.Add(_withoutPacked);
         command.Options.Add(_json);
         ServerArguments server = new(command, static option => ShownOptions.Contains(option.Name));
@@ -48,13 +51,20 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             return isBackup ? BackUpAsync(options, parsed, cancellationToken) : RestoreAsync(options, parsed, cancellationToken);
         }));
 
-        ParseResult result = new RootCommand { command }.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        ParseResult result = new RootCommand { command }.Parse(args, ServerArguments.Parsing);
         InvocationConfiguration invocation = new() { Output = output, Error = error, EnableDefaultExceptionHandler = false };
         if (result.Errors.Count == 0)
             return await result.InvokeAsync(invocation);
 
-        await error.WriteLineAsync($"Error: {result.Errors[0].Message.Visible()} See --help.");
+        await error.WriteLineAsync($"Error: {ServerArguments.DescribeError(result, args)} See --help.");
         return WrongUsage;
+    }
+
+    /// <summary>An archive is named only when it is complete, and checked as a whole before a restore. A pipe allows neither.</summary>
+    private static void RequireFile(ArgumentResult file)
+    {
+        if (file.Tokens is [{ Value: "-" or "/dev/stdin" or "/dev/stdout" }])
+            file.AddError("The archive must be a file: it cannot be standard input or output.");
     }
 
     private async Task<int> GuardAsync(Func<Task<int>> run)
@@ -106,7 +116,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             Replaces = parsed.GetValue(_replace),
             SkipsPackedFiles = parsed.GetValue(_withoutPacked),
         };
-        RestoreResult result = await restore.RunAsync(cancellationToken);
+        RestoreResult result = await RunForOwnerAsync(restore, options, cancellationToken);
         BackupManifest backup = result.Backup;
         Print(parsed, result,
         [
@@ -121,6 +131,27 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         if (restore.Only != BackupParts.Keys && backup.Names is not null)
             await error.WriteLineAsync("Start the server. Then 'walrus s3 verify' lists the objects that did not survive.");
         return Done;
+    }
+
+    /// <summary>Root often restores for a service's user, who must be able to open the new files, also after a failure.</summary>
+    private async Task<RestoreResult> RunForOwnerAsync(Restore restore, ServerOptions options, CancellationToken cancellationToken)
+    {
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
+            return await restore.RunAsync(cancellationToken);
+
+        string?[] folders = [options.DataFolder, options.KeysFolder, options.LedgerFolder];
+        FolderOwner? owner = FolderOwner.Find([.. folders.OfType<string>()], options.GenesisFile);
+        try
+        {
+            RestoreResult result = await restore.RunAsync(cancellationToken);
+            if (owner is null)
+                await error.WriteLineAsync("The files belong to root. If the server runs as another user, give them to it with chown -R.");
+            return result;
+        }
+        finally
+        {
+            owner?.TakeNewFiles();
+        }
     }
 
     private static string? Describe(SavedLedger? ledger) => ledger is null ? null : $"up to block {ledger.Block}, epoch {ledger.Epoch}";

@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using Walrus.Client.Http;
 using Walrus.Client.S3;
 using Walrus.Hosting.Options;
 using Walrus.S3.Catalog;
@@ -15,7 +15,7 @@ internal sealed class RunningS3 : IDisposable
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(3);
 
-    private readonly SocketsHttpHandler _network = new() { AllowAutoRedirect = false };
+    private readonly HttpMessageHandler _network = HttpHandlers.Create(static sockets => sockets.AllowAutoRedirect = false);
     private readonly S3Client _client;
     private readonly TimeProvider _time;
 
@@ -50,10 +50,12 @@ internal sealed class RunningS3 : IDisposable
         CatalogExport names, Stream content, ProgressLog progress, CancellationToken cancellationToken)
     {
         (S3StatusBody? status, S3ClientException? failure) = await AskStatusAsync(cancellationToken);
-        if (failure?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
+        if (ConnectionFailure.IsRefused(failure))
             return new PackedFileCopy(0, names.Packed.Count, "the server is not running");
-        if (status is null || !names.Summary.IsOwnedBy(status.Account))
-            return new PackedFileCopy(0, names.Packed.Count, failure?.Message ?? "another server has its address", IsFaulty: true);
+        if (failure is not null)
+            return new PackedFileCopy(0, names.Packed.Count, ConnectionFailure.WithAdvice(failure.Message, failure), IsFaulty: true);
+        if (!names.Summary.IsOwnedBy(status!.Account))
+            return new PackedFileCopy(0, names.Packed.Count, "another server has its address", IsFaulty: true);
 
         (long asked, long copied, long unreadable) = (0, 0, 0);
         foreach (List<PackedExtent> batch in InBatches(names.Packed))

@@ -21,6 +21,8 @@ internal sealed class AccessOptions(IConfiguration configuration)
             throw new OptionException("--tls-cert and --tls-key: give both, or neither.");
         if (certificate is null || roles == ServerRoles.Node)
             return null;
+        if ($"{certificate}{key}".Contains("-----BEGIN", StringComparison.Ordinal))
+            throw new OptionException("--tls-cert and --tls-key: give the paths of the files, not their content.");
         PemFiles files = new(Path.GetFullPath(certificate), Path.GetFullPath(key!));
         PemCertificate.Read(files, TimeProvider.System.GetUtcNow());
         return files;
@@ -53,7 +55,8 @@ internal sealed class AccessOptions(IConfiguration configuration)
     private OpenIdSignIn ReadOpenId(Uri? url)
     {
         // An invalid value is reported before a missing one.
-        (Uri? authority, IReadOnlyList<string>? rules) = (Get(OptionTable.OidcAuthority), Get(OptionTable.OidcAllow));
+        Uri? authority = Get(OptionTable.OidcAuthority);
+        IReadOnlyList<(string Claim, string Value)>? rules = Get(OptionTable.OidcAllow);
         string? secret = Get(OptionTable.OidcClientSecret);
         if (OpenId.FirstOrDefault(option => !IsGiven(option)) is { } missing)
             throw new OptionException($"OpenID Connect needs --{missing.Name}: {missing.Meaning}.");
@@ -64,14 +67,8 @@ internal sealed class AccessOptions(IConfiguration configuration)
             ClientId = Get(OptionTable.OidcClientId)!,
             ClientSecret = secret!,
             Scopes = Get(OptionTable.OidcScopes),
-            Allowed = [.. rules!.Select(SplitRule)],
+            Allowed = rules!,
         };
-    }
-
-    private static (string Claim, string Value) SplitRule(string rule)
-    {
-        string[] parts = rule.Split('=', 2, StringSplitOptions.TrimEntries);
-        return (parts[0], parts[1]);
     }
 
     private bool IsGiven(ServerOption option) => configuration[option.Key] is not null;

@@ -1,7 +1,5 @@
-using System.Text.Json;
-using Walrus.Client.Json;
-using Walrus.Core;
-using Walrus.Core.Bcs;
+using Walrus.Client.Files;
+using Walrus.Client.Text;
 using Walrus.Core.Files;
 using Walrus.Gateway.Administration;
 using Walrus.Ledger.Networks;
@@ -35,11 +33,7 @@ internal static class OptionFiles
     {
         try
         {
-            byte[] bytes = await File.ReadAllBytesAsync(file, cancellationToken);
-            // A gateway serves the genesis inside JSON. Text has no zero byte, and the binary form always has one.
-            if (bytes is [(byte)'{', ..] && !bytes.Contains((byte)0))
-                bytes = JsonSerializer.Deserialize(bytes, ApiJsonContext.Default.GenesisBody)?.Genesis ?? [];
-            return BcsFormat.FromBytes<Genesis>(bytes);
+            return LedgerFiles.ReadGenesis(await File.ReadAllBytesAsync(file, cancellationToken));
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -49,9 +43,9 @@ internal static class OptionFiles
         {
             throw new OptionException($"--genesis {file}: {unreadable.Message}");
         }
-        catch (Exception invalid) when (invalid is ProtocolException or JsonException)
+        catch (WrongFileException wrong)
         {
-            throw new OptionException($"--genesis {file}: this is not a genesis file, or it is damaged: {invalid.Message}");
+            throw new OptionException($"--genesis {file}: this {wrong.Message}");
         }
     }
 
@@ -61,7 +55,7 @@ internal static class OptionFiles
     {
         try
         {
-            return AdminToken.TryCreate(File.ReadAllText(file).Trim(), out AdminToken? token)
+            return AdminToken.TryCreate(TextFile.Read(file).Trim(), out AdminToken? token)
                 ? token
                 : throw new OptionException(
                     $"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or signs. "

@@ -164,7 +164,7 @@ internal static class OptionTable
         "allow-quilt-patch-tags-in-response", Flag, GatewayDefaults.Reading.SendsAllQuiltTags,
         "all tags of files in quilts become response headers");
     public static readonly TypedOption<string?> JwtDecodeSecret = Optional(
-        "jwt-decode-secret", Text, "none",
+        "jwt-decode-secret", Text with { IsSecret = true }, "none",
         "stores need a token that is signed with this: text, 0x and hex, or the hex of a DER public key").AsGuard();
     public static readonly TypedOption<TokenAlgorithm> JwtAlgorithm = Add(
         "jwt-algorithm", OneOf(Enum.GetValues<TokenAlgorithm>()), TokenAlgorithm.HS256, "how these tokens are signed");
@@ -194,8 +194,8 @@ internal static class OptionTable
         "oidc-client-id", Text, "none", "the dashboard's client id at the provider").AsGuard();
     public static readonly TypedOption<string?> OidcClientSecret = Optional(
         "oidc-client-secret", SignInSecret, "none", "the dashboard's client secret; set Walrus__OidcClientSecret").AsGuard();
-    public static readonly TypedOption<IReadOnlyList<string>?> OidcAllow = Optional(
-        "oidc-allow", CommaList.Where("a comma list of claim=value", static rules => rules.Count > 0 && rules.All(IsClaimRule)), "none",
+    public static readonly TypedOption<IReadOnlyList<(string Claim, string Value)>?> OidcAllow = Optional(
+        "oidc-allow", ClaimRules.Format, "none",
         "claims of which a viewer needs one, such as groups=ops; sub=* admits every account of the provider").AsGuard();
     public static readonly TypedOption<IReadOnlyList<string>> OidcScopes = Add<IReadOnlyList<string>>(
         "oidc-scopes", CommaList, ["profile", "email"], "scopes to request besides openid");
@@ -249,8 +249,6 @@ internal static class OptionTable
     }
 
     private static string ShowRoles(ServerRoles? roles) => $"{roles}".ToLowerInvariant();
-
-    private static bool IsClaimRule(string rule) => rule.Split('=', 2, StringSplitOptions.TrimEntries) is [not "", not ""];
 
     private static bool IsHostName(string name) => Uri.CheckHostName(name) == UriHostNameType.Dns;
 

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using Walrus.Client.Text;
 using Walrus.Hosting.Documents;
 
 namespace Walrus.Hosting.Options;
@@ -22,10 +24,10 @@ internal sealed class ServerCommand
     public async Task<int> RunAsync(string[] args, Func<IReadOnlyDictionary<string, string?>, Task<int>> serve)
     {
         _root.SetAction((result, _) => serve(_arguments.Given(result)));
-        ParseResult parsed = _root.Parse(args);
+        ParseResult parsed = _root.Parse(args, ServerArguments.Parsing);
         if (parsed.Errors.Count > 0)
         {
-            await Console.Error.WriteLineAsync($"{parsed.Errors[0].Message} See --help.");
+            await Console.Error.WriteLineAsync($"{ServerArguments.DescribeError(parsed, args)} See --help.");
             return 2;
         }
 
@@ -37,6 +39,9 @@ internal sealed class ServerCommand
 /// <summary>The server's options as the options of a command.</summary>
 internal sealed class ServerArguments
 {
+    /// <summary>A value may begin with @; it is not the name of a file with more arguments.</summary>
+    public static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
+
     private readonly Dictionary<Option<string?>, ServerOption> _options = [];
 
     /// <summary>Adds all options to the command. Its help lists those that <paramref name="isShown"/> selects.</summary>
@@ -52,6 +57,7 @@ internal sealed class ServerArguments
                 HelpName = "value",
                 Hidden = !isShown(option),
             };
+            argument.Validators.Add(RequireValue);
             command.Options.Add(argument);
             _options.Add(argument, option);
         }
@@ -61,4 +67,27 @@ internal sealed class ServerArguments
     public Dictionary<string, string?> Given(ParseResult parsed) => _options
         .Where(pair => parsed.GetResult(pair.Key) is { Implicit: false })
         .ToDictionary(static pair => pair.Value.Key, pair => (string?)(parsed.GetValue(pair.Key) ?? "true"));
+
+    /// <summary>The first error. An argument that nothing has taken may be a secret, so only the name of an option is repeated.</summary>
+    public static string DescribeError(ParseResult parsed, string[] args)
+    {
+        if (parsed.CommandResult.Children.SelectMany(static child => child.Errors).FirstOrDefault() is { } error)
+            return error.Message.Visible();
+        if (parsed.UnmatchedTokens is not [{ } stray, ..])
+            return parsed.Errors[0].Message.Visible();
+
+        int index = Array.IndexOf(args, stray);
+        return index == 0 || stray.StartsWith("--", StringComparison.Ordinal)
+            ? $"Unrecognized command or argument '{NameIn(stray).Visible()}'."
+            : $"{(index < 0 ? "An argument" : $"Argument {index + 1}")} belongs to no option. It is not shown, because it may be a secret.";
+    }
+
+    /// <summary>After an empty variable, the parser takes the next option for the value, and an error would print both.</summary>
+    private static void RequireValue(OptionResult result)
+    {
+        if (result.Tokens is [{ } value] && ServerOption.All.Any(option => $"--{option.Name}" == NameIn(value.Value)))
+            result.AddError($"{result.Option.Name} needs a value.");
+    }
+
+    private static string NameIn(string argument) => argument.Split('=', ':', ' ')[0];
 }

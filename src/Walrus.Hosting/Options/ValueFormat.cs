@@ -16,7 +16,7 @@ internal sealed record ValueFormat<T>(string Expected, Func<string, T> TryParse,
 
     /// <exception cref="OptionException">The value is invalid.</exception>
     public T Parse(string option, string text) =>
-        TryParse(text) ?? throw new OptionException($"--{option}{(IsSecret ? "" : $" {text}")}: expected {Expected}.");
+        TryParse(text) ?? throw new OptionException($"--{option}{(IsSecret ? "" : $" {text.WithoutPassword()}")}: expected {Expected}.");
 
     public string Format(T value) => Show?.Invoke(value) ?? string.Create(CultureInfo.InvariantCulture, $"{value}");
 }

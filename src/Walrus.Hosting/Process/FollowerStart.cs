@@ -1,3 +1,4 @@
+using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
@@ -11,7 +12,7 @@ namespace Walrus.Hosting.Process;
 /// <summary>Prepares the journal of a process that follows another operator's ledger, and holds its connections to the contacts.</summary>
 internal sealed class FollowerStart : IDisposable
 {
-    private readonly SocketsHttpHandler _sockets = new() { ConnectTimeout = TimeSpan.FromSeconds(5) };
+    private readonly HttpMessageHandler _sockets = HttpHandlers.Create(static sockets => sockets.ConnectTimeout = TimeSpan.FromSeconds(5));
 
     public FollowerStart(ServerOptions options) => Settings = new([.. options.LedgerUrls.Select(Connect)])
     {

@@ -1,6 +1,9 @@
+using System.Collections.ObjectModel;
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Walrus.Client.Text;
 using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Tls;
@@ -38,7 +41,7 @@ internal sealed class PemCertificate
         if (FindFault(chain[0], now) is { } fault)
             throw new OptionException($"--tls-cert {files.Certificate}: {fault}.");
         X509Certificate2 leaf = AddKey(files, pem.Certificate, pem.Key);
-        return new PemCertificate(pem, SslStreamCertificateContext.Create(leaf, [.. chain.Skip(1)], offline: true));
+        return new PemCertificate(pem, CreateContext(leaf, [.. chain.Skip(1)]));
     }
 
     /// <summary>Formats a certificate's time for messages.</summary>
@@ -49,11 +52,30 @@ internal sealed class PemCertificate
         ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null)
         : certificate;
 
+    /// <summary>
+    /// .NET sends only the shortest path to a root that this machine trusts, without the cross-signed certificates that old clients need.
+    /// It has no setting for that (dotnet/runtime#59906), so the rest of the file is added behind its path. Only OpenSSL sends that list.
+    /// </summary>
+    private static SslStreamCertificateContext CreateContext(X509Certificate2 leaf, X509Certificate2Collection rest)
+    {
+        var context = SslStreamCertificateContext.Create(leaf, rest, offline: true);
+        X509Certificate2[] path = [.. context.IntermediateCertificates];
+        X509Certificate2[] all = [.. path.UnionBy(rest.Where(IsIntermediate), static certificate => certificate.Thumbprint)];
+        if (OperatingSystem.IsLinux() && all.Length > path.Length)
+            IntermediatesOf(context) = all.AsReadOnly();
+        return context;
+
+        bool IsIntermediate(X509Certificate2 certificate) => certificate.Subject != certificate.Issuer && !certificate.Equals(leaf);
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "<IntermediateCertificates>k__BackingField")]
+    private static extern ref ReadOnlyCollection<X509Certificate2> IntermediatesOf(SslStreamCertificateContext context);
+
     private static string ReadFile(string option, string path)
     {
         try
         {
-            return File.ReadAllText(path);
+            return TextFile.Read(path);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

@@ -14,10 +14,16 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
     private const int MaxMemoryBytes = 256 << 10;
 
     private readonly List<FileStream> _files = [];
+    private readonly List<(Stream Content, long Start)> _given = [];
     private long _usedBytes;
+
+    /// <summary>Whether the store has succeeded. Otherwise the caller's streams go back to their start, ready for another try.</summary>
+    public bool IsStored { get; set; }
 
     public async Task<IBlobSource> AddAsync(Stream content, CancellationToken cancellationToken)
     {
+        if (content.CanSeek)
+            Remember(content);
         StreamSource source = new(content.CanSeek ? content : await CopyAsync(content, cancellationToken).ConfigureAwait(false));
         long length = encryption is null ? source.Length : EncryptionKey.EncryptedLength(source.Length);
         RequireFit(length);
@@ -36,7 +42,23 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
         $"With {larger.Shards} shards it holds {limit}: set Shards = {larger.Shards} in the WalrusNetworkOptions of a test, "
         + $"or start a new server with --shards {larger.Shards}.";
 
-    public void Dispose() => _files.ForEach(static file => file.Dispose());
+    public void Dispose()
+    {
+        _files.ForEach(static file => file.Dispose());
+        foreach ((Stream content, long start) in _given.Where(static given => given.Content.CanSeek))
+            content.Position = IsStored ? content.Length : start;
+    }
+
+    private void Remember(Stream content)
+    {
+        if (content.Length > 0 && content.Position >= content.Length)
+        {
+            throw new ArgumentException(
+                $"The stream is at its end, so none of its {content.Length} bytes would be stored. Set Position to 0.", nameof(content));
+        }
+
+        _given.Add((content, content.Position));
+    }
 
     private async Task<Stream> CopyAsync(Stream content, CancellationToken cancellationToken)
     {

@@ -121,8 +121,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
     {
         WalrusException known => known,
         OperationCanceledException => new(WalrusError.Unavailable, "The network did not answer in time.", failure),
-        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-            new(WalrusError.Unavailable, $"The TLS handshake failed. {failure.GetBaseException().Message}", failure),
+        HttpRequestException => new(WalrusError.Unavailable, ConnectionFailure.Describe(failure), failure),
         _ => ErrorOf(failure) is { } error ? new(error, failure.Message, failure) : null,
     };
 

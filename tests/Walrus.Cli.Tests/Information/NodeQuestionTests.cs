@@ -33,7 +33,7 @@ public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable
     [Fact]
     public void A_status_is_of_a_file_or_of_a_blob()
     {
-        CliRun.Of("blob-status").AssertFails(2, "Use one of --blob-id and --file.");
+        CliRun.Of("blob-status").AssertFails(2, "Use one of ID, --blob-id and --file.");
         CliRun.Of("blob-status", "--blob-id", new string('A', 43), "--timeout", "soon")
             .AssertFails(2, "Invalid value 'soon' for --timeout");
     }

@@ -35,6 +35,24 @@ public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable
             .AssertFails(1, $"'{id}' was not deleted: The account owns no blob object with this blob id.");
     }
 
+    [Theory]
+    [InlineData("blobId")]
+    [InlineData("id")]
+    public async Task Either_id_reads_shows_and_deletes_a_blob(string field)
+    {
+        string wallet = await network.CreateWalletAsync();
+        string id = (await StoreAsync($"named by {field}", wallet)).GetProperty(field).GetString()!;
+
+        Assert.Equal($"named by {field}", System.Text.Encoding.UTF8.GetString((await network.RunAsync("read", id)).Bytes));
+        Assert.Matches("status +stored", (await network.RunAsync("blob-status", id)).Out);
+        Assert.Equal($"deleted  {id}", (await network.RunAsync("delete", id, "--yes", "--wallet", wallet)).Out.Trim());
+        Assert.Equal(1, (await network.RunAsync("read", id)).ExitCode);
+    }
+
+    [Fact]
+    public void A_verified_read_does_not_take_the_gateways_word_for_an_object() =>
+        CliRun.Of("read", "0x1", "--genesis", "genesis.json").AssertFails(2, "Use --genesis with a blob id");
+
     [Fact]
     public async Task What_others_store_too_stays()
     {

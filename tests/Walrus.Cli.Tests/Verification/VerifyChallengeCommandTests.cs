@@ -22,6 +22,8 @@ public sealed class VerifyChallengeCommandTests
         text.AssertDone();
         Assert.Contains(
             $"shard 6 of {TranscribedChallenge.Node(3)}: not paid: committed to no answers", text.Out, StringComparison.Ordinal);
+        foreach (byte[] saved in SavedText.InEveryEncoding(File.ReadAllText(file)))
+            Assert.Equal(text.Out, CliRun.Of("verify", "challenge", folder.Write("saved", saved)).Out);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Walrus.Cli.Tests.Support;
+using Walrus.Client.S3;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Proofs;
@@ -34,6 +35,30 @@ public sealed class VerifyProofCommandTests
         using TemporaryFolder folder = new();
         (byte[] proof, byte[] genesis) = ReadExample();
         CliRun.Of("verify", "proof", folder.Write("proof.bcs", proof), "--genesis", folder.Write("genesis.bcs", genesis)).AssertDone();
+    }
+
+    [Fact]
+    public void So_does_JSON_in_any_encoding()
+    {
+        using TemporaryFolder folder = new();
+        string expected = CliRun.Of("verify", "proof", Example, "--genesis", Example).Out;
+        Assert.StartsWith("The proof is valid: the blob was certified at height 15.", expected, StringComparison.Ordinal);
+        foreach (byte[] saved in SavedText.InEveryEncoding($"\r\n{File.ReadAllText(Example)}"))
+            Assert.Equal(expected, CliRun.Of("verify", "proof", folder.Write("saved", saved), "--genesis", folder.Of("saved")).Out);
+    }
+
+    [Fact]
+    public void A_receipt_in_any_encoding_gets_a_verdict_in_words()
+    {
+        using TemporaryFolder folder = new();
+        DateTimeOffset retention = new(2200, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        S3ReceiptBody receipt = new(1, "photos", "a.jpg", "7", 5, "etag", retention, [Blob], [Blob], [ReadExample().Proof]);
+        foreach (byte[] saved in SavedText.InEveryEncoding(JsonSerializer.Serialize(receipt, S3Json.Default.S3ReceiptBody)))
+        {
+            CliRun run = CliRun.Of("verify", "receipt", folder.Write("receipt", saved), "--genesis", Example);
+            run.AssertDone();
+            Assert.Matches("^The receipt is valid: nobody can delete its blobs before .* UTC. It does not cover .* to 2200-01-01", run.Out);
+        }
     }
 
     [Fact]

@@ -75,6 +75,20 @@ public sealed class ListenerTlsTests : IDisposable
         }
     }
 
+    [Fact]
+    [Trait("Needs", "Unix")]
+    public void Certificates_beyond_the_shortest_path_are_sent_too()
+    {
+        IssuedCertificate issued = _authority.Issue();
+        string crossSigned = new TestAuthority().CrossSign(_authority);
+        string[] files = (issued with { Chain = $"{issued.Chain}{_authority.RootPem}\n{crossSigned}" }).Install(_folder.Path);
+
+        var sent = PemCertificate.Read(new PemFiles(files[1], files[3]), _time.GetUtcNow()).Context.IntermediateCertificates;
+        string chain = string.Concat(sent.Select(static certificate => $"{certificate.ExportCertificatePem()}\n"));
+        Assert.Equal(3, sent.Count);
+        Assert.EndsWith(chain, issued.Chain + crossSigned);
+    }
+
     [Theory]
     [InlineData("127.0.0.1", "127.0.0.1")]
     [InlineData("localhost", "localhost")]

@@ -13,6 +13,19 @@ namespace Walrus.Packages.Tests;
 /// <summary>A client that trusts only the genesis, among gateways and nodes that lie.</summary>
 public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixture)
 {
+    [Fact]
+    public async Task The_genesis_may_be_a_gateways_JSON_in_any_encoding()
+    {
+        byte[] bytes = NewBytes();
+        using WalrusClient writer = Network.CreateClient(Options(false));
+        WalrusBlob blob = await writer.StoreAsync(bytes);
+        foreach (byte[] file in SavedText.InEveryEncoding(await Network.Gateway.GetStringAsync("/v1/ledger/genesis")))
+        {
+            using WalrusClient walrus = Network.CreateClient(Options(true) with { TrustedGenesis = file });
+            Assert.Equal(bytes, await walrus.ReadAllBytesAsync(blob.BlobId));
+        }
+    }
+
     [Theory, InlineData("bytes"), InlineData("epochs"), InlineData("permanence")]
     public async Task A_gateway_that_stores_something_else_is_detected(string changed)
     {

@@ -12,6 +12,25 @@ public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixt
 {
     public static MatrixTheoryData<bool, bool> Modes => new([false, true], [false, true]);
 
+    [Fact]
+    public async Task A_stream_at_its_end_is_refused_and_a_failed_store_leaves_it_at_its_start()
+    {
+        using WalrusClient walrus = Network.CreateClient(Options(false));
+        using WalrusClient failing = Intercept(Options(false), static async (request, forward) =>
+        {
+            if (request.Method != HttpMethod.Put)
+                return await forward();
+            await request.Content!.CopyToAsync(Stream.Null);
+            throw new HttpRequestException("The connection was reset.");
+        });
+        using MemoryStream content = new(NewBytes()) { Position = 10 };
+
+        await FailsAsync(WalrusError.Unavailable, failing.StoreAsync(content));
+        Assert.Equal(990, (await walrus.StoreAsync(content)).Size);
+        Assert.Contains("at its end", (await Assert.ThrowsAsync<ArgumentException>(() => walrus.StoreAsync(content))).Message);
+        await Assert.ThrowsAsync<ArgumentException>(() => walrus.StoreQuiltAsync([new("a", content)]));
+    }
+
     [Theory, MemberData(nameof(Modes))]
     public async Task Blobs_and_files_of_quilts_read_back_from_any_position(bool verifies, bool encrypts)
     {

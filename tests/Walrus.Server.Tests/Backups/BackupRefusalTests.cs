@@ -1,6 +1,9 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
+using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
+using Walrus.Storage.Devices;
 
 namespace Walrus.Server.Tests.Backups;
 
@@ -32,6 +35,46 @@ public sealed class BackupRefusalTests : IAsyncLifetime
         Assert.Contains("lacks the bytes of 5 packed files", _backup.Error, StringComparison.Ordinal);
         Assert.Contains("the server is not running", _backup.Error, StringComparison.Ordinal);
         await AssertRefusedAsync("already exists", "backup", "backup");
+    }
+
+    [Fact]
+    public async Task A_backup_is_neither_piped_nor_published()
+    {
+        foreach (string command in new[] { "backup", "restore" })
+        {
+            using StringWriter error = new();
+            BackupCommands commands = new(TextWriter.Null, error, static () => new ConfigurationBuilder());
+            Assert.Equal(2, await commands.InvokeAsync([command, "-", "--data", _network.Data]));
+            Assert.Contains("must be a file", error.ToString(), StringComparison.Ordinal);
+        }
+
+        CommandRun stored = await HostedCommand.RunAsync("store", Archive, "--url", $"http://127.0.0.1:{_network.Ports.Gateway}");
+        Assert.Contains("there are secret keys in", stored.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_backup_fails_if_a_running_server_does_not_listen_where_it_should()
+    {
+        using IDisposable server = new LocalDevice(Path.Combine(_network.Data, "ledger")).Lock("lock");
+
+        CommandRun incomplete = await _network.TryAsync("backup", "incomplete");
+        Assert.Equal(1, incomplete.ExitCode);
+        Assert.Contains("a server is running, but nothing listens", incomplete.Error, StringComparison.Ordinal);
+        await _network.RunAsync("backup", "on purpose", "--without-packed");
+    }
+
+    [Fact]
+    [Trait("Needs", "Unix")]
+    public async Task Root_restores_for_the_owner_of_the_folder()
+    {
+        string kept = Path.Combine(_network.Data, "of root");
+        Directory.Delete(_network.Data, recursive: true);
+        Directory.CreateDirectory(_network.Data);
+        await File.WriteAllTextAsync(kept, "");
+        await RunProgramAsync("chown", "4711:4712", _network.Data);
+
+        await _network.RunAsync("restore", "backup");
+        Assert.Equal(kept, await RunProgramAsync("find", _network.Data, "!", "-uid", "4711", "-o", "!", "-gid", "4712"));
     }
 
     [Fact]
@@ -107,6 +150,15 @@ public sealed class BackupRefusalTests : IAsyncLifetime
         Assert.Contains("running server", (await _network.TryAsync("restore", "backup", "--replace")).Error, StringComparison.Ordinal);
         Directory.Move(Path.Combine(_network.Data, "ledger"), _network.PathOf("lost"));
         Assert.Contains("server is running", (await _network.TryAsync("restore", "backup", "--replace")).Error, StringComparison.Ordinal);
+    }
+
+    private static async Task<string> RunProgramAsync(string program, params string[] arguments)
+    {
+        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+        string output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        Assert.Equal(0, process.ExitCode);
+        return output.Trim();
     }
 
     private async Task UnpackAsync(string name)

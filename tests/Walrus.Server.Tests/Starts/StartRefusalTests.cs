@@ -29,7 +29,7 @@ public sealed class StartRefusalTests : IDisposable
         foreach (string text in (string[])["hello", """{"error":"not found"}""", """{"genesis":"?"}"""])
         {
             await File.WriteAllTextAsync(genesis, text);
-            await AssertRefusedAsync($"--genesis {genesis}: this is not a genesis file", "--data", _data.Path, "--genesis", genesis);
+            await AssertRefusedAsync($"--genesis {genesis}: this is not a genesis", "--data", _data.Path, "--genesis", genesis);
         }
     }
 

@@ -21,6 +21,17 @@ public sealed class TestAuthority
 
     public string RootPem => _root.ExportCertificatePem();
 
+    /// <summary>Certifies the root of a newer authority, for clients that trust only this one. Returns the rest of the chain.</summary>
+    public string CrossSign(TestAuthority newer)
+    {
+        CertificateRequest request = new(newer._root.SubjectName, newer._root.PublicKey, HashAlgorithmName.SHA256);
+        foreach (X509Extension extension in newer._root.Extensions)
+            request.CertificateExtensions.Add(extension);
+        using X509Certificate2 signed = request.Create(
+            _intermediate.SubjectName, X509SignatureGenerator.CreateForECDsa(_intermediateKey), Start, End, NewSerial());
+        return $"{signed.ExportCertificatePem()}\n{_intermediate.ExportCertificatePem()}\n";
+    }
+
     /// <summary>Issues a certificate for 90 days. By default its first day has just passed.</summary>
     public IssuedCertificate Issue(string host = "localhost", bool isRsa = false, int daysLeft = 89, string usage = "1.3.6.1.5.5.7.3.1")
     {

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
-using Walrus.Cli.Network;
+using Walrus.Client.Http;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Client.Tests.Http;
 
-public sealed class GatewayProxyTests
+public sealed class ProxyRulesTests
 {
     private static readonly WebProxy Configured = new("http://user:secret@proxy.test:3128");
 
@@ -13,6 +13,9 @@ public sealed class GatewayProxyTests
     [InlineData("http://127.0.0.1:31415/", null, false)]
     [InlineData("http://localhost:31415/", null, false)]
     [InlineData("http://[::1]:31415/", null, false)]
+    [InlineData("http://photos.s3.localhost:31417/", null, false)]
+    [InlineData("http://10.1.2.3/", "10.0.0.0/8", false)]
+    [InlineData("http://11.1.2.3/", "10.0.0.0/8", true)]
     [InlineData("https://walrus.example/", null, true)]
     [InlineData("https://walrus.example/", "other.test, walrus.example", false)]
     [InlineData("https://a.walrus.example/", "walrus.example", false)]
@@ -20,7 +23,7 @@ public sealed class GatewayProxyTests
     [InlineData("https://mywalrus.example/", "walrus.example", true)]
     [InlineData("https://walrus.example/", "*", false)]
     public void A_proxy_is_used_for_other_machines_that_are_not_left_out(string url, string? exceptions, bool isUsed) =>
-        Assert.Equal(isUsed, new GatewayProxy(Configured, exceptions).GetProxy(new Uri(url)) is not null);
+        Assert.Equal(isUsed, new ProxyRules(Configured, exceptions).GetProxy(new Uri(url)) is not null);
 
     [Fact]
     public async Task A_failure_names_the_proxy_without_its_password()
@@ -42,13 +45,27 @@ public sealed class GatewayProxyTests
             StringComparison.Ordinal);
     }
 
-    private static async Task<string> FailAsync(string url, Func<HttpResponseMessage> answer)
+    [Theory]
+    [InlineData("http://127.0.0.1:{0}/", true)]
+    [InlineData("http://walrus.test/", false)]
+    public async Task A_proxy_that_is_down_says_nothing_about_the_server(string url, bool isRefused)
     {
-        using HttpClient http = new(new ProxyBlame(new Answering(answer), new GatewayProxy(Configured, null)));
-        return (await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(new Uri(url)))).Message;
+        int closed = FreePorts.Take();
+        ProxyRules down = new(new WebProxy($"http://127.0.0.1:{closed}"), exceptions: null);
+        using HttpClient http = new(HttpHandlers.Create(sockets => sockets.Proxy = down));
+        Uri server = new(url.Replace("{0}", $"{closed}", StringComparison.Ordinal));
+
+        Assert.Equal(isRefused, ConnectionFailure.IsRefused(await Record.ExceptionAsync(() => http.GetAsync(server))));
     }
 
-    private sealed class Answering(Func<HttpResponseMessage> answer) : HttpMessageHandler
+    private static async Task<string> FailAsync(string url, Func<HttpResponseMessage> answer)
+    {
+        using HttpClient http = new(new ProxyBlame { InnerHandler = new Answering(answer) });
+        return (await Assert.ThrowsAnyAsync<HttpRequestException>(() => http.GetAsync(new Uri(url)))).Message;
+    }
+
+    private sealed class Answering(Func<HttpResponseMessage> answer)
+        : DelegatingHandler(new SocketsHttpHandler { Proxy = new ProxyRules(Configured, null) })
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             Task.FromResult(answer());

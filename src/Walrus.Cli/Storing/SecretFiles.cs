@@ -1,0 +1,79 @@
+using System.Text;
+using Walrus.Cli.Output;
+using Walrus.Client.Text;
+using Walrus.Core.Encoding;
+
+namespace Walrus.Cli.Storing;
+
+/// <summary>Keeps keys from being published by mistake. They are known by their content, so a copy under another name counts.</summary>
+internal static class SecretFiles
+{
+    public const string Override = "--allow-secrets";
+
+    private const int SampleBytes = 16 << 10, MaxNamed = 3;
+
+    // A key file is the base64 form of a flag and 32 bytes.
+    private const int KeyLength = 33;
+    private const byte AccountFlag = 0, ProtocolFlag = 4;
+
+    /// <summary>Refuses files that hold keys, and warns of those that often hold secrets.</summary>
+    /// <exception cref="CommandFailedException">One holds a key.</exception>
+    public static void Check(InputFiles files, CommandConsole console)
+    {
+        string[] secret = [.. files.All.Where(static file => IsSecret(file.Path, file.Source)).Select(static file => $"'{file.Path}'")];
+        if (secret.Length > 0)
+        {
+            string more = secret.Length > MaxNamed ? $" and {secret.Length - MaxNamed} more" : "";
+            throw new CommandFailedException(
+                $"Anyone can read what is stored, and there are secret keys in {string.Join(", ", secret.Take(MaxNamed))}{more}.",
+                $"Nothing was stored. Leave these files out, or publish them with {Override}.");
+        }
+
+        foreach (string path in files.All.Select(static file => FindSuspect(file.Path)).OfType<string>().Distinct())
+            console.Error.WriteLine($"Warning: '{path.Visible()}' may hold secrets, and anyone can read what is stored.");
+    }
+
+    private static bool IsSecret(string path, IBlobSource content)
+    {
+        byte[] start = ReadSample(content, 0);
+        if (start.AsSpan().StartsWith("PK"u8))
+            return IsBackup(content);
+        string text = TextFile.Decode(start).Trim();
+        return IsKey(text) || IsPrivatePem(text) || (Path.GetFileName(path) == "s3.env" && Has(text, "AWS_SECRET_ACCESS_KEY="));
+    }
+
+    private static bool IsKey(string text)
+    {
+        Span<byte> key = stackalloc byte[KeyLength];
+        return Convert.TryFromBase64String(text, key, out int length) && length == KeyLength && key[0] is AccountFlag or ProtocolFlag;
+    }
+
+    /// <summary>A document or a program that mentions a key does not begin like one.</summary>
+    private static bool IsPrivatePem(string text) =>
+        text.StartsWith("-----BEGIN ", StringComparison.Ordinal) && Has(text, "PRIVATE KEY-----");
+
+    /// <summary>A ZIP archive ends with the names of its entries, and these two are the last of a backup.</summary>
+    private static bool IsBackup(IBlobSource archive)
+    {
+        string end = Encoding.Latin1.GetString(ReadSample(archive, Math.Max(0, archive.Length - SampleBytes)));
+        return Has(end, "backup.json") && Has(end, "SHA256SUMS");
+    }
+
+    /// <summary>The path of a <c>.env</c> file, or of the <c>.git</c> folder that a file is in; null for others.</summary>
+    private static string? FindSuspect(string path)
+    {
+        string[] names = path.Split(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar);
+        if (Array.IndexOf(names, ".git") is >= 0 and int git)
+            return string.Join(Path.DirectorySeparatorChar, names[..(git + 1)]);
+        return Path.GetExtension(path) == ".env" || names[^1].StartsWith(".env.", StringComparison.Ordinal) ? path : null;
+    }
+
+    private static byte[] ReadSample(IBlobSource content, long offset)
+    {
+        byte[] sample = new byte[Math.Min(SampleBytes, content.Length - offset)];
+        content.Read(offset, sample);
+        return sample;
+    }
+
+    private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
+}

@@ -1,0 +1,90 @@
+using System.IO.Enumeration;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+
+namespace Walrus.Client.Files;
+
+/// <summary>The user who owns a folder in which root is about to write. Links below the folder are never followed.</summary>
+[SupportedOSPlatform("linux")]
+internal sealed partial class FolderOwner
+{
+    private const uint Root = 0;
+    private const int WorkingFolder = -100, NoFollow = 0x100, BasicFields = 0x7ff;
+
+    private static readonly EnumerationOptions Everything = new() { RecurseSubdirectories = true, AttributesToSkip = 0 };
+
+    private readonly Status _owner;
+    private readonly string[] _places;
+    private readonly HashSet<(string Path, ulong Inode)> _before;
+
+    private FolderOwner(Status owner, string[] places)
+    {
+        _owner = owner;
+        _places = places;
+        _before = [.. ListOwnedByRoot()];
+    }
+
+    /// <summary>The owner of the first folder that exists and is not root's; null if there is none.</summary>
+    /// <param name="folders">The folders in which root may create files.</param>
+    /// <param name="file">A file elsewhere that it may create.</param>
+    public static FolderOwner? Find(string[] folders, string? file)
+    {
+        Status? owner = folders.Select(static folder => FindStatus(folder, flags: 0)).FirstOrDefault(static found => found?.User > Root);
+        return owner is { } user ? new FolderOwner(user, file is null ? folders : [.. folders, file]) : null;
+    }
+
+    /// <summary>Gives the owner what root has created since <see cref="Find"/>. What root had before stays root's.</summary>
+    /// <exception cref="IOException">The file system refuses.</exception>
+    public void TakeNewFiles()
+    {
+        // A folder goes last, so that its new owner cannot put a link in the way of what is in it.
+        foreach ((string path, _) in ListOwnedByRoot().Except(_before).OrderByDescending(static entry => entry.Path.Length))
+        {
+            if (ChangeOwner(path, _owner.User, _owner.Group) != 0)
+                throw new IOException($"Cannot give '{path}' to user {_owner.User}: {Marshal.GetLastPInvokeErrorMessage()}.");
+        }
+    }
+
+    private IEnumerable<(string Path, ulong Inode)> ListOwnedByRoot()
+    {
+        foreach (string path in _places.Select(Path.GetFullPath).SelectMany(ListWithContents))
+        {
+            if (FindStatus(path, NoFollow) is { User: Root } status)
+                yield return (path, status.Inode);
+        }
+    }
+
+    private static IEnumerable<string> ListWithContents(string place)
+    {
+        if (!Directory.Exists(place))
+            return [place];
+        FileSystemEnumerable<string> contents = new(place, static (ref entry) => entry.ToFullPath(), Everything)
+        {
+            ShouldRecursePredicate = static (ref entry) => !entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
+        };
+        return contents.Append(place);
+    }
+
+    private static Status? FindStatus(string path, int flags) =>
+        GetStatus(WorkingFolder, path, flags, BasicFields, out Status status) == 0 ? status : null;
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int GetStatus(int folder, string path, int flags, uint mask, out Status status);
+
+    [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int ChangeOwner(string path, uint user, uint group);
+
+    /// <summary>The structure of <c>statx</c>, which is the same on all processors.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 256)]
+    private struct Status
+    {
+        [FieldOffset(20)]
+        public uint User;
+
+        [FieldOffset(24)]
+        public uint Group;
+
+        [FieldOffset(32)]
+        public ulong Inode;
+    }
+}

@@ -1,0 +1,110 @@
+using System.Text.Json;
+using Walrus.Client.Auditing;
+using Walrus.Client.S3;
+using Walrus.Client.Text;
+using Walrus.Core;
+using Walrus.Core.Bcs;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Proofs;
+
+namespace Walrus.Client.Files;
+
+/// <summary>A file holds something else than it should.</summary>
+/// <param name="predicate">A sentence without its subject, such as "is not a genesis."</param>
+/// <param name="advice">How to get the right file.</param>
+internal sealed class WrongFileException(string predicate, string advice) : Exception(predicate)
+{
+    public string Advice => advice;
+}
+
+/// <summary>
+/// Reads the files that people fetch from a network and pass on, for the server, the command and the client alike. JSON may have any
+/// encoding that <see cref="TextFile"/> knows. Every method throws <see cref="WrongFileException"/> for other content.
+/// </summary>
+internal static class LedgerFiles
+{
+    /// <summary>The binary form, or a gateway's JSON.</summary>
+    public static Genesis ReadGenesis(ReadOnlyMemory<byte> file) => ReadBcs<Genesis>(file, "genesis");
+
+    /// <inheritdoc cref="ReadGenesis"/>
+    public static AvailabilityProof ReadProof(ReadOnlyMemory<byte> file) => ReadBcs<AvailabilityProof>(file, "proof");
+
+    public static ChallengeTranscript ReadTranscript(ReadOnlyMemory<byte> file)
+    {
+        try
+        {
+            return ChallengeTranscript.Parse(file);
+        }
+        catch (JsonException damaged)
+        {
+            string place = damaged.LineNumber is { } line ? $" in line {line + 1}" : "";
+            throw Refuse(file, $"is not a transcript, or it is damaged{place}.", "Fetch it from a gateway: GET /v1/challenges/EPOCH.");
+        }
+    }
+
+    public static S3ReceiptBody ReadReceipt(ReadOnlyMemory<byte> file) => TryParseReceipt(file) switch
+    {
+        { Format: > S3ReceiptBody.CurrentFormat and int format } =>
+            throw new WrongFileException($"is a receipt of the format {format}.", "Check it with a newer release."),
+        { Format: S3ReceiptBody.CurrentFormat, Blobs: not null, Records.Length: > 0, Proofs: not null } receipt => receipt,
+        _ => throw Refuse(file, "is not a receipt.", "`walrus s3 receipt` writes one."),
+    };
+
+    private static T ReadBcs<T>(ReadOnlyMemory<byte> file, string name) where T : IBcs<T>
+    {
+        // The numbers of the ledger format always include zeros, and text never does.
+        ReadOnlyMemory<byte> text = TextFile.ToUtf8(file);
+        bool isText = !text.IsEmpty && !text.Span.Contains((byte)0);
+        bool isJson = isText && text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{', ..];
+        try
+        {
+            return BcsFormat.FromBytes<T>(isJson ? ReadField(text, name) : file.Span);
+        }
+        catch (Exception damaged) when (damaged is JsonException or FormatException or ProtocolException or LedgerException)
+        {
+            // The decoder's complaint about plain text would be about a version that the first letter happens to spell.
+            string detail = isText && !isJson ? "." : $", or it is damaged: {damaged.Message}";
+            throw Refuse(file, $"is not a {name}{detail}", $"Fetch the {name} from the ledger API of a gateway.");
+        }
+    }
+
+    private static byte[] ReadField(ReadOnlyMemory<byte> json, string name)
+    {
+        using JsonDocument document = JsonDocument.Parse(json);
+        return document.RootElement.TryGetProperty(name, out JsonElement text)
+            && text.ValueKind == JsonValueKind.String && text.TryGetBytesFromBase64(out byte[]? value)
+            ? value
+            : throw new FormatException($"the JSON has no \"{name}\" in base64");
+    }
+
+    private static S3ReceiptBody? TryParseReceipt(ReadOnlyMemory<byte> file)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(TextFile.ToUtf8(file).Span, S3Json.Default.S3ReceiptBody);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Programs such as curl save whatever is answered, so the file may hold a gateway's error.</summary>
+    private static WrongFileException Refuse(ReadOnlyMemory<byte> file, string predicate, string advice) => FindError(file) is { } message
+        ? new WrongFileException($"holds an error of the gateway: {message}", "Correct the request, then fetch the file again.")
+        : new WrongFileException(predicate, advice);
+
+    private static string? FindError(ReadOnlyMemory<byte> file)
+    {
+        try
+        {
+            using JsonDocument json = JsonDocument.Parse(TextFile.ToUtf8(file));
+            return json.RootElement.GetProperty("error").GetProperty("message").GetString();
+        }
+        catch (Exception other) when (other is JsonException or InvalidOperationException or KeyNotFoundException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Walrus.Client.Http;
+
+/// <summary>
+/// The proxy that <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c> names. It is left out for servers on this machine, which it
+/// could not reach, and for what <c>NO_PROXY</c> lists, as <c>curl</c> reads it.
+/// </summary>
+internal sealed class ProxyRules(IWebProxy configured, string? exceptions) : IWebProxy
+{
+    private readonly string[] _exceptions = (exceptions ?? "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+
+    public static ProxyRules OfProcess() =>
+        new(HttpClient.DefaultProxy, Environment.GetEnvironmentVariable("no_proxy") ?? Environment.GetEnvironmentVariable("NO_PROXY"));
+
+    /// <inheritdoc/>
+    public ICredentials? Credentials
+    {
+        get => configured.Credentials;
+        set => configured.Credentials = value;
+    }
+
+    /// <inheritdoc/>
+    public Uri? GetProxy(Uri destination) => IsBypassed(destination) ? null : configured.GetProxy(destination);
+
+    /// <inheritdoc/>
+    public bool IsBypassed(Uri host) =>
+        host.IsLoopback || _exceptions.Append("localhost").Any(name => Covers(name, host.IdnHost)) || configured.IsBypassed(host);
+
+    private static bool Covers(string name, string host) => IPNetwork.TryParse(name, out IPNetwork network)
+        ? IPAddress.TryParse(host, out IPAddress? address) && network.Contains(address)
+        : name == "*" || $".{host}".EndsWith($".{name.TrimStart('.')}", StringComparison.OrdinalIgnoreCase);
+}
+
+/// <summary>A request through a proxy has failed, which says nothing about the server behind it.</summary>
+internal sealed class ProxiedRequestException(HttpRequestError error, string message, Exception cause, HttpStatusCode? status)
+    : HttpRequestException(error, message, cause, status);
+
+/// <summary>Names the proxy where a request fails that went through one: the fault may be its own.</summary>
+internal sealed class ProxyBlame : DelegatingHandler
+{
+    /// <inheritdoc/>
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        // Without its user and password.
+        if (FindProxy(InnerHandler, request.RequestUri!)?.Authority is not { } proxy)
+            return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return RefusePage(await base.SendAsync(request, cancellationToken).ConfigureAwait(false));
+        }
+        catch (HttpRequestException failure)
+        {
+            throw new ProxiedRequestException(failure.HttpRequestError, Describe(failure, proxy), failure, failure.StatusCode);
+        }
+        catch (SocketException reset)
+        {
+            throw new ProxiedRequestException(HttpRequestError.ConnectionError, Describe(reset, proxy), reset, status: null);
+        }
+    }
+
+    private static Uri? FindProxy(HttpMessageHandler? handler, Uri url) => handler switch
+    {
+        DelegatingHandler outer => FindProxy(outer.InnerHandler, url),
+        SocketsHttpHandler { UseProxy: true, Proxy: ProxyRules rules } => rules.GetProxy(url),
+        _ => null,
+    };
+
+    /// <summary>Proxies explain themselves in HTML, and our servers never do.</summary>
+    private static HttpResponseMessage RefusePage(HttpResponseMessage answer)
+    {
+        if (answer.StatusCode < HttpStatusCode.BadRequest || answer.Content.Headers.ContentType?.MediaType != "text/html")
+            return answer;
+        using (answer)
+        {
+            string status = $"{(int)answer.StatusCode} {answer.ReasonPhrase}";
+            throw new HttpRequestException(HttpRequestError.ProxyTunnelError, status, statusCode: answer.StatusCode);
+        }
+    }
+
+    private static string Describe(Exception failure, string proxy) =>
+        $"{failure.Message.TrimEnd('.')}, through the proxy {proxy}, which NO_PROXY can leave out";
+}

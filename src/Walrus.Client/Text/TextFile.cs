@@ -1,0 +1,54 @@
+using System.Text;
+
+namespace Walrus.Client.Text;
+
+/// <summary>Text as editors and shells save it: in UTF-8 or UTF-16, with or without a byte order mark, or in UTF-32 with one.</summary>
+internal static class TextFile
+{
+    private static readonly Encoding BigEndianUtf32 = new UTF32Encoding(bigEndian: true, byteOrderMark: true);
+
+    public static string Read(string path) => Decode(File.ReadAllBytes(path));
+
+    /// <summary>The text without its byte order mark. Invalid bytes become U+FFFD.</summary>
+    public static string Decode(ReadOnlySpan<byte> bytes)
+    {
+        (Encoding encoding, int mark) = Detect(bytes);
+        return encoding.GetString(bytes[mark..]);
+    }
+
+    /// <summary>The same in UTF-8, as JSON parsers need it. UTF-8 is neither copied nor checked.</summary>
+    public static ReadOnlyMemory<byte> ToUtf8(ReadOnlyMemory<byte> bytes)
+    {
+        (Encoding encoding, int mark) = Detect(bytes.Span);
+        return encoding is UTF8Encoding ? bytes[mark..] : Encoding.UTF8.GetBytes(encoding.GetString(bytes.Span[mark..]));
+    }
+
+    /// <summary>The start of a file for a viewer; null if it is not text. A last character that is cut in half is left out.</summary>
+    public static string? TryDecodeStart(ReadOnlySpan<byte> start, bool isWhole)
+    {
+        (Encoding encoding, int mark) = Detect(start);
+        Decoder decoder = encoding.GetDecoder();
+        decoder.Fallback = new DecoderReplacementFallback("\uffff");
+        char[] letters = new char[encoding.GetMaxCharCount(start.Length)];
+        ReadOnlySpan<char> text = letters.AsSpan(0, decoder.GetChars(start[mark..], letters, flush: isWhole));
+
+        // Most bytes are valid UTF-16, so without a mark only alphabets count.
+        bool isGuess = mark == 0 && encoding is UnicodeEncoding;
+        if (isGuess && (text.Length < 2 || text.ContainsAnyInRange('\0', '\b') || text.ContainsAnyInRange('\u2200', '\uffff')))
+            return null;
+        return text.ContainsAny('\0', '\uffff') ? null : text.ToString();
+    }
+
+    /// <summary>The encoding, and the length of its mark. Unmarked UTF-16 is known by its first letter, which must be ASCII.</summary>
+    private static (Encoding Encoding, int Mark) Detect(ReadOnlySpan<byte> bytes) => bytes switch
+    {
+        [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),
+        [0xFF, 0xFE, 0, 0, ..] => (Encoding.UTF32, 4),
+        [0, 0, 0xFE, 0xFF, ..] => (BigEndianUtf32, 4),
+        [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),
+        [0xFE, 0xFF, ..] => (Encoding.BigEndianUnicode, 2),
+        [> 0 and < 0x80, 0, ..] => (Encoding.Unicode, 0),
+        [0, > 0 and < 0x80, ..] => (Encoding.BigEndianUnicode, 0),
+        _ => (Encoding.UTF8, 0),
+    };
+}
