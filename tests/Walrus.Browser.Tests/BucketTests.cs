@@ -144,6 +144,7 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
         await ExpectTextAsync("10/10 nodes");
         await Link("harbour.jpg").ClickAsync();
         await ExpectTextAsync("Any 4 can rebuild it.");
+        await Expect(Page.Locator(".path a").Last).ToBeFocusedAsync();
         await Button("Share").ClickAsync();
         Uri shared = new(await Page.GetByLabel("Anyone with this link").InputValueAsync());
         Assert.Equal(photo, await Server.Gateway.GetByteArrayAsync(shared));

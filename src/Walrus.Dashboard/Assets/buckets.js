@@ -5,6 +5,11 @@ export function ask(dialog) {
   dialog.showModal();
 }
 
+// The link that opened a folder or a file is gone, and the focus with it. The keyboard goes on from the end of the path.
+export function keepFocus(path) {
+  if (document.activeElement === document.body) path?.lastElementChild?.focus();
+}
+
 export function download(address) {
   Object.assign(document.createElement('a'), { href: address, download: '' }).click();
 }

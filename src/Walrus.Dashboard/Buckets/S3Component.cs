@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
+using Walrus.Client.Http;
 using Walrus.Client.S3;
 using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Views;
@@ -48,7 +49,7 @@ public abstract class S3Component : ComponentBase, IDisposable
         }
         catch (S3ClientException failure)
         {
-            Error = failure.Message;
+            Error = ConnectionFailure.WithAdvice(failure.Message, failure);
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
         {

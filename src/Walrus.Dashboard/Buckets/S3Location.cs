@@ -1,3 +1,6 @@
+using System.Text;
+using Walrus.Client.Http;
+
 namespace Walrus.Dashboard.Buckets;
 
 /// <summary>The addresses of S3, for the dashboard and for browsers.</summary>
@@ -19,14 +22,16 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
         : "This process does not serve S3. Add s3 to its --roles, or name the server that does with --s3-url.";
 
     /// <summary>A handler for the dashboard's own calls to the endpoint.</summary>
-    public SocketsHttpHandler CreateHandler()
+    public HttpMessageHandler CreateHandler() => HttpHandlers.Create(sockets =>
     {
-        bool isRemote = FindLocal is null && Endpoint is { IsLoopback: false };
-        SocketsHttpHandler handler = new() { AllowAutoRedirect = false, UseCookies = false, UseProxy = isRemote };
-        if (FindLocal is not null)
-            TrustLocal?.Invoke(handler);
-        return handler;
-    }
+        sockets.AllowAutoRedirect = sockets.UseCookies = false;
+        // Metadata and the names of users travel in headers.
+        sockets.RequestHeaderEncodingSelector = sockets.ResponseHeaderEncodingSelector = static (_, _) => Encoding.UTF8;
+        if (FindLocal is null)
+            return;
+        sockets.UseProxy = false;
+        TrustLocal?.Invoke(sockets);
+    });
 
     /// <summary>The address for a browser that reached the dashboard at <paramref name="dashboard"/>.</summary>
     public Uri? ForBrowser(string dashboard) => PublicUrl

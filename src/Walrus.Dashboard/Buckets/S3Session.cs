@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using System.Text;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
+using Walrus.Client.Http;
 using Walrus.Client.S3;
 
 namespace Walrus.Dashboard.Buckets;
@@ -32,22 +32,31 @@ internal sealed class TokenTable<T>(TimeSpan lifetime) where T : class
 /// <summary>The keys of all viewers who are signed in. They stay in this process's memory.</summary>
 internal sealed class S3SignIns(DashboardOptions options) : IDisposable
 {
-    private readonly SocketsHttpHandler _network = CreateHandler(options);
+    private readonly HttpMessageHandler _network = options.S3.CreateHandler();
 
     public TokenTable<S3Client> Clients { get; } = new(TimeSpan.FromHours(12));
 
     public S3Client CreateClient(string accessKey, string secretKey) =>
         new(_network, options.S3.Endpoint!, accessKey, secretKey, TimeProvider.System);
 
-    public void Dispose() => _network.Dispose();
-
-    /// <summary>Metadata and the names of users travel in headers.</summary>
-    private static SocketsHttpHandler CreateHandler(DashboardOptions options)
+    /// <summary>Whether S3 serves a URL without a signature.</summary>
+    /// <exception cref="S3ClientException">It does not answer.</exception>
+    public async Task<bool> IsPublicAsync(Uri url, CancellationToken cancellationToken)
     {
-        SocketsHttpHandler handler = options.S3.CreateHandler();
-        handler.RequestHeaderEncodingSelector = handler.ResponseHeaderEncodingSelector = static (_, _) => Encoding.UTF8;
-        return handler;
+        using HttpClient http = new(_network, disposeHandler: false) { Timeout = S3Client.RequestTimeout };
+        using HttpRequestMessage request = new(HttpMethod.Head, url);
+        try
+        {
+            using HttpResponseMessage answer = await http.SendAsync(request, cancellationToken);
+            return answer.IsSuccessStatusCode;
+        }
+        catch (Exception broken) when (ConnectionFailure.IsBrokenOrTimedOut(broken, cancellationToken))
+        {
+            throw new S3ClientException(code: null, $"S3 did not say whether the file is public: {broken.Message}", broken);
+        }
     }
+
+    public void Dispose() => _network.Dispose();
 }
 
 /// <summary>
@@ -112,6 +121,16 @@ internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, Nav
     /// <summary>A link for this browser. A part that renders just after the sign-in has ended gets an empty one.</summary>
     public string Presign(HttpMethod method, string bucket, string key, TimeSpan lifetime, Dictionary<string, string> query) =>
         signIns.Clients.Find(_token)?.Presign(options.S3.ForBrowser(navigation.BaseUri)!, method, bucket, key, lifetime, query) ?? "";
+
+    /// <summary>A link for this browser that needs no signature and never expires; null if S3 refuses strangers.</summary>
+    public async Task<string?> FindPublicUrlAsync(string bucket, string key, string? version, CancellationToken cancellationToken)
+    {
+        bool isPublic = await signIns.IsPublicAsync(new Uri(UrlAt(options.S3.Endpoint!)), cancellationToken);
+        return isPublic ? UrlAt(options.S3.ForBrowser(navigation.BaseUri)!) : null;
+
+        string UrlAt(Uri origin) => Client.Presign(origin, HttpMethod.Get, bucket, key, TimeSpan.Zero).Split('?')[0]
+            + (version is null ? "" : $"?versionId={Uri.EscapeDataString(version)}");
+    }
 
     private async Task<string?> UseStorageAsync(string function, params object?[] arguments)
     {

@@ -1,4 +1,4 @@
-using System.Text;
+using Walrus.Client.Text;
 using Walrus.Core.Quilts;
 
 namespace Walrus.Dashboard.Contents;
@@ -51,16 +51,6 @@ public abstract record BlobInsight
         return bytes.Length > 12 && bytes.StartsWith("RIFF"u8) && bytes[8..].StartsWith("WEBP"u8) ? "image/webp" : null;
     }
 
-    private static string? ReadText(ReadOnlySpan<byte> bytes, bool isWhole)
-    {
-        // The end may have cut a letter in two.
-        for (int cut = 0; cut <= (isWhole ? 0 : Math.Min(3, bytes.Length)); cut++)
-        {
-            ReadOnlySpan<byte> whole = bytes[..^cut];
-            if (System.Text.Unicode.Utf8.IsValid(whole))
-                return whole.ContainsAnyInRange((byte)0, (byte)8) ? null : Encoding.UTF8.GetString(whole);
-        }
-
-        return null;
-    }
+    private static string? ReadText(ReadOnlySpan<byte> bytes, bool isWhole) =>
+        TextFile.TryDecodeStart(bytes, isWhole) is { } text && !text.AsSpan().ContainsAnyInRange('\0', '\b') ? text : null;
 }

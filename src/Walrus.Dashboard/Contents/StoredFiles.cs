@@ -4,6 +4,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.Quilts;
 using Walrus.Client.Reading;
+using Walrus.Client.Text;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
@@ -11,6 +12,7 @@ using Walrus.Dashboard.Explorer;
 using Walrus.Dashboard.Views;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Ledger;
+using Walrus.Ledger;
 using Walrus.Ledger.Queries;
 
 namespace Walrus.Dashboard.Contents;
@@ -22,11 +24,15 @@ namespace Walrus.Dashboard.Contents;
 /// <param name="Files">Names of the files in it; none unless it is a quilt that can be read.</param>
 public sealed record StoredFile(BlobView Blob, ulong Position, DateTimeOffset? Stored, ImmutableArray<string> Files);
 
+/// <summary>A page of blobs. Older ones may lie before the position <c>Next</c>.</summary>
+internal sealed record StoredPage(IReadOnlyList<StoredFile> Files, ulong? Next);
+
 /// <summary>Lists blobs, the newest first, and finds them by their names and those of the files in them.</summary>
 public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts)
 {
     private const int MaxRemembered = 2000;
     private const int ChunkSize = 200;
+    private const int MaxOwners = 16;
 
     /// <summary>Blobs that a search looks at.</summary>
     public const int MaxSearched = 20_000;
@@ -40,28 +46,50 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
     /// <param name="text">Part of a name, or the beginning of an id; empty for all.</param>
     /// <param name="count">How many.</param>
     /// <param name="cancellation">Ends it.</param>
-    public async Task<IReadOnlyList<StoredFile>> ListAsync(ulong before, string text, int count, CancellationToken cancellation)
+    public async Task<IReadOnlyList<StoredFile>> ListAsync(ulong before, string text, int count, CancellationToken cancellation) =>
+        (await ListPageAsync(before, text, count, hiddenOwners: [], cancellation)).Files;
+
+    /// <summary>The same without the blobs that only <paramref name="hiddenOwners"/> own.</summary>
+    internal async Task<StoredPage> ListPageAsync(
+        ulong before, string text, int count, HashSet<Address> hiddenOwners, CancellationToken cancellationToken)
     {
         List<StoredFile> found = [];
-        for (int searched = 0; found.Count < count && searched < MaxSearched;)
+        int size = text.Length == 0 && hiddenOwners.Count == 0 ? count : ChunkSize;
+        for (int searched = 0; searched < MaxSearched; searched += size)
         {
-            int size = text.Length == 0 ? count : ChunkSize;
-            (CertifiedBlob Entry, BlobView Blob)[] chunk = replica.Read(
-                machine => machine.NewestBlobs(before, size).Select(entry => (entry, BlobView.Find(machine, entry.BlobId)!)).ToArray());
-            foreach ((CertifiedBlob entry, BlobView blob) in chunk)
+            (CertifiedBlob Entry, BlobView? Blob)[] chunk = replica.Read(machine => ReadChunk(machine, before, size, hiddenOwners));
+            foreach ((CertifiedBlob entry, BlobView? blob) in chunk)
             {
-                ImmutableArray<string> files = blob.Label.Type == FileLabel.Quilt ? await FindFilesAsync(blob.Id, cancellation) : [];
-                if (found.Count < count && Matches(blob, files, text))
-                    found.Add(new StoredFile(blob, entry.Position, await FindTimeAsync(entry.Position, cancellation), files));
+                if (blob is not null && await DescribeAsync(blob, entry.Position, text, cancellationToken) is { } file)
+                    found.Add(file);
+                if (found.Count == count)
+                    return new StoredPage(found, entry.Position);
             }
 
             if (chunk.Length < size)
-                break;
-            searched += size;
+                return new StoredPage(found, Next: null);
             before = chunk[^1].Entry.Position;
         }
 
-        return found;
+        return new StoredPage(found, before);
+    }
+
+    /// <summary>A hidden blob has no view.</summary>
+    private static (CertifiedBlob, BlobView?)[] ReadChunk(LedgerMachine machine, ulong before, int size, HashSet<Address> hiddenOwners) =>
+    [
+        .. machine.NewestBlobs(before, size)
+            .Select(entry => (entry, IsHidden(machine, entry.BlobId, hiddenOwners) ? null : BlobView.Find(machine, entry.BlobId))),
+    ];
+
+    private static bool IsHidden(LedgerMachine machine, BlobId blob, HashSet<Address> hiddenOwners) =>
+        BlobOwner.Of(machine, blob, MaxOwners) is (var owners, > 0 and <= MaxOwners)
+        && owners.All(owner => owner.Account is { } account && hiddenOwners.Contains(account));
+
+    /// <summary>Null if the blob does not match the text.</summary>
+    private async Task<StoredFile?> DescribeAsync(BlobView blob, ulong position, string text, CancellationToken cancellationToken)
+    {
+        ImmutableArray<string> files = blob.Label.Type == FileLabel.Quilt ? await FindFilesAsync(blob.Id, cancellationToken) : [];
+        return Matches(blob, files, text) ? new StoredFile(blob, position, await FindTimeAsync(position, cancellationToken), files) : null;
     }
 
     private static bool Matches(BlobView blob, ImmutableArray<string> files, string text) =>
@@ -82,7 +110,7 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
             CommitteeSnapshot committee = committees.For(quilt);
             QuiltListing listing = await quilts.ReadIndexAsync(
                 await reader.ReadMetadataAsync(quilt, committee, cancellationToken), committee, cancellationToken);
-            return _files[quilt] = [.. listing.Index.Patches.Select(static patch => patch.Identifier)];
+            return _files[quilt] = [.. listing.Index.Patches.Select(static patch => patch.Identifier.Visible())];
         }
         catch (Exception refusal)
             when (refusal is BlobUnavailableException or InconsistentBlobException or InvalidQuiltException or MemoryBudgetException)

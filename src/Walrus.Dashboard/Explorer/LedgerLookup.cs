@@ -27,7 +27,8 @@ public static class LedgerLookup
         return isBlob ? $"blobs/{blob}" : null;
     }
 
-    private static string? FindObject(LedgerMachine machine, ObjectId id)
+    /// <summary>The page of an object's node, blob or owner; null if it has none.</summary>
+    internal static string? FindObject(LedgerMachine machine, ObjectId id)
     {
         if (machine.FindNode(id) is not null)
             return Views.Notices.LinkOf(id);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.Transactions;
@@ -23,7 +24,7 @@ public sealed class Phrase(int literalLength, int formattedCount)
     public void AppendLiteral(string text) => _parts.Add(new PhrasePart(text));
 
     /// <summary>Text from a user or a number in words.</summary>
-    public void AppendFormatted(string? text) => _parts.Add(new PhrasePart(text ?? ""));
+    public void AppendFormatted(string? text) => _parts.Add(new PhrasePart(text?.Visible() ?? ""));
 
     /// <summary>A number.</summary>
     public void AppendFormatted(long number) => AppendFormatted(Views.Words.Number(number));

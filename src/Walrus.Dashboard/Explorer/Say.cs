@@ -23,7 +23,7 @@ public sealed class Say : ComponentBase
         {
             if (Find(part) is not (string link, string name))
             {
-                builder.AddContent(0, part.Subject is ObjectId item ? FindName(item) ?? part.Text : part.Text);
+                builder.AddContent(0, part.Text);
                 continue;
             }
 
@@ -40,6 +40,7 @@ public sealed class Say : ComponentBase
         BlobId blob => ($"blobs/{blob}", part.Text),
         Address account => ($"ledger/accounts/{account}", View.Moment.NameOf(account) ?? part.Text),
         ObjectId item when FindName(item) is { } name => (Notices.LinkOf(item), name),
+        ObjectId item => ($"ledger/objects/{item}", part.Text),
         _ => null,
     };
 

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Walrus.Client.Http;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
 
@@ -18,6 +19,9 @@ internal sealed partial class OpenIdProvider(
     : BackgroundService
 {
     private const string Scheme = OpenIdConnectDefaults.AuthenticationScheme;
+
+    // Keys of a request's items.
+    private const string AccessToken = "walrus.access-token", HasPushed = "walrus.has-pushed";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly Problem Unreachable = new("sign_in_provider_unreachable");
@@ -38,7 +42,7 @@ internal sealed partial class OpenIdProvider(
     {
         try
         {
-            await http.ChallengeAsync(Scheme, new AuthenticationProperties { RedirectUri = target, IsPersistent = true });
+            await RedirectAsync(http, target);
         }
         catch (Exception failure) when (!http.RequestAborted.IsCancellationRequested)
         {
@@ -64,6 +68,7 @@ internal sealed partial class OpenIdProvider(
         (handler.ClientId, handler.ClientSecret) = (options.ClientId, options.ClientSecret);
         handler.RequireHttpsMetadata = !options.Authority.IsLoopback;
         handler.BackchannelTimeout = Timeout;
+        handler.BackchannelHttpHandler = new BasicAuthenticationFallback(options) { InnerHandler = HttpHandlers.Create() };
         handler.DataProtectionProvider = keys.Provider;
 
         // The default, a cross-site POST, needs cookies that browsers send only over HTTPS.
@@ -76,19 +81,51 @@ internal sealed partial class OpenIdProvider(
         handler.Scope.Clear();
         foreach (string scope in options.Scopes.Prepend(OpenIdConnectScope.OpenId).Distinct())
             handler.Scope.Add(scope);
-        (handler.MapInboundClaims, handler.GetClaimsFromUserInfoEndpoint) = (false, true);
+        handler.MapInboundClaims = false;
         handler.ClaimActions.Clear();
         foreach (string claim in options.Allowed.Select(static rule => rule.Claim).Append("email_verified").Distinct())
             handler.ClaimActions.MapJsonKey(claim, claim);
 
         handler.Events.OnRedirectToIdentityProvider = static redirect => Of(redirect.HttpContext).UsePublicUrl(redirect);
-        handler.Events.OnTicketReceived = static ticket => Of(ticket.HttpContext).Admit(ticket);
+        handler.Events.OnPushAuthorization = PushOnce;
+        handler.Events.OnTokenValidated = KeepAccessToken;
+        handler.Events.OnTicketReceived = static ticket => Of(ticket.HttpContext).AdmitAsync(ticket);
         handler.Events.OnRemoteFailure = static failed =>
         {
             Of(failed.HttpContext).Fail(failed.HttpContext, failed.Failure!, failed.Properties?.RedirectUri);
             failed.HandleResponse();
             return Task.CompletedTask;
         };
+    }
+
+    /// <summary>Some providers offer pushed authorization requests, but refuse them for most clients.</summary>
+    private async Task RedirectAsync(HttpContext http, string target)
+    {
+        try
+        {
+            await SendAsync();
+        }
+        catch (Exception refusal) when (http.Items.ContainsKey(HasPushed) && !http.RequestAborted.IsCancellationRequested)
+        {
+            Log.PushRefused(logger, Describe(refusal));
+            http.Response.Headers.SetCookie = default;
+            await SendAsync();
+        }
+
+        Task SendAsync() => http.ChallengeAsync(Scheme, new AuthenticationProperties { RedirectUri = target, IsPersistent = true });
+    }
+
+    private static Task PushOnce(PushedAuthorizationContext push)
+    {
+        if (!push.HttpContext.Items.TryAdd(HasPushed, true))
+            push.SkipPush();
+        return Task.CompletedTask;
+    }
+
+    private static Task KeepAccessToken(TokenValidatedContext tokens)
+    {
+        tokens.HttpContext.Items[AccessToken] = tokens.TokenEndpointResponse?.AccessToken;
+        return Task.CompletedTask;
     }
 
     private Task UsePublicUrl(RedirectContext redirect)
@@ -98,25 +135,40 @@ internal sealed partial class OpenIdProvider(
         return Task.CompletedTask;
     }
 
-    private Task Admit(TicketReceivedContext ticket)
+    private async Task AdmitAsync(TicketReceivedContext ticket)
+    {
+        HttpContext http = ticket.HttpContext;
+        try
+        {
+            var user = (ClaimsIdentity)ticket.Principal!.Identity!;
+            await UserInfo.AddClaimsAsync(handlers.Get(Scheme), user, $"{http.Items[AccessToken]}", http.RequestAborted);
+            Admit(ticket);
+        }
+        catch (Exception failure) when (!http.RequestAborted.IsCancellationRequested)
+        {
+            Fail(http, failure, ticket.ReturnUri);
+            ticket.HandleResponse();
+        }
+    }
+
+    private void Admit(TicketReceivedContext ticket)
     {
         ClaimsPrincipal user = ticket.Principal!;
         if (options.Admits(user))
         {
             ticket.Principal = SignInGate.CreateSession();
-            return Task.CompletedTask;
+            return;
         }
 
         string claims = string.Join(", ", user.Claims.Select(static claim => claim.Type).Distinct());
         Log.Refused(logger, $"{user.FindFirstValue("sub")}".Visible(), claims.Visible());
         SignInGate.ShowPage(ticket.HttpContext, ticket.ReturnUri, SignInError.NotAllowed);
         ticket.HandleResponse();
-        return Task.CompletedTask;
     }
 
     private void Fail(HttpContext http, Exception failure, string? target)
     {
-        Log.Failed(logger, failure.GetBaseException().Message.Visible());
+        Log.Failed(logger, Describe(failure));
         SignInGate.ShowPage(http, target, SignInError.Failed);
     }
 
@@ -129,9 +181,14 @@ internal sealed partial class OpenIdProvider(
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"{failure.GetBaseException().Message.Visible().TrimEnd('.')}.";
+            return $"{Describe(failure).TrimEnd('.')}.";
         }
     }
+
+    /// <summary>The libraries wrap a failed connection in errors of their own.</summary>
+    private static string Describe(Exception failure) => failure is HttpRequestException || failure.InnerException is null
+        ? ConnectionFailure.Describe(failure).Visible()
+        : Describe(failure.InnerException);
 
     private static partial class Log
     {
@@ -140,5 +197,8 @@ internal sealed partial class OpenIdProvider(
 
         [LoggerMessage(2, LogLevel.Warning, "Sign-in failed: {Reason}")]
         public static partial void Failed(ILogger logger, string reason);
+
+        [LoggerMessage(3, LogLevel.Information, "The provider refused a pushed authorization request; the browser carries it: {Reason}")]
+        public static partial void PushRefused(ILogger logger, string reason);
     }
 }

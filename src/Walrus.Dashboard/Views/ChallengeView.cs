@@ -19,6 +19,9 @@ public sealed record ChallengeView(
     /// <summary>Whether its epoch has ended.</summary>
     public bool IsPast { get; private init; }
 
+    /// <summary>What unproven shards mean for a node's pay. After an outage, the ledger pays them all the same.</summary>
+    internal string Consequence { get; private init; } = "";
+
     /// <summary>Whether a round was opened, so that there is something to verify.</summary>
     public bool WasOpened => Rounds.Any(static round => round.Story.Opening is not null);
 
@@ -46,6 +49,7 @@ public sealed record ChallengeView(
             epoch, level, sentence, rounds, nodes, DisputeMatrix.Of(ledger, story), isNow ? TimeOfTranscript(moment) : null)
         {
             IsPast = !isNow,
+            Consequence = story.Settled switch { null => "so far", { Applied: true } => "not paid", _ => "paid all the same" },
         };
     }
 

@@ -65,7 +65,8 @@ internal sealed class Charts(NetworkMoment moment, TimeRange range)
         new(
             "Average latency", Times, Seconds, 0.002,
             Line("read", "blue", static point => point.Reads.Average?.TotalSeconds),
-            Line("write", "violet", static point => point.Stores.Average?.TotalSeconds)),
+            Line("write", "violet", static point => point.Stores.Average?.TotalSeconds),
+            Line("S3", "green", static point => point.S3.Average?.TotalSeconds)),
     ];
 
     private Chart OfChallenges()

@@ -7,7 +7,11 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Value">The number with its unit.</param>
 /// <param name="Note">What it says, in a few words.</param>
 /// <param name="Exact">Its tooltip.</param>
-public sealed record Figure(string Name, string Value, string Note, string? Exact = null);
+public sealed record Figure(string Name, string Value, string Note, string? Exact = null)
+{
+    /// <summary>The page that explains the number.</summary>
+    internal string? Link { get; init; }
+}
 
 /// <summary>The key figures of the network.</summary>
 public static class Figures
@@ -32,15 +36,16 @@ public static class Figures
             OnDisk(moment),
             Rate(moment, "Reads", moment.Traffic?.Reads),
             Rate(moment, "Writes", moment.Traffic?.Writes),
-            moment.HasTraffic
-                ? new("Errors", Words.Number(moment.CountErrors(NetworkTrends.RecentSpan)), "in the last hour", ErrorsHelp)
-                : new("Errors", "–", NoGateway),
+            moment.HasTraffic ? Errors(moment.CountErrors(NetworkTrends.RecentSpan)) : new("Errors", "–", NoGateway),
         ];
     }
 
+    private static Figure Errors(long count) =>
+        new("Errors", Words.Number(count), "in the last hour", ErrorsHelp) { Link = count > 0 ? "status" : null };
+
     private static Figure Rate(NetworkMoment moment, string name, double? rate) => new(
-        name, rate is { } known ? $"{Words.Rate(known)}/s" : "–", moment.HasGateway ? "at this gateway" : NoGateway,
-        "The average of the last ten seconds");
+        name, rate is { } known ? $"{Words.Rate(known)}/s" : "–", moment.HasGateway || rate is not null ? "at this server" : NoGateway,
+        "Blobs and S3 objects, on average over the last ten seconds");
 
     private static Figure OnDisk(NetworkMoment moment)
     {

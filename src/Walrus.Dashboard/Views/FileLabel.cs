@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using Walrus.Client.Text;
 using Walrus.Ledger.Blobs;
 
 namespace Walrus.Dashboard.Views;
@@ -15,12 +16,10 @@ public sealed record FileLabel(string? Name, string? Type)
     public static FileLabel Of(IEnumerable<BlobAttributes?> attributes)
     {
         BlobAttributes[] all = [.. attributes.OfType<BlobAttributes>()];
-        return new FileLabel(
-            Find("content-disposition") is { } text
-            && ContentDispositionHeaderValue.TryParse(text, out ContentDispositionHeaderValue? header)
-                ? header.FileNameStar ?? header.FileName?.Trim('"')
-                : Find("filename") ?? Find("name"),
-            Find("_walrusBlobType") == Quilt ? Quilt : Find("content-type"));
+        string? name = ContentDispositionHeaderValue.TryParse(Find("content-disposition"), out ContentDispositionHeaderValue? header)
+            ? header.FileNameStar ?? header.FileName?.Trim('"')
+            : Find("filename") ?? Find("name");
+        return new FileLabel(name?.Visible(), Find("_walrusBlobType") == Quilt ? Quilt : Find("content-type")?.Visible());
 
         string? Find(string key) => all.Select(item => item.Find(key)).FirstOrDefault(static value => !string.IsNullOrWhiteSpace(value));
     }

@@ -10,6 +10,8 @@ namespace Walrus.Dashboard.Watching;
 /// <summary>Names the accounts that gateways and S3 pay from. The ledger does not know their roles; the cluster's processes do.</summary>
 internal sealed class AccountNames(ProcessIdentity self, NetworkSurvey? survey, TimeProvider time, bool isDevelopment)
 {
+    public const string S3 = "S3";
+
     private static readonly TimeSpan BetweenSurveys = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<Address, (string Role, string Process)> _roles =
@@ -58,7 +60,7 @@ internal sealed class AccountNames(ProcessIdentity self, NetworkSurvey? survey, 
             names[faucet.Address] = "Faucet";
         foreach ((Address address, (string role, string process)) in _roles)
         {
-            string title = role == "s3" ? "S3" : "Gateway";
+            string title = role == "s3" ? S3 : "Gateway";
             names[address] = _roles.Values.Count(other => other.Role == role) > 1 ? $"{title} ({process})" : title;
         }
 

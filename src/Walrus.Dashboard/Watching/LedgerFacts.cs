@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounting;
@@ -150,5 +151,5 @@ public sealed record LedgerFacts
 public sealed record NodeFacts(StorageNode Node, ulong Stake, PoolView Pool)
 {
     /// <summary>Its operator's name for it, or its id.</summary>
-    public string Name => string.IsNullOrWhiteSpace(Node.Name) ? Node.Id.ToString() : Node.Name;
+    public string Name => string.IsNullOrWhiteSpace(Node.Name) ? Node.Id.ToString() : Node.Name.Visible();
 }

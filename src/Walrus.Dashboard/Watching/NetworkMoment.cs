@@ -45,6 +45,11 @@ public sealed record NetworkMoment
     /// <summary>The names of the accounts that processes use.</summary>
     internal ImmutableDictionary<Address, string> AccountNames { get; init; } = ImmutableDictionary<Address, string>.Empty;
 
+    /// <summary>The accounts that own the blobs of buckets.</summary>
+    internal IEnumerable<Address> S3Accounts => AccountNames
+        .Where(static known => known.Value.StartsWith(Watching.AccountNames.S3, StringComparison.Ordinal))
+        .Select(static known => known.Key);
+
     /// <summary>Whether this process serves requests of users.</summary>
     internal bool HasTraffic => HasGateway || Trends.Any(static point => point.Counts.S3 > 0);
 

@@ -17,6 +17,12 @@ public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTo
 {
     internal RequestCounts Counts { get; init; }
 
+    /// <summary>Reads and writes of S3's objects.</summary>
+    internal RequestTotal S3 { get; init; }
+
+    /// <summary>The server errors of one sample. Merged points have none.</summary>
+    internal ImmutableArray<RequestFailure> Failures { get; init; } = [];
+
     /// <summary>The size of all certified blobs before encoding; null until they are counted.</summary>
     internal ulong? UserBytes { get; init; }
 
@@ -32,6 +38,8 @@ public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTo
         Reads = Reads + next.Reads,
         Stores = Stores + next.Stores,
         Counts = Counts + next.Counts,
+        S3 = S3 + next.S3,
+        Failures = [],
         NodesUp = new[] { NodesUp, next.NodesUp }.Min(),
         Nodes = Nodes.SetItems(next.Nodes.Select(node =>
             Nodes.TryGetValue(node.Key, out NodePoint? before) ? KeyValuePair.Create(node.Key, before.With(node.Value)) : node)),
@@ -101,10 +109,13 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
 
     private async Task<TrendPoint> SampleAsync(TrafficMeter traffic, TimeSpan length, CancellationToken cancellationToken)
     {
-        (RequestTotal reads, RequestTotal stores, RequestCounts counts) = traffic.TakeIncrease();
-        TrendPoint point = new(clock.Underlying.GetUtcNow(), length, reads, stores, replica.Read(static machine => machine.UsedCapacity))
+        TrafficIncrease requests = traffic.TakeIncrease();
+        ulong used = replica.Read(static machine => machine.UsedCapacity);
+        TrendPoint point = new(clock.Underlying.GetUtcNow(), length, requests.Reads, requests.Stores, used)
         {
-            Counts = counts,
+            Counts = requests.Counts,
+            S3 = requests.S3,
+            Failures = requests.Failures,
             UserBytes = UserBytes.Count(replica, BlobsPerSample),
         };
         return Nodes is not null && await Nodes.SampleAsync(cancellationToken) is { } nodes

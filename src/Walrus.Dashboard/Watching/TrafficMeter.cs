@@ -1,9 +1,10 @@
+using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Walrus.Client.Watching;
 
 namespace Walrus.Dashboard.Watching;
 
-/// <summary>Blobs read and stored a second through the gateway of this process.</summary>
+/// <summary>Blobs and S3 objects read and stored a second through this process.</summary>
 /// <param name="Reads">Reads a second.</param>
 /// <param name="Writes">Stores a second.</param>
 public sealed record Traffic(double Reads, double Writes);
@@ -32,11 +33,19 @@ internal readonly record struct RequestCounts(long S3, long ClientErrors, long S
         new(one.S3 + other.S3, one.ClientErrors + other.ClientErrors, one.ServerErrors + other.ServerErrors);
 }
 
+/// <summary>Requests of one kind that failed with a server error.</summary>
+internal sealed record RequestFailure(string Request, long Count);
+
+/// <summary>The requests of an interval. <c>S3</c> has those that read or write objects, whatever their result.</summary>
+internal sealed record TrafficIncrease(
+    RequestTotal Reads, RequestTotal Stores, RequestTotal S3, RequestCounts Counts, ImmutableArray<RequestFailure> Failures);
+
 /// <summary>Listens to the metrics of this process's gateway and S3 until it is disposed.</summary>
 public sealed class TrafficMeter : IDisposable
 {
     private const string Reads = "walrus.reads.duration";
     private const string Writes = "walrus.stores.duration";
+    private const string S3Times = "walrus.s3.requests.duration";
     private const string ReadResults = "walrus.reads", WriteResults = "walrus.stores", S3Results = "walrus.s3.requests";
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
@@ -44,11 +53,15 @@ public sealed class TrafficMeter : IDisposable
     private readonly MeterListener _listener = new();
     private readonly TimeProvider _time;
     private readonly Queue<(long At, long Reads, long Writes)> _samples = new();
+    private readonly Dictionary<string, long> _failures = [];
+    private (long Reads, long Writes) _objects;
+    private RequestTotal _s3;
     private RequestTotal _reads;
     private RequestTotal _writes;
     private (RequestTotal Reads, RequestTotal Stores) _taken;
     private RequestCounts _counts;
     private bool _hasGateway;
+    private bool _hasS3;
 
     /// <summary>Begins to listen.</summary>
     /// <param name="meters">The process's own, which tells its instruments from those of others.</param>
@@ -61,7 +74,8 @@ public sealed class TrafficMeter : IDisposable
             if (instrument.Meter.Name != WalrusTelemetry.Name || instrument.Meter.Scope != meters)
                 return;
             _hasGateway |= instrument.Name is Reads or Writes;
-            if (instrument.Name is Reads or Writes or ReadResults or WriteResults or S3Results)
+            _hasS3 |= instrument.Name is S3Results;
+            if (instrument.Name is Reads or Writes or ReadResults or WriteResults or S3Results or S3Times)
                 listener.EnableMeasurementEvents(instrument);
         };
         _listener.SetMeasurementEventCallback<double>(Count);
@@ -84,14 +98,16 @@ public sealed class TrafficMeter : IDisposable
     }
 
     /// <summary>
-    /// The traffic of the last ten seconds, or since it listens; null without a gateway in this process, and in the first second.
+    /// The traffic of the last ten seconds, or since it listens; null without a gateway or S3, and in the first second.
     /// </summary>
     public Traffic? Read()
     {
-        if (!_hasGateway)
+        if (!_hasGateway && !_hasS3)
             return null;
         long now = _time.GetTimestamp();
-        (long Reads, long Writes) total = (Totals.Reads.Count, Totals.Stores.Count);
+        (long Reads, long Writes) total;
+        lock (_lock)
+            total = (_reads.Count + _objects.Reads, _writes.Count + _objects.Writes);
         while (_samples.Count > 1 && _time.GetElapsedTime(_samples.Peek().At, now) > Window)
             _samples.Dequeue();
         (long at, long reads, long writes) = _samples.Peek();
@@ -104,41 +120,66 @@ public sealed class TrafficMeter : IDisposable
     public void Dispose() => _listener.Dispose();
 
     /// <summary>The requests since the last call.</summary>
-    internal (RequestTotal Reads, RequestTotal Stores, RequestCounts Counts) TakeIncrease()
+    internal TrafficIncrease TakeIncrease()
     {
         lock (_lock)
         {
-            (RequestTotal, RequestTotal, RequestCounts) increase = (_reads - _taken.Reads, _writes - _taken.Stores, _counts);
-            (_taken, _counts) = ((_reads, _writes), default);
+            ImmutableArray<RequestFailure> failures = [.. _failures.Select(static kind => new RequestFailure(kind.Key, kind.Value))];
+            TrafficIncrease increase = new(_reads - _taken.Reads, _writes - _taken.Stores, _s3, _counts, failures);
+            (_taken, _s3, _counts) = ((_reads, _writes), default, default);
+            _failures.Clear();
             return increase;
         }
     }
 
     private void CountResult(Instrument instrument, long count, ReadOnlySpan<KeyValuePair<string, object?>> tags, object? state)
     {
-        RequestCounts counts = new(S3: instrument.Name == S3Results ? count : 0, ClientErrors: 0, ServerErrors: 0);
-        foreach (KeyValuePair<string, object?> tag in tags)
-        {
-            counts = (tag.Key, tag.Value) switch
-            {
-                ("result", "failed") or ("status", >= 500) => counts with { ServerErrors = count },
-                ("result", "refused") or ("status", >= 400) => counts with { ClientErrors = count },
-                _ => counts,
-            };
-        }
-
+        bool isS3 = instrument.Name == S3Results;
+        object? result = Find(tags, isS3 ? "status" : "result");
+        object? operation = Find(tags, "operation");
+        bool hasFailed = result is "failed" or >= 500;
+        bool isRefused = result is "refused" or (>= 400 and < 500);
         lock (_lock)
-            _counts += counts;
+        {
+            _counts += new RequestCounts(isS3 ? count : 0, isRefused ? count : 0, hasFailed ? count : 0);
+            if (hasFailed)
+                CountFailure(isS3 ? $"S3 {operation}, HTTP {result}" : instrument.Name == ReadResults ? "Blob read" : "Blob store", count);
+            else if (isS3 && !isRefused && IsRead(operation))
+                _objects.Reads += count;
+            else if (isS3 && !isRefused && IsWrite(operation))
+                _objects.Writes += count;
+        }
     }
+
+    private void CountFailure(string request, long count) => _failures[request] = _failures.GetValueOrDefault(request) + count;
 
     private void Count(Instrument instrument, double seconds, ReadOnlySpan<KeyValuePair<string, object?>> tags, object? state)
     {
+        object? operation = Find(tags, "operation");
+        RequestTotal one = new(1, seconds);
         lock (_lock)
         {
             if (instrument.Name == Reads)
-                _reads += new RequestTotal(1, seconds);
-            else
-                _writes += new RequestTotal(1, seconds);
+                _reads += one;
+            else if (instrument.Name == Writes)
+                _writes += one;
+            else if (IsRead(operation) || IsWrite(operation))
+                _s3 += one;
         }
+    }
+
+    private static bool IsRead(object? operation) => operation is "GetObject";
+
+    private static bool IsWrite(object? operation) => operation is "PutObject" or "PostObject" or "CopyObject" or "CompleteMultipartUpload";
+
+    private static object? Find(ReadOnlySpan<KeyValuePair<string, object?>> tags, string name)
+    {
+        foreach (KeyValuePair<string, object?> tag in tags)
+        {
+            if (tag.Key == name)
+                return tag.Value;
+        }
+
+        return null;
     }
 }

@@ -7,6 +7,15 @@ namespace Walrus.Architecture.Tests;
 /// <summary>Leftovers that must not be committed. A one-letter character class keeps a pattern from matching itself.</summary>
 public sealed partial class WordingTests
 {
+    private static readonly string[] HandlerMakers =
+    [
+        "src/Walrus.Client/Http/HttpHandlers.cs",
+        // It references no other project.
+        "src/Walrus.Aspire.Hosting/BucketHealthCheck.cs",
+        // It connects in memory.
+        "src/Walrus.Hosting/Process/WarmUp.cs",
+    ];
+
     private static IEnumerable<string> Sources => Repository.ProductSources.Concat(Repository.TestSources);
 
     [Fact]
@@ -31,6 +40,13 @@ public sealed partial class WordingTests
             select $"{path}:{caught.GetLocation().GetLineSpan().StartLinePosition.Line + 1}");
 
     [Fact]
+    public void One_place_makes_HTTP_connections()
+    {
+        IEnumerable<string> product = Repository.ProductSources.Where(static path => path.StartsWith("src/", StringComparison.Ordinal));
+        Findings.None("Handlers that HttpHandlers should make", Find(product.Except(HandlerMakers), NewHandler()));
+    }
+
+    [Fact]
     public void The_project_knows_no_machine() =>
         Findings.None("Paths of somebody's machine", Find(Repository.Texts, MachinePaths()));
 
@@ -51,6 +67,9 @@ public sealed partial class WordingTests
 
     [GeneratedRegex("""(?<!Seeded<T>\(values\))\.Sampl[e](Async)?\((?!.*seed: )""")]
     private static partial Regex Unseeded();
+
+    [GeneratedRegex("""new (SocketsHttp|HttpClient)Handler|SocketsHttpHandler \w+ = new|new HttpClient\(\)|HttpClient \w+ = new\(\)""")]
+    private static partial Regex NewHandler();
 
     // The home of the user `app` is in the container image.
     [GeneratedRegex("""(?<![\w./~:-])/(wor[k]|hom[e](?!/app\b)|roo[t]|User[s])/|[A-Z]:\\User[s]|\.\./share[d]\b""")]

@@ -111,5 +111,27 @@ public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)
         Assert.Equal("hello", await browser.GetStringAsync(download, Xunit.TestContext.Current.CancellationToken));
     }
 
+    [Theory]
+    [InlineData("shared-public", true)]
+    [InlineData("shared-private", false)]
+    public async Task Only_a_public_file_is_shared_with_a_plain_URL(string bucket, bool isPublic)
+    {
+        CancellationToken stop = Xunit.TestContext.Current.CancellationToken;
+        Uri s3 = (await Live.Network.ListenAsync()).S3;
+        Use(new DashboardOptions(GatewayPort: null) { S3 = new(s3) });
+        S3Session session = Services.GetRequiredService<S3Session>();
+        await session.SignInAsync(Live.Network.S3.AccessKey, Live.Network.S3.SecretKey, stop);
+        await session.Client.CreateBucketAsync(bucket, isPublic, stop);
+        using HttpClient browser = new();
+        using StringContent text = new("hello");
+        (await browser.PutAsync(session.Presign(HttpMethod.Put, bucket, "a b.txt", TimeSpan.FromHours(1), []), text, stop)).Dispose();
+
+        IRenderedComponent<BucketView> view = await ShowAsync<BucketView>(
+            view => view.Add(it => it.Name, bucket).Add(it => it.File, "a b.txt"), until: ".file-head button");
+        await view.Find(".file-head button").ClickAsync(new());
+        Assert.Equal(
+            isPublic ? [$"{s3}{bucket}/a%20b.txt"] : [], view.FindAll(".public input").Select(static input => input.GetAttribute("value")));
+    }
+
     private void Use(DashboardOptions options) => Services.AddSingleton(options);
 }

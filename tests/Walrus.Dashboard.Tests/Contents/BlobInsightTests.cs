@@ -14,6 +14,11 @@ public sealed class BlobInsightTests
     }
 
     [Fact]
+    public void So_is_UTF_16() => Assert.All(
+        SavedText.InEveryEncoding("Grüße"),
+        static file => Assert.Equal(new BlobInsight.Text("Grüße", IsWhole: true), BlobInsight.Of(file, file.Length)));
+
+    [Fact]
     public void Pictures_are_known_by_their_first_bytes()
     {
         byte[] png = [0x89, (byte)'P', (byte)'N', (byte)'G', 13, 10, 26, 10];

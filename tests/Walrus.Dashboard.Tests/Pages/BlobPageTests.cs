@@ -4,9 +4,11 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Contents;
+using Walrus.Dashboard.Explorer;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
+using Walrus.Dashboard.Watching;
 using Walrus.Testing;
 
 namespace Walrus.Dashboard.Tests.Pages;
@@ -100,6 +102,32 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
         Assert.Equal([$"{mark}.html"], found[1].Files);
         Assert.True((await files.ListAsync(found[0].Position, "", 1, CancellationToken.None))[0].Position < found[0].Position);
         Assert.Empty(await files.ListAsync(found[1].Position, mark, 20, CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task The_blobs_of_S3_are_listed_only_on_request()
+    {
+        NetworkMoment moment = (await LookAsync()).Moment;
+        BlobOwner owner = Live.Network.Ledger.Read(machine => BlobOwner.Of(machine, Live.Blob.BlobId, max: 1)).First[0];
+        NetworkView view = new(moment with { AccountNames = moment.AccountNames.SetItem(owner.Account!.Value, "S3") });
+        IRenderedComponent<Blobs> page = Render<Blobs>(parameters => parameters.AddCascadingValue(view));
+        await page.WaitForAssertionAsync(() => Assert.DoesNotContain("Loading", page.Markup), TimeSpan.FromSeconds(30));
+        Assert.DoesNotContain($"{Live.Blob.BlobId}", page.Markup);
+
+        Services.GetRequiredService<NavigationManager>().NavigateTo(page.Find(".pages a:last-child").GetAttribute("href")!);
+        await page.WaitForElementAsync($"a[href='blobs/{Live.Blob.BlobId}']", TimeSpan.FromSeconds(30));
+    }
+
+    [Fact]
+    public async Task An_object_in_a_sentence_leads_to_its_blob()
+    {
+        Phrase phrase = $"certifies {Live.Blob.Object!.Value}";
+        IRenderedComponent<Say> sentence = await ShowAsync<Say>(say => say.Add(it => it.Phrase, phrase));
+        Assert.Equal($"ledger/objects/{Live.Blob.Object}", sentence.Find("a").GetAttribute("href"));
+
+        await ShowAsync<ObjectPage>(page => page.Add(it => it.Id, $"{Live.Blob.Object}"));
+        Assert.EndsWith($"/blobs/{Live.Blob.BlobId}", Services.GetRequiredService<NavigationManager>().Uri);
+        Assert.Contains("No account owns", (await ShowAsync<ObjectPage>(page => page.Add(it => it.Id, "0x77"))).Markup);
     }
 
     private async Task SendAsync(string path, HttpContent content)

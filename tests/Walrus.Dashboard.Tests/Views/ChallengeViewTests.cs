@@ -41,6 +41,19 @@ public sealed class ChallengeViewTests
         Assert.Equal((0, 10), (silent.Proven, silent.Silent.Length));
         Assert.Equal((Level.Warning, "30 of 40 shards were proven. The others earned nothing."), (See(1).Level, See(1).Sentence));
         Assert.True(silent.Lost > 0);
+        Assert.Equal("not paid", See(1).Consequence);
+    }
+
+    [Fact]
+    public void After_an_outage_the_silent_are_shown_as_paid()
+    {
+        _bench.PauseFor(0);
+        foreach (int node in Enumerable.Range(0, 4))
+            _bench.Ok(Node(node), _bench.Nonce(Node(node), 0));
+        _bench.Ok(Node(0), _bench.Opening(0));
+        _bench.Ok(Node(0), _bench.Answers(Node(0), 0));
+        _bench.End();
+        Assert.Equal(("did not answer", 0ul, "paid all the same"), (ProofOf(3).Reason, ProofOf(3).Lost, See(1).Consequence));
     }
 
     [Fact]

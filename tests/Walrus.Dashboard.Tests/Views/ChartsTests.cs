@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Watching;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Parts;
@@ -90,6 +91,33 @@ public sealed class ChartsTests : BunitContext
             meter.CreateCounter<long>("walrus.s3.requests").Add(1, new("operation", "GetObject"), new("status", status));
         Assert.Equal(new RequestCounts(S3: 5, ClientErrors: 3, ServerErrors: 2), traffic.TakeIncrease().Counts);
         Assert.Equal(default, traffic.TakeIncrease().Counts);
+    }
+
+    [Fact]
+    public void S3_counts_in_the_tiles_and_the_latency_and_its_errors_are_named()
+    {
+        using ServiceProvider process = new ServiceCollection().AddMetrics().BuildServiceProvider();
+        IMeterFactory meters = process.GetRequiredService<IMeterFactory>();
+        FakeTimeProvider time = new();
+        using TrafficMeter traffic = new(meters, time);
+        Meter meter = meters.Create(WalrusTelemetry.Name);
+        (string, int)[] requests = [("GetObject", 200), ("GetObject", 206), ("GetObject", 404), ("PutObject", 200), ("PutObject", 503)];
+        foreach ((string operation, int status) in requests.Append(("Health", 200)))
+        {
+            KeyValuePair<string, object?> name = new("operation", operation);
+            meter.CreateCounter<long>("walrus.s3.requests").Add(1, name, new("status", status));
+            meter.CreateHistogram<double>("walrus.s3.requests.duration").Record(operation == "Health" ? 9 : 0.25, name);
+        }
+
+        time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(new Traffic(Reads: 1, Writes: 0.5), traffic.Read());
+        TrafficIncrease sample = traffic.TakeIncrease();
+        TrendPoint point = SampleOf(Noon, isUp: true) with { Counts = sample.Counts, S3 = sample.S3, Failures = sample.Failures };
+        NetworkMoment moment = After(samples: 0) with { Recent = [point] };
+        Assert.Equal([0.25], new Charts(moment, TimeRange.Find(null, moment)).OfNetwork()[2].Lines[2].Values);
+        Assert.Equal("status", Figures.Of(moment)[^1].Link);
+        IRenderedComponent<FailedRequests> errors = Render<FailedRequests>(parts => parts.AddCascadingValue(new NetworkView(moment)));
+        Assert.Equal("S3 PutObject, HTTP 503", errors.Find("tbody th").TextContent);
     }
 
     /// <summary>Three reads a second until noon. The first node is down in every other sample.</summary>

@@ -9,6 +9,7 @@ public sealed class FileLabelTests
     [InlineData("content-disposition", "attachment; filename=\"a b.txt\"", "a b.txt", null)]
     [InlineData("content-disposition", "inline; filename*=UTF-8''gr%C3%BC%C3%9Fe.txt", "grüße.txt", null)]
     [InlineData("name", "film.mp4", "film.mp4", null)]
+    [InlineData("name", "a\u202etxt.exe", "a\\u202etxt.exe", null)]
     [InlineData("content-type", "image/png", null, "image/png")]
     [InlineData("_walrusBlobType", "quilt", null, "quilt")]
     [InlineData("colour", "red", null, null)]

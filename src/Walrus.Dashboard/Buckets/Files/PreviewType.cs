@@ -1,6 +1,5 @@
-using System.Buffers;
-using System.Text.Unicode;
 using Microsoft.AspNetCore.StaticFiles;
+using Walrus.Client.Text;
 
 namespace Walrus.Dashboard.Buckets.Files;
 
@@ -33,11 +32,6 @@ internal sealed record PreviewType(PreviewKind Kind, string? MediaType)
         return new PreviewType(kind, kind == PreviewKind.Other ? null : type);
     }
 
-    /// <summary>The start of a file as text; null if it is not UTF-8. A last character that is cut in half is left out.</summary>
-    public static string? ReadText(byte[] start)
-    {
-        char[] text = new char[start.Length];
-        OperationStatus status = Utf8.ToUtf16(start, text, out _, out int length, replaceInvalidSequences: false, isFinalBlock: false);
-        return status == OperationStatus.InvalidData || start.Contains((byte)0) ? null : new string(text, 0, length);
-    }
+    /// <summary>The start of a file as text; null if it is something else.</summary>
+    public static string? ReadText(byte[] start) => TextFile.TryDecodeStart(start, isWhole: false);
 }
