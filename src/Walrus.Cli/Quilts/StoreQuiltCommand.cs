@@ -45,8 +45,7 @@ internal static class StoreQuiltCommand
                 : (parsed.GetValue(blobs) ?? []).Select(QuiltEntry.FromJson)];
             if (files.Length == 0)
                 throw new CommandFailedException("There are no files in these folders.", "Nothing was stored.");
-            using InputFiles open = new([.. files.Select(static file => file.Path)], console);
-            options.CheckForSecrets(parsed, open, console);
+            using InputFiles open = options.Open(parsed, [.. files.Select(static file => file.Path)], console);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             Quilt quilt = Pack(files, open, network.Info);
             if (options.IsDryRun(parsed))

@@ -16,9 +16,39 @@ internal static class SecretFiles
     private const int KeyLength = 33;
     private const byte AccountFlag = 0, ProtocolFlag = 4;
 
-    /// <summary>Refuses files that hold keys, and warns of those that often hold secrets.</summary>
-    /// <exception cref="CommandFailedException">One holds a key.</exception>
-    public static void Check(InputFiles files, CommandConsole console)
+    /// <summary>Opens files. It refuses those that hold keys, and warns of those that often hold secrets.</summary>
+    /// <exception cref="CommandFailedException">One holds a key, or is missing.</exception>
+    public static InputFiles OpenChecked(string[] paths, CommandConsole console)
+    {
+        InputFiles files = Open(paths, console);
+        try
+        {
+            Check(files, console);
+            return files;
+        }
+        catch
+        {
+            files.Dispose();
+            throw;
+        }
+    }
+
+    private static InputFiles Open(string[] paths, CommandConsole console)
+    {
+        try
+        {
+            return new InputFiles(paths, console);
+        }
+        catch (IOException)
+        {
+            // A running server locks some files of its folder. That the folder holds keys matters more.
+            using InputFiles keys = new([.. paths.Where(static path => Path.GetExtension(path) == ".key")], console);
+            Check(keys, console);
+            throw;
+        }
+    }
+
+    private static void Check(InputFiles files, CommandConsole console)
     {
         string[] secret = [.. files.All.Where(static file => IsSecret(file.Path, file.Source)).Select(static file => $"'{file.Path}'")];
         if (secret.Length > 0)

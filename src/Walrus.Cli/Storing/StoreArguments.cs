@@ -44,12 +44,10 @@ internal sealed class StoreArguments
         });
     }
 
-    /// <exception cref="CommandFailedException">A file holds a key, and that was not allowed.</exception>
-    public void CheckForSecrets(ParseResult parsed, InputFiles files, CommandConsole console)
-    {
-        if (!parsed.Has(_allowSecrets))
-            SecretFiles.Check(files, console);
-    }
+    /// <summary>Opens the files to store.</summary>
+    /// <exception cref="CommandFailedException">One is missing, or holds a key and that was not allowed.</exception>
+    public InputFiles Open(ParseResult parsed, string[] paths, CommandConsole console) =>
+        parsed.Has(_allowSecrets) ? new InputFiles(paths, console) : SecretFiles.OpenChecked(paths, console);
 
     public bool IsDryRun(ParseResult parsed) => parsed.Has(_dryRun);
 

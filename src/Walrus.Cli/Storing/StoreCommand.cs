@@ -28,8 +28,7 @@ internal static class StoreCommand
         headers.AddTo(command, files);
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            using InputFiles open = new(parsed.GetValue(files)!, console);
-            options.CheckForSecrets(parsed, open, console);
+            using InputFiles open = options.Open(parsed, parsed.GetValue(files)!, console);
             NetworkDetails network = await gateway.Ledger.GetDetailsAsync(cancellationToken);
             open.RequireFit(Gateway.ParametersOf(network.Info));
             if (options.IsDryRun(parsed))

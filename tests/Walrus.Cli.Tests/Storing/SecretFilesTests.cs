@@ -29,6 +29,10 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
             CliRun.Of("store", file, "--force").AssertFails(1, $"there are secret keys in '{file}'", "--allow-secrets");
         CliRun.Of("store-quilt", "--paths", _folder.Path).AssertFails(1, "there are secret keys in", "Nothing was stored");
         CliRun.OfInput(Key, "store", "-").AssertFails(1, "there are secret keys in '-'");
+
+        Write("buckets.key", Key);
+        using FileStream locked = new(_folder.Of("lock"), FileMode.Create, FileAccess.Write, FileShare.None);
+        CliRun.Of("store-quilt", "--paths", _folder.Path).AssertFails(1, "there are secret keys in", "buckets.key");
     }
 
     [Fact]
