@@ -28,7 +28,9 @@ internal static class LedgerApiRoutes
         IHostApplicationLifetime lifetime = services.GetRequiredService<IHostApplicationLifetime>();
         LedgerReads reads = new(replica, clock);
         LedgerHistory history = services.GetRequiredService<LedgerHistory>();
-        new StateEndpoints(reads, services.GetRequiredService<TranscriptKeeper>()).Map(routes);
+        TranscriptKeeper transcripts = services.GetRequiredService<TranscriptKeeper>();
+        services.GetRequiredService<ClockDriver>().Transcripts = transcripts;
+        new StateEndpoints(reads, transcripts).Map(routes);
         new EventsEndpoint(reads, history, new EventStream(replica, history, clock, lifetime.ApplicationStopping)).Map(routes);
         new BlockEndpoint(reads, replica, services.GetRequiredService<LedgerArchive>(), history).Map(routes);
         new ProofEndpoints(

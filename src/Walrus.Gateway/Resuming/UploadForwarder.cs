@@ -55,8 +55,8 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
 
     private static SocketsHttpHandler CreateHandler(TrustGateways? trust)
     {
-        SocketsHttpHandler handler =
-            new() { UseProxy = false, AllowAutoRedirect = false, UseCookies = false, ConnectTimeout = ConnectTimeout };
+        SocketsHttpHandler handler = HttpHandlers.CreateDirect();
+        handler.ConnectTimeout = ConnectTimeout;
         trust?.Invoke(handler);
         return handler;
     }

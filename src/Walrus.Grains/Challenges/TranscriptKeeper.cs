@@ -46,18 +46,30 @@ public sealed partial class TranscriptKeeper(
         while (!stoppingToken.IsCancellationRequested)
         {
             Task moved = replica.NextMove();
-            TimeSpan wait = Timeout.InfiniteTimeSpan;
-            try
-            {
-                wait = await TryGatherAsync(stoppingToken) ?? wait;
-            }
-            catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
-            {
-                Log.Failed(logger, failure);
-                wait = PauseAfterFailure;
-            }
-
+            TimeSpan wait = await GatherAsync(stoppingToken);
             await Task.WhenAny(moved, Task.Delay(wait, clock, stoppingToken));
+        }
+    }
+
+    /// <summary>The end of a challenge that has opened a round, if it is still to come.</summary>
+    internal DateTimeOffset? FindNext()
+    {
+        ulong? endMs = replica.Read(static machine =>
+            machine.Challenge.Rounds.Any(static round => round.Opening is not null) ? machine.ChallengeSchedule?.EndMs : null);
+        return endMs > clock.GetUnixMilliseconds() ? DateTimeOffset.FromUnixTimeMilliseconds((long)endMs) : null;
+    }
+
+    /// <summary>Gathers what is due, logs a failure, and says how long to wait.</summary>
+    internal async Task<TimeSpan> GatherAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryGatherAsync(cancellationToken) ?? Timeout.InfiniteTimeSpan;
+        }
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            Log.Failed(logger, failure);
+            return PauseAfterFailure;
         }
     }
 

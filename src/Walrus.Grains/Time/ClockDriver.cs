@@ -22,6 +22,9 @@ public sealed class ClockDriver(
     /// <summary>Work outside the ledger that the clock waits for, such as extending blobs before they end.</summary>
     internal Func<CancellationToken, Task>? AfterStep { get; set; }
 
+    /// <summary>The clock stops for it at the end of a challenge, because nodes show their answers only until the epoch ends.</summary>
+    internal TranscriptKeeper? Transcripts { get; set; }
+
     /// <summary>The present time and epoch.</summary>
     public ClockReading Read() => new(clock.GetUtcNow(), replica.Read(static machine => machine.Epoch));
 
@@ -94,6 +97,11 @@ public sealed class ClockDriver(
         {
             await MoveToAsync(step, cancellationToken);
             await challenge.SettleAsync(cancellationToken);
+        }
+        else if (stage.Deadline is not null && Transcripts?.FindNext() is { } end && end <= next)
+        {
+            await MoveToAsync(end, cancellationToken);
+            await Transcripts.GatherAsync(cancellationToken);
         }
         else if (stage.Deadline is { } deadline && deadline <= target)
         {

@@ -1,4 +1,5 @@
 using Bunit;
+using Walrus.Client.Auditing;
 using Walrus.Dashboard.Pages;
 
 namespace Walrus.Dashboard.Tests.Pages;
@@ -18,6 +19,14 @@ public sealed class ChallengesTests(LiveNetwork live) : PageContext(live)
         Assert.StartsWith(
             "Verified. The seed, samples, answers and disputes match: 10 of 10 shards proven in ",
             page.Find(".verdict").TextContent.Trim(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task So_can_one_that_the_development_clock_has_passed()
+    {
+        CancellationToken stop = Xunit.TestContext.Current.CancellationToken;
+        await using Stream json = await Live.Network.Gateway.GetStreamAsync("/v1/challenges/1", stop);
+        Assert.Equal(10, ChallengeAudit.Verify(ChallengeTranscript.Read(json)).Shards.Count(static shard => shard.IsPaid));
     }
 
     [Fact]
