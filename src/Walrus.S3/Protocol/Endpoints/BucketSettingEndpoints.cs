@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Text;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
@@ -248,18 +250,9 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     }
 
     /// <summary>Editors on Windows add a byte order mark, and PowerShell writes UTF-16.</summary>
-    private static string DecodePolicy(byte[] document)
-    {
-        try
-        {
-            using StreamReader text = new(new MemoryStream(document), new UTF8Encoding(false, throwOnInvalidBytes: true));
-            return text.ReadToEnd();
-        }
-        catch (DecoderFallbackException)
-        {
-            throw BucketPolicy.Malformed("A policy must be UTF-8.");
-        }
-    }
+    private static string DecodePolicy(byte[] document) => TextFile.ToUtf8(document) is var text && Utf8.IsValid(text.Span)
+        ? Encoding.UTF8.GetString(text.Span)
+        : throw BucketPolicy.Malformed("A policy must be UTF-8 or UTF-16.");
 
     private static Func<Bucket, BucketSettings> ReadOwnership(S3Request request)
     {
