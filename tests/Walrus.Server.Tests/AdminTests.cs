@@ -51,7 +51,8 @@ public sealed class AdminTests : IDisposable
             if (text is not null)
                 await File.WriteAllTextAsync(file, text);
             string output = await HostedServer.RefusalAsync(arguments);
-            Assert.StartsWith($"--admin-token-file {file}: ", output, StringComparison.Ordinal);
+            string start = File.Exists(file) ? $"--admin-token-file {file}: " : "--admin-token-file: there is no file";
+            Assert.StartsWith(start, output, StringComparison.Ordinal);
             Assert.DoesNotContain("no-token", output, StringComparison.Ordinal);
             Assert.DoesNotContain("short", output, StringComparison.Ordinal);
         }

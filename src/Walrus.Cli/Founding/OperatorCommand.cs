@@ -18,7 +18,8 @@ internal static class OperatorCommand
         (Option<string> keys, Option<string> name) = (KeysOption(), NameOption());
         Option<string> url =
             new("--url") { Description = "The node's URL. With https, it gets a network key.", HelpName = "URL", Required = true };
-        Option<string> output = new("--out") { Description = "The public file to write.", HelpName = "FILE", Required = true };
+        Option<string> output =
+            new Option<string>("--out") { Description = "Public file to write.", HelpName = "FILE", Required = true }.AcceptOutputPath();
         Option<string> capacity = GenesisCommand.CapacityOption();
         Command command = new("init", "Makes an operator's keys, and the public file for `walrus genesis --operator`.")
         {

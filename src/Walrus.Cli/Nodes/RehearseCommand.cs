@@ -5,6 +5,7 @@ using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Cli.Tokens;
 using Walrus.Client.Http;
 using Walrus.Client.Payments;
 
@@ -26,7 +27,7 @@ internal static class RehearseCommand
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
-            string secret = (await File.ReadAllTextAsync(parsed.GetValue(token)!, cancellationToken)).Trim();
+            string secret = UploadTokens.ReadSecret(token, parsed.GetValue(token)!, console).Trim();
             if (secret.Any(char.IsControl))
                 throw new CommandFailedException($"The file '{parsed.GetValue(token)}' must hold one line of text.", OtherToken);
             // A large node reads for minutes, so the request has no time limit.

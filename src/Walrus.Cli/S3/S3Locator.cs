@@ -4,6 +4,7 @@ using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
+using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
@@ -58,7 +59,7 @@ internal sealed class S3Locator
         string file = Path.Combine(parsed.GetValue(_data) ?? "data", "s3.env");
         try
         {
-            return S3Environment.Parse($"'{file}'", await File.ReadAllTextAsync(file, cancellationToken));
+            return S3Environment.Parse($"'{file}'", TextFile.Decode(await File.ReadAllBytesAsync(file, cancellationToken)));
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Walrus.Cli.Output;
 using Walrus.Client.Text;
 using Walrus.Core.Encoding;
@@ -6,7 +7,7 @@ using Walrus.Core.Encoding;
 namespace Walrus.Cli.Storing;
 
 /// <summary>Keeps keys from being published by mistake. They are known by their content, so a copy under another name counts.</summary>
-internal static class SecretFiles
+internal static partial class SecretFiles
 {
     public const string Override = "--allow-secrets";
 
@@ -50,7 +51,7 @@ internal static class SecretFiles
 
     private static void Check(InputFiles files, CommandConsole console)
     {
-        string[] secret = [.. files.All.Where(static file => IsSecret(file.Path, file.Source)).Select(static file => $"'{file.Path}'")];
+        string[] secret = [.. files.All.Where(static file => IsSecret(file.Source)).Select(static file => $"'{file.Path}'")];
         if (secret.Length > 0)
         {
             string more = secret.Length > MaxNamed ? $" and {secret.Length - MaxNamed} more" : "";
@@ -63,13 +64,13 @@ internal static class SecretFiles
             console.Error.WriteLine($"Warning: '{path.Visible()}' may hold secrets, and anyone can read what is stored.");
     }
 
-    private static bool IsSecret(string path, IBlobSource content)
+    private static bool IsSecret(IBlobSource content)
     {
         byte[] start = ReadSample(content, 0);
         if (start.AsSpan().StartsWith("PK"u8))
             return IsBackup(content);
         string text = TextFile.Decode(start).Trim();
-        return IsKey(text) || IsPrivatePem(text) || (Path.GetFileName(path) == "s3.env" && Has(text, "AWS_SECRET_ACCESS_KEY="));
+        return IsKey(text) || PrivatePem().IsMatch(text) || S3Secret().IsMatch(text);
     }
 
     private static bool IsKey(string text)
@@ -78,9 +79,12 @@ internal static class SecretFiles
         return Convert.TryFromBase64String(text, key, out int length) && length == KeyLength && key[0] is AccountFlag or ProtocolFlag;
     }
 
-    /// <summary>A document or a program that mentions a key does not begin like one.</summary>
-    private static bool IsPrivatePem(string text) =>
-        text.StartsWith("-----BEGIN ", StringComparison.Ordinal) && Has(text, "PRIVATE KEY-----");
+    /// <summary>A document or a program that only mentions a key has no such lines.</summary>
+    [GeneratedRegex(@"^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n([A-Za-z0-9+/]{40}|Proc-Type:)", RegexOptions.Multiline)]
+    private static partial Regex PrivatePem();
+
+    [GeneratedRegex("""^(export |set |\$env:)?AWS_SECRET_ACCESS_KEY ?= ?['"]?[^\s$<'"]{8}""", RegexOptions.Multiline)]
+    private static partial Regex S3Secret();
 
     /// <summary>A ZIP archive ends with the names of its entries, and these two are the last of a backup.</summary>
     private static bool IsBackup(IBlobSource archive)

@@ -1,15 +1,16 @@
 using System.IO.Enumeration;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Client.Files;
 
-/// <summary>The user who owns a folder in which root is about to write. Links below the folder are never followed.</summary>
+/// <summary>The user who owns a folder in which root is about to write. That user can plant links there at any time.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed partial class FolderOwner
 {
     private const uint Root = 0;
-    private const int WorkingFolder = -100, NoFollow = 0x100, BasicFields = 0x7ff;
+    private const int WorkingFolder = -100, NoFollow = 0x100, EmptyPath = 0x1000, BasicFields = 0x7ff, PathOnly = 0x200000;
 
     private static readonly EnumerationOptions Everything = new() { RecurseSubdirectories = true, AttributesToSkip = 0 };
 
@@ -20,7 +21,7 @@ internal sealed partial class FolderOwner
     private FolderOwner(Status owner, string[] places)
     {
         _owner = owner;
-        _places = places;
+        _places = Array.ConvertAll(places, static place => ResolveLinks(Path.GetFullPath(place)));
         _before = [.. ListOwnedByRoot()];
     }
 
@@ -40,14 +41,16 @@ internal sealed partial class FolderOwner
         // A folder goes last, so that its new owner cannot put a link in the way of what is in it.
         foreach ((string path, _) in ListOwnedByRoot().Except(_before).OrderByDescending(static entry => entry.Path.Length))
         {
-            if (ChangeOwner(path, _owner.User, _owner.Group) != 0)
+            // A path that now leads elsewhere has a link in it.
+            using SafeFileHandle file = Open(path, PathOnly);
+            if (RealPathOf(file) == path && ChangeOwner(file, "", _owner.User, _owner.Group, EmptyPath) != 0)
                 throw new IOException($"Cannot give '{path}' to user {_owner.User}: {Marshal.GetLastPInvokeErrorMessage()}.");
         }
     }
 
     private IEnumerable<(string Path, ulong Inode)> ListOwnedByRoot()
     {
-        foreach (string path in _places.Select(Path.GetFullPath).SelectMany(ListWithContents))
+        foreach (string path in _places.SelectMany(ListWithContents))
         {
             if (FindStatus(path, NoFollow) is { User: Root } status)
                 yield return (path, status.Inode);
@@ -56,7 +59,7 @@ internal sealed partial class FolderOwner
 
     private static IEnumerable<string> ListWithContents(string place)
     {
-        if (!Directory.Exists(place))
+        if (!Directory.Exists(place) || ResolveLinks(place) != place)
             return [place];
         FileSystemEnumerable<string> contents = new(place, static (ref entry) => entry.ToFullPath(), Everything)
         {
@@ -65,14 +68,30 @@ internal sealed partial class FolderOwner
         return contents.Append(place);
     }
 
+    /// <summary>The end of the path need not exist yet.</summary>
+    private static string ResolveLinks(string path)
+    {
+        using SafeFileHandle file = Open(path, PathOnly);
+        return RealPathOf(file)
+            ?? (Path.GetDirectoryName(path) is { } parent ? Path.Combine(ResolveLinks(parent), Path.GetFileName(path)) : path);
+    }
+
+    private static string? RealPathOf(SafeFileHandle file) =>
+        file.IsInvalid ? null : new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
+
+    private static SafeFileHandle Open(string path, int flags) => new(OpenDescriptor(path, flags), ownsHandle: true);
+
     private static Status? FindStatus(string path, int flags) =>
         GetStatus(WorkingFolder, path, flags, BasicFields, out Status status) == 0 ? status : null;
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int GetStatus(int folder, string path, int flags, uint mask, out Status status);
 
-    [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int ChangeOwner(string path, uint user, uint group);
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int OpenDescriptor(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fchownat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int ChangeOwner(SafeFileHandle file, string path, uint user, uint group, int flags);
 
     /// <summary>The structure of <c>statx</c>, which is the same on all processors.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Walrus.Client.Http;
 
 /// <summary>
-/// The proxy that <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c> names. It is left out for servers on this machine, which it
+/// The proxy that <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c> names. It is left out for loopback addresses, which it
 /// could not reach, and for what <c>NO_PROXY</c> lists, as <c>curl</c> reads it.
 /// </summary>
 internal sealed class ProxyRules(IWebProxy configured, string? exceptions) : IWebProxy
@@ -48,7 +48,9 @@ internal sealed class ProxyBlame : DelegatingHandler
             return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
         try
         {
-            return RefusePage(await base.SendAsync(request, cancellationToken).ConfigureAwait(false));
+            // An answer inside a tunnel never comes from the proxy.
+            HttpResponseMessage answer = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            return request.RequestUri!.Scheme == Uri.UriSchemeHttp ? RefusePage(answer) : answer;
         }
         catch (HttpRequestException failure)
         {

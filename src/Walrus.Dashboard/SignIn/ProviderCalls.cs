@@ -57,7 +57,12 @@ internal static class UserInfo
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", accessToken);
         using HttpResponseMessage answer = await handler.Backchannel.SendAsync(request, cancellationToken);
         if ((int)answer.StatusCode is 400 or 401 or 403 or 404 or 405 or 501)
+        {
+            // The user info might have marked the email as unverified.
+            if (user.FindFirst("email_verified") is null)
+                user.AddClaim(new Claim("email_verified", "false"));
             return;
+        }
 
         using JsonDocument claims = await ReadAsync(answer.EnsureSuccessStatusCode().Content, cancellationToken);
         if (claims.RootElement.GetString("sub") != user.FindFirst("sub")?.Value)

@@ -43,8 +43,14 @@ internal sealed class RunningS3 : IDisposable
     public async Task<bool> IsRunningAsync(CancellationToken cancellationToken) =>
         await AskStatusAsync(cancellationToken) is (not null, _) or (_, { Code: "ServiceUnavailable" or "SlowDown" });
 
-    public async Task<bool> HasBucketsAsync(CancellationToken cancellationToken) =>
-        (await AskStatusAsync(cancellationToken)).Status?.Buckets.Length > 0;
+    /// <summary>Returns false if nothing listens.</summary>
+    /// <exception cref="BackupException">It cannot be asked.</exception>
+    public async Task<bool> HasBucketsAsync(CancellationToken cancellationToken) => await AskStatusAsync(cancellationToken) switch
+    {
+        (_, { } failure) when !ConnectionFailure.IsRefused(failure) => throw new BackupException(
+            $"This command finds no database of S3, and the server does not say whether it has buckets. {failure.Message}"),
+        (var status, _) => status?.Buckets.Length > 0,
+    };
 
     /// <summary>Copies the stored bytes of packed files. An encrypted one that has been deleted in the meantime is not missed.</summary>
     public async Task<PackedFileCopy> CopyAsync(

@@ -61,6 +61,11 @@ internal static class OptionFiles
                     $"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or signs. "
                         + "`head -c 32 /dev/urandom | base64` makes one.");
         }
+        catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            // The name may be the token itself.
+            throw new OptionException("--admin-token-file: there is no file of this name. Expected a file that holds the token.");
+        }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             throw new OptionException($"--admin-token-file {file}: {unreadable.Message}");

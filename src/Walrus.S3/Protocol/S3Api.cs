@@ -44,6 +44,8 @@ internal sealed partial class S3Api(
             name = operation.Name;
             await RunAsync(request, operation);
             status = http.Response.StatusCode;
+            if (request.Caller.Key is null && FindUnreadBody(http) is { } ignored && !budget.TryPayForRest(http))
+                ignored.MaxRequestBodySize = 0;
         }
         catch (Exception gone) when (http.RequestAborted.IsCancellationRequested || gone is ConnectionResetException)
         {
@@ -52,9 +54,7 @@ internal sealed partial class S3Api(
         }
         catch (Exception failure)
         {
-            status = request?.Caller.Key is null && Translate(failure) is { Status: 400 or 403 or 503 }
-                ? await RefuseStrangerAsync(http, name, failure)
-                : await RefuseAsync(http, name, failure);
+            status = await (request?.Caller.Key is null ? RefuseStrangerAsync(http, name, failure) : RefuseAsync(http, name, failure));
         }
 
         metrics.CountRequest(name, status, Stopwatch.GetElapsedTime(start));
@@ -118,18 +118,23 @@ internal sealed partial class S3Api(
     /// <summary>Even a refusal takes work, and so does the body that follows it.</summary>
     private async Task<int> RefuseStrangerAsync(HttpContext http, string operation, Exception failure)
     {
-        bool readsRest = await budget.PayForRefusalAsync(http);
+        // Missing keys and failed conditions are everyday answers of a public bucket.
+        if (Translate(failure) is { Status: 400 or 403 or 503 } || RequestBudget.HasBody(http))
+            await budget.PayForRefusalAsync(http);
         int status = await RefuseAsync(http, operation, failure);
-        if (readsRest)
+        if (budget.TryPayForRest(http))
             return status;
 
-        // With this limit, the web server closes the connection after it has sent the answer.
-        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body)
+        if (FindUnreadBody(http) is { } body)
             body.MaxRequestBodySize = 0;
         else
             http.Abort();
         return status;
     }
+
+    /// <summary>With a limit of zero, the web server closes the connection after the answer, instead of reading the body.</summary>
+    private static IHttpMaxRequestBodySizeFeature? FindUnreadBody(HttpContext http) =>
+        http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body ? body : null;
 
     private async Task<int> RefuseAsync(HttpContext http, string operation, Exception failure)
     {

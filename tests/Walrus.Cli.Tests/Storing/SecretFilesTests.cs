@@ -20,11 +20,12 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
         [
             .. Directory.GetFiles(network.WriteKeys(), "node-0.*.key"),
             Write("tls.pem", tls.ExportPkcs8PrivateKeyPem()),
-            Write("s3.env", "AWS_ENDPOINT_URL=http://s3.test\nAWS_SECRET_ACCESS_KEY=abc\n"),
+            Write("from pkcs12.txt", $"Bag Attributes\n{tls.ExportECPrivateKeyPem()}"),
+            Write("creds.sh", "export AWS_ENDPOINT_URL=http://s3.test\nexport AWS_SECRET_ACCESS_KEY='0123456789'\n"),
             _folder.Write("notes.txt", SavedText.InEveryEncoding($"{Key}\r\n").Last()),
         ];
 
-        Assert.Equal(5, secrets.Length);
+        Assert.Equal(6, secrets.Length);
         foreach (string file in secrets)
             CliRun.Of("store", file, "--force").AssertFails(1, $"there are secret keys in '{file}'", "--allow-secrets");
         CliRun.Of("store-quilt", "--paths", _folder.Path).AssertFails(1, "there are secret keys in", "Nothing was stored");
@@ -52,6 +53,8 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     [Theory]
     [InlineData("balance --wallet KEY", "takes the name of a key file")]
     [InlineData("info --cluster-secret=KEY", "There is no option '--cluster-secret'.")]
+    [InlineData("node rehearse 0 --admin-token-file KEY --url http://127.0.0.1:9", "There is no file of the name")]
+    [InlineData("info --url http://ann:a/KEY@walrus.test", "http://***@walrus.test")]
     [InlineData("info --url ftp://ann:KEY@walrus.test", "ftp://***@walrus.test")]
     public void No_error_repeats_a_secret(string line, string words)
     {
@@ -63,6 +66,7 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     [Theory]
     [InlineData("generate-wallet --path -")]
     [InlineData("cluster genesis --out -")]
+    [InlineData("operator init --out -")]
     [InlineData("s3 receipt photos/a --out -")]
     public void Nothing_is_written_to_a_file_named_dash(string line) => CliRun.Of(line.Split(' ')).AssertFails(2, "not standard output");
 

@@ -26,6 +26,7 @@ public sealed class OpenIdProviderTests(LiveNetwork live) : IDisposable
     [InlineData("no user info", "groups=ops", "/")]
     [InlineData("refuses user info", "groups=ops", "/")]
     [InlineData("refuses user info", "groups=of-user-info", "error=NotAllowed")]
+    [InlineData("refuses user info", "email=ann@example.com", "error=NotAllowed")]
     [InlineData("refuses pushed requests", "groups=ops", "/")]
     [InlineData("refuses secrets in forms", "groups=ops", "/")]
     [InlineData("none", "email=ann@example.com", "error=NotAllowed")]

@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Configuration;
+using Walrus.Client.Files;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Devices;
@@ -75,6 +77,25 @@ public sealed class BackupRefusalTests : IAsyncLifetime
 
         await _network.RunAsync("restore", "backup");
         Assert.Equal(kept, await RunProgramAsync("find", _network.Data, "!", "-uid", "4711", "-o", "!", "-gid", "4712"));
+    }
+
+    [Fact]
+    [Trait("Needs", "Unix")]
+    [SupportedOSPlatform("linux")]
+    public async Task A_link_that_appears_during_a_restore_gives_nothing_away()
+    {
+        string data = _network.PathOf("owned"), keys = Path.Combine(data, "keys"), system = _network.PathOf("system");
+        Directory.CreateDirectory(data);
+        Directory.CreateDirectory(system);
+        await File.WriteAllTextAsync(Path.Combine(system, "shadow"), "");
+        await RunProgramAsync("chown", "4711", data);
+        FolderOwner owner = FolderOwner.Find([data, keys], file: null)!;
+
+        Directory.CreateSymbolicLink(keys, system);
+        await File.WriteAllTextAsync(Path.Combine(data, "new"), "");
+        owner.TakeNewFiles();
+
+        Assert.Equal(Path.Combine(data, "new"), await RunProgramAsync("find", data, system, "-mindepth", "1", "-uid", "4711"));
     }
 
     [Fact]

@@ -69,13 +69,12 @@ internal sealed class RequestBudget : IDisposable
         request.Document = await request.Body.ReadDocumentAsync(maxBytes, checksumCoversBody);
     }
 
-    /// <summary>
-    /// Delays the refusal of a stranger while there are too many. The web server reads the rest of a refused body, so that the client gets
-    /// to see the answer. Returns false if the budget has no room for that.
-    /// </summary>
-    public async Task<bool> PayForRefusalAsync(HttpContext http)
+    /// <summary>Delays the refusal of a stranger while there are too many.</summary>
+    public async Task PayForRefusalAsync(HttpContext http) => await TryAcquireAsync(_refusals, 1, http);
+
+    /// <summary>The web server reads the rest of a body, so that the client sees the answer. False if that costs too much.</summary>
+    public bool TryPayForRest(HttpContext http)
     {
-        await TryAcquireAsync(_refusals, 1, http);
         long bytes = http.Request.ContentLength ?? (HasBody(http) ? MaxListBytes : 0);
         return bytes <= FreeBodyBytes || (bytes <= MaxSteps && _unsigned.Work.AttemptAcquire(TokensFor(bytes)).IsAcquired);
     }
@@ -88,7 +87,7 @@ internal sealed class RequestBudget : IDisposable
         _refusals.Dispose();
     }
 
-    private static bool HasBody(HttpContext http) => http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false;
+    public static bool HasBody(HttpContext http) => http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false;
 
     private static int TokensFor(long steps) => (int)(steps / StepsPerToken);
 
