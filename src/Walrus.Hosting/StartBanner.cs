@@ -84,7 +84,10 @@ internal static class StartBanner
         if (!s3.IsTemporary && !account.WasUsed && key is not null)
             console.WriteLine($"s3 backup            keep a copy of {key}: no bucket can be read without it");
         if (!options.Dev && account.Balance == 0)
-            console.WriteLine($"s3 account           has no WAL yet: {account.FundingCommand}");
+        {
+            string state = services.GetRequiredService<LedgerReplica>().MayBeOutdated ? "may have" : "has";
+            console.WriteLine($"s3 account           {state} no WAL yet: {account.FundingCommand}");
+        }
     }
 
     private static string Exports(S3Host host) => OperatingSystem.IsWindows()

@@ -114,9 +114,8 @@ public static class WalrusHostingExtensions
 
         // Before the nodes wake: one that has something to heal would ask the others at their old addresses.
         int driver = builder.Services.IndexOf(builder.Services.Single(static service => service.ImplementationType == typeof(NodeDriver)));
-        builder.Services.Insert(driver, ServiceDescriptor.Singleton<IHostedService, NodeAddresses>(services => new NodeAddresses(
-            nodes, services.GetRequiredService<LedgerReplica>(), services.GetRequiredService<CommitteeDirectory>(),
-            services.GetRequiredService<AccountSubmitters>())));
+        builder.Services.Insert(driver, ServiceDescriptor.Singleton<IHostedService, NodeAddresses>(
+            services => ActivatorUtilities.CreateInstance<NodeAddresses>(services, nodes)));
         // One hosted service opens all listeners at once: a hosted service type is registered once, nodes are many.
         builder.Services.AddHostedService<StorageNodeHosts>();
         builder.Services.AddHostedService<NodeGauges>();

@@ -22,6 +22,8 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
     public HttpClient Gateway { get; } =
         new() { BaseAddress = new Uri($"http://127.0.0.1:{options.GatewayPort}"), Timeout = TimeSpan.FromMinutes(2) };
 
+    public IServiceProvider Services => host.Services;
+
     /// <summary>Its warnings and errors.</summary>
     public IReadOnlyCollection<string> Log => log;
 

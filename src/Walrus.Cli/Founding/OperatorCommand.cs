@@ -38,6 +38,7 @@ internal static class OperatorCommand
             // An older key may have voted.
             if (isNew)
                 VotingPermit.Write(folder, node);
+            new OperatorNote(node, address, made.Node.CapacityBytes).Write(folder);
             made.Write(file);
             FieldReport report = new FieldReport().Add("name", node).Add("nodeAccount", made.Node.Account.ToString())
                 .Add("gatewayAccount", made.Gateway.ToString()).Add("file", file).Add("keys", folder);

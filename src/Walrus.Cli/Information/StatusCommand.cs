@@ -56,6 +56,13 @@ internal static class StatusCommand
     private static void Write(TextWriter output, NetworkStatusBody status)
     {
         LedgerStatusBody ledger = status.Ledger;
+        if (ledger.CatchingUpTo is not null)
+        {
+            new FieldReport().Add("status", status.Status).Add("ledger", ledger.DescribeProgress()).WriteText(output);
+            output.WriteLine("This gateway cannot report on the network until it has caught up. Ask another operator's, or wait.");
+            return;
+        }
+
         (ulong used, ulong total) = (status.Capacity.UsedBytes, status.Capacity.TotalBytes);
         new FieldReport()
             .Add("status", status.Status)

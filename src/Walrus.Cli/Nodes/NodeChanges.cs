@@ -1,7 +1,10 @@
 using System.CommandLine;
 using Walrus.Cli.Network;
 using Walrus.Cli.Output;
+using Walrus.Client.Json;
 using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 
@@ -30,17 +33,44 @@ internal static class NodeChanges
 
     public static Command CreateSetVotes(CommandConsole console)
     {
-        Option<string> id = NodeOptions.Id();
+        Argument<string> name = NodeOptions.NodeArgument();
+        Option<string> keys = NodeOperator.KeysOption(), id = NodeOptions.Id(), wallet = AccountKey.Option();
+        (name.Arity, id.Required) = (ArgumentArity.ZeroOrOne, false);
+        id.Description = "Instead of NODE: the node with this id, signed by --wallet.";
         VoteOptions votes = new();
-        Command command = new("set-votes", "Changes what a storage node votes for: prices, and the capacity that it offers.") { id };
-        votes.AddTo(command, required: true);
-        return command.Signs(console, async (session, parsed, cancellationToken) =>
+        Command command = new("set-votes", "Changes what a storage node votes for: prices, and the capacity that it offers.")
         {
-            LedgerNode node = await session.RequireNodeAsync(parsed.Node(id), cancellationToken);
-            NodeVotes changed = votes.Change(parsed, node.Votes);
-            await session.SubmitAsync([new SetNodeVotes(node.Id, changed)], cancellationToken);
-            return ToReport(node, changed);
+            name, keys, id, wallet,
+        };
+        votes.AddTo(command, required: true);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(name)?.Tokens.Count > 0 == result.GetResult(id) is not null)
+                result.AddError($"Name the node, or use {id.Name}, but not both.");
         });
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
+        {
+            NodeVotes Change(NodeVotes old) => votes.Change(parsed, old);
+            if (parsed.GetValue(name) is { } given)
+            {
+                NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
+                RegisteredNodeBody node = NodeOperator.Require(await owner.ReadMarketAsync(cancellationToken), given);
+                return await SetVotesAsync(owner.Require(node), node.Id, Change, cancellationToken);
+            }
+
+            using Ed25519Account account = AccountKey.Load(parsed, wallet);
+            return await SetVotesAsync(new AccountSession(gateway, account), parsed.Node(id), Change, cancellationToken);
+        });
+    }
+
+    /// <summary>A vote alone would not count before the next epoch.</summary>
+    private static async Task<IReport> SetVotesAsync(
+        AccountSession session, ObjectId id, Func<NodeVotes, NodeVotes> change, CancellationToken cancellationToken)
+    {
+        LedgerNode node = await session.RequireNodeAsync(id, cancellationToken);
+        NodeVotes changed = change(node.Votes);
+        await session.SubmitAsync([new SetNodeVotes(node.Id, changed), new UpdatePrices()], cancellationToken);
+        return ToReport(node, changed);
     }
 
     private static Report ToReport(LedgerNode node, NodeVotes votes) => new(

@@ -16,6 +16,7 @@ internal static class NodeCommand
         NodeChanges.CreateSetUrl(console),
         NodeChanges.CreateSetVotes(console),
         SetParameterCommand.Create(console),
+        SetParameterCommand.CreateEnableFeature(console),
         SetParameterCommand.CreateVote(console),
         RehearseCommand.Create(console),
     };

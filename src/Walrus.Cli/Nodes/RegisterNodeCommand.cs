@@ -12,6 +12,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Founding;
 
 using Command = System.CommandLine.Command;
 
@@ -21,12 +22,14 @@ namespace Walrus.Cli.Nodes;
 internal static class RegisterNodeCommand
 {
     private const long DefaultCapacity = 1_000_000_000_000;
+    private const string Description = "Registers a new storage node, as `walrus operator init` described it. "
+        + "Unless told otherwise, it votes for the current prices and offers 1000 GB.";
 
     public static Command Create(CommandConsole console)
     {
-        Option<string> name =
-            new("--node-name") { Description = "Name of the node: the --node-name of its server.", HelpName = "NAME", Required = true };
+        Option<string> name = new("--node-name") { Description = "Name of the node: the --node-name of its server.", HelpName = "NAME" };
         Option<string> address = NodeOptions.PublicUrl();
+        address.Required = false;
         Option<string> folder = new("--keys")
         {
             Description = "Folder of the node's key files, which is keys in its data folder. Missing files are created.",
@@ -38,31 +41,48 @@ internal static class RegisterNodeCommand
             "Share of the rewards that the operator keeps, in basis points (100 are 1 %); 0 if not given.", 0, 10_000);
         VoteOptions votes = new();
         Option<string> url = NetworkOptions.Url();
-        Command command =
-            new("register", "Registers a new storage node. Unless told otherwise, it votes for the current prices and offers 1000 GB.")
-            {
-                name, address, folder, commission, url,
-            };
+        Command command = new("register", Description) { name, address, folder, commission, url };
         votes.AddTo(command, required: false);
+        command.Validators.Add(result =>
+        {
+            foreach (Option missing in new[] { name, address }.Where(option => result.GetResult(option) is null))
+            {
+                if (result.GetResult(folder)?.Tokens is not [var given] || !OperatorNote.Exists(given.Value))
+                    result.AddError($"Option '{missing.Name}' is required.");
+            }
+        });
         command.SetAction(parsed => Gateway.Run(async cancellationToken =>
         {
-            KeyRing keys = new(parsed.GetValue(folder), seed: null);
-            using Ed25519Account account = keys.Account(parsed.GetValue(name)!);
+            string keyFolder = parsed.GetValue(folder)!;
+            OperatorNote? note = OperatorNote.Find(keyFolder);
+            string nodeName = parsed.GetValue(name) ?? note!.Name;
+            NodeProfile profile = ToProfile(keyFolder, nodeName, parsed.GetValue(address) ?? note!.Url.ToString());
+            ulong capacity = note?.Name == nodeName ? note.Capacity : DefaultCapacity;
+
+            KeyRing keys = new(keyFolder, seed: null);
+            using Ed25519Account account = keys.Account(nodeName);
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             LedgerInfo network = await gateway.Ledger.GetInfoAsync(cancellationToken);
-            BlsSecretKey key = keys.Protocol(parsed.GetValue(name)!);
+            BlsSecretKey key = keys.Protocol(nodeName);
             RegisterNode order = new(
-                new NodeProfile(
-                    parsed.GetValue(name)!, parsed.GetValue(address)!.TrimEnd('/'), ReadOnlyMemory<byte>.Empty, NodeMetadata.Empty),
+                profile,
                 key.PublicKey,
                 ProofOfPossession.Prove(key, network.Epoch, account.Address).Bytes,
                 (ushort)parsed.Number(commission, 0),
-                votes.Change(parsed, new NodeVotes(network.StoragePrice, network.WritePrice, network.ReadPrice, DefaultCapacity)));
+                votes.Change(parsed, new NodeVotes(network.StoragePrice, network.WritePrice, network.ReadPrice, capacity)));
             ObjectId node = await SubmitAsync(new AccountSession(gateway, account), order, cancellationToken);
             ulong? least = (await ShardMarket.FindAsync(gateway.Ledger, cancellationToken))?.MinStakeFor(node, shards: 1);
-            console.Write(ToReport(node, order.Profile, keys.AccountFile(order.Profile.Name)!, least), parsed.Has(SharedOptions.Json));
+            console.Write(ToReport(node, profile, keys.AccountFile(nodeName)!, least), parsed.Has(SharedOptions.Json));
         }));
         return command;
+    }
+
+    /// <summary>Without a network key in the folder, https means a proxy with a certificate of its own.</summary>
+    private static NodeProfile ToProfile(string folder, string name, string url)
+    {
+        bool hasKey = NetworkOptions.Find(url)?.Scheme == Uri.UriSchemeHttps && File.Exists(Path.Combine(folder, $"{name}.network.key"));
+        ReadOnlyMemory<byte> networkKey = hasKey ? new KeyRing(folder, seed: null).Network(name).PublicKey : ReadOnlyMemory<byte>.Empty;
+        return new NodeProfile(name, url.TrimEnd('/'), networkKey, NodeMetadata.Empty);
     }
 
     private static async Task<ObjectId> SubmitAsync(AccountSession session, RegisterNode order, CancellationToken cancellationToken)

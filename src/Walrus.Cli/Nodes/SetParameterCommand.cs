@@ -25,8 +25,7 @@ internal static class SetParameterCommand
         Argument<string> value = new Argument<string>("VALUE") { Description = "Its new value." }
             .Accept(static text => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _), "a whole number");
         Option<string> keys = NodeOperator.KeysOption();
-        Option<string> propose = Flag.Create(
-            "--propose", "Propose it even if your nodes are too few. Others vote with `walrus node vote`.");
+        Option<string> propose = ProposeOption();
         Command command = new("set-parameter", "Proposes a parameter's value, and votes for it with all your nodes.")
         {
             name, value, keys, propose,
@@ -40,6 +39,22 @@ internal static class SetParameterCommand
             if (change.Value < bounds.Min || change.Value > bounds.Max)
                 throw new CommandFailedException($"{change.Parameter} takes {bounds.Min} to {bounds.Max}.", "Nothing was changed.");
 
+            NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
+            return await ProposeAsync(owner, change, needsQuorum: !parsed.Has(propose), cancellationToken);
+        });
+    }
+
+    /// <summary><c>walrus node enable-feature</c>: the same for a rule change that the software contains.</summary>
+    public static Command CreateEnableFeature(CommandConsole console)
+    {
+        string[] names = Enum.GetNames<Feature>();
+        Argument<string> name = new Argument<string>("FEATURE") { Description = "A feature, such as ShortChallenges." }
+            .Accept(names.Contains, $"one of {string.Join(", ", names)}");
+        Option<string> keys = NodeOperator.KeysOption(), propose = ProposeOption();
+        Command command = new("enable-feature", "Proposes a feature, and votes for it with all your nodes.") { name, keys, propose };
+        return command.Asks(console, async (gateway, parsed, cancellationToken) =>
+        {
+            GovernedChange.Activate change = new(Enum.Parse<Feature>(parsed.GetRequiredValue(name)));
             NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
             return await ProposeAsync(owner, change, needsQuorum: !parsed.Has(propose), cancellationToken);
         });
@@ -64,6 +79,9 @@ internal static class SetParameterCommand
             return (IReport)new FieldReport().Add("proposal", id.ToString()).Add("shardsVoted", voters.Sum(static node => node.Shards));
         });
     }
+
+    private static Option<string> ProposeOption() =>
+        Flag.Create("--propose", "Propose it even if your nodes are too few. Others vote with `walrus node vote`.");
 
     private static RegisteredNodeBody[] VotersOf(NodeOperator owner, ShardMarket market) =>
         [.. market.Nodes.Where(node => node.Shards > 0 && owner.Find(node) is not null)];

@@ -34,7 +34,9 @@ internal sealed record HealthInfoBody(
     UptimeBody Uptime, uint Epoch, byte[] PublicKey,
     [Keywords("""{"examples":["Active"]}""")] string NodeStatus, EventProgress EventProgress,
     ShardSummaryBody ShardSummary, [OmitNull, Description("Only when asked for with details.")] ShardDetailBody? ShardDetail,
-    [Description("Height of the node's ledger.")] ulong? LatestCheckpointSequenceNumber);
+    [Description("Height of the node's ledger.")] ulong? LatestCheckpointSequenceNumber,
+    [OmitNull, Description("What keeps it from voting or from taking uploads, named as in /health.")] string[]? Problems = null,
+    [OmitNull, Description("The last block that it has precommitted, if the committee orders.")] ulong? VotedHeight = null);
 
 internal sealed record UptimeBody(ulong Secs, uint Nanos);
 

@@ -65,9 +65,13 @@ internal sealed record LedgerStatusBody(
     [Description("The process that makes the blocks, or 'the committee'; null if none of this cluster says so.")] string? Orderer,
     [Description("Where the journal is: postgres, azure, local, memory, or remote for another cluster's gateway.")] string Database,
     bool DatabaseAnswers,
-    [OmitNull, Description("The node that proposes the next block, if the committee orders.")] string? Proposer)
+    [OmitNull, Description("The node that proposes the next block, if the committee orders.")] string? Proposer,
+    [OmitNull, Description("The committee's last block, while this process catches up. The rest of the report is then outdated.")]
+    ulong? CatchingUpTo = null)
 {
     public const string Committee = "the committee";
+
+    public string DescribeProgress() => $"catching up, at block {Height} of {CatchingUpTo}";
 
     public string DescribeOrderer() => Orderer ?? (Database == "remote" ? "in another cluster" : "none found");
 
@@ -83,7 +87,8 @@ internal sealed record NodeStatusBody(
     [Description("Its shards once all changes of stake count.")] int PlannedShards,
     Amount CapacityBytes,
     [Description("Blobs that it is rebuilding; null if it does not answer.")] ulong? Repairs,
-    [Description("null if it does not answer.")] ulong? BlocksBehind)
+    [Description("null if it does not answer.")] ulong? BlocksBehind,
+    [OmitNull, Description("What keeps it from voting or from taking uploads, named as in /health.")] string[]? Problems = null)
 {
     public const string Up = "up", Down = "down", Recovering = "recovering";
 
@@ -91,11 +96,13 @@ internal sealed record NodeStatusBody(
 
     public string DescribeState() => (Shards, PlannedShards) switch
     {
-        (0, 0) => $"{State}, handing over",
-        (0, _) => $"{State}, joining",
-        (_, 0) => $"{State}, leaving",
-        _ => State,
+        (0, 0) => $"{Condition}, handing over",
+        (0, _) => $"{Condition}, joining",
+        (_, 0) => $"{Condition}, leaving",
+        _ => Condition,
     };
+
+    private string Condition => Problems is { Length: > 0 } ? $"{State} ({string.Join(", ", Problems)})" : State;
 }
 
 internal sealed record ProcessStatusBody(

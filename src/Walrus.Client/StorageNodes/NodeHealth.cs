@@ -20,7 +20,14 @@ public sealed record NodeHealth(
     EventProgress EventProgress,
     ShardStatusSummary ShardSummary,
     ShardStatusDetail? ShardDetail,
-    ulong? LatestCheckpointSequenceNumber);
+    ulong? LatestCheckpointSequenceNumber)
+{
+    /// <summary>Its <see cref="NodeHandicaps"/>.</summary>
+    internal string[] Problems { get; init; } = [];
+
+    /// <summary>The last block that it has helped to decide; null unless the committee orders the ledger.</summary>
+    internal ulong? VotedHeight { get; init; }
+}
 
 /// <summary>How far a node follows the ledger's events.</summary>
 /// <param name="Persisted">Events whose effects are durable.</param>

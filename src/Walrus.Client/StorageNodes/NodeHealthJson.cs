@@ -23,7 +23,7 @@ public static class NodeHealthJson
             health.ShardDetail is { } detail
                 ? new ShardDetailBody([.. detail.Owned.Select(ToBody)], [.. detail.Other.Select(ToBody)])
                 : null,
-            health.LatestCheckpointSequenceNumber));
+            health.LatestCheckpointSequenceNumber, health.Problems is [] ? null : health.Problems, health.VotedHeight));
     }
 
     /// <summary>Reads the value alone.</summary>
@@ -41,7 +41,11 @@ public static class NodeHealthJson
                 Count(owned), Count(status.Unknown), Count(status.Ready), Count(status.InTransfer),
                 Count(status.InRecovery), Count(readOnly)),
             health.ShardDetail is { } detail ? new ShardStatusDetail([.. detail.Owned.Select(From)], [.. detail.Other.Select(From)]) : null,
-            health.LatestCheckpointSequenceNumber);
+            health.LatestCheckpointSequenceNumber)
+        {
+            Problems = NodeHandicaps.Known(health.Problems),
+            VotedHeight = health.VotedHeight,
+        };
     }
 
     private static int Count(int count) => count >= 0 ? count : throw new FormatException("A count of shards is negative.");

@@ -1,3 +1,4 @@
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Committees;
@@ -39,7 +40,10 @@ public sealed record NetworkHealth(
     public bool ReadsAreSafe => Answering >= ToRead;
 
     /// <summary>Whether blobs can be stored.</summary>
-    public bool WritesAreSafe => Answering >= ToWrite;
+    public bool WritesAreSafe => Answering - Impaired >= ToWrite;
+
+    /// <summary>The shards whose nodes answer, but do not vote or take no uploads.</summary>
+    internal int Impaired { get; init; }
 
     /// <summary>Judges the committee by who answers.</summary>
     public static NetworkHealth Of(NetworkMoment moment)
@@ -52,22 +56,39 @@ public sealed record NetworkHealth(
         int toRead = new RedStuffParameters(shards).PrimarySymbols;
         NetworkHealth health =
             new(Level.Unknown, "Checking the nodes", "This takes a few seconds.", shards, shards, toRead, toWrite, members.Count);
+        if (moment.Outdated is { } outdated)
+            return health with { Level = Level.Warning, Headline = "This server cannot tell yet", Sentence = outdated };
         if (moment.Nodes is null)
             return health;
         CommitteeMember[] away = [.. members.Where(member => moment.SignOf(member.Node) is { Answers: false })];
-        health = health with { Answering = shards - away.Sum(static member => member.Weight) };
+        health = health with
+        {
+            Answering = shards - away.Sum(static member => member.Weight),
+            Impaired = Math.Max(CountShards(moment, NodeHandicaps.StopsVotes), CountShards(moment, NodeHandicaps.StopsUploads)),
+        };
         string nodes = away.Length == 0
             ? $"All {members.Count} nodes are up."
             : $"{away.Length} of {members.Count} nodes {(away.Length == 1 ? "is" : "are")} down.";
-        string sentence = $"{nodes} {Describe(health)}";
+        string sentence = $"{nodes} {DescribeImpaired(moment)}{Describe(health)}";
         return (health.ReadsAreSafe, health.WritesAreSafe) switch
         {
+            (true, true) when moment.MissedChallenge is { } missed =>
+                health with { Level = Level.Warning, Headline = "Storage is not proven", Sentence = $"{sentence} {missed}" },
             (true, true) => health with { Level = Level.Good, Headline = "Your data is safe", Sentence = sentence },
             (true, false) =>
                 health with { Level = Level.Warning, Headline = "Your data is safe, but writes are unavailable", Sentence = sentence },
             _ => health with { Level = Level.Alarm, Headline = "Data is unavailable until more nodes are up", Sentence = sentence },
         };
     }
+
+    private static int CountShards(NetworkMoment moment, Func<string, bool> stops) => moment.Ledger.Current.Members
+        .Where(member => moment.SignOf(member.Node)?.Problems.Any(stops) == true).Sum(static member => member.Weight);
+
+    private static string DescribeImpaired(NetworkMoment moment) => string.Concat(
+        from member in moment.Ledger.Current.Members
+        let problems = moment.SignOf(member.Node)?.Problems ?? []
+        where problems.Length > 0
+        select $"{moment.Ledger.NameOf(member.Node)} counts as failed ({string.Join(", ", problems)}). ");
 
     private static string Describe(NetworkHealth health) =>
         health.WritesAreSafe ? "Reads and writes work." : health.ReadsAreSafe ? "Only reads work." : "Reads and writes fail.";

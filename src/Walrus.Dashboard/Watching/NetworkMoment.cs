@@ -36,6 +36,12 @@ public sealed record NetworkMoment
     /// <summary>The state of ordering by the committee; null while one operator orders.</summary>
     internal ConsensusBody? Consensus { get; init; }
 
+    /// <summary>Why this process's ledger is, or may be, outdated; null if it is current.</summary>
+    internal string? Outdated { get; init; }
+
+    /// <summary>Says which storage challenge was not held; null if the last one was.</summary>
+    internal string? MissedChallenge { get; init; }
+
     /// <summary>Every sample of the last hour, oldest first.</summary>
     internal ImmutableArray<TrendPoint> Recent { get; init; } = [];
 

@@ -174,6 +174,8 @@ public sealed partial class NetworkWatch(
             AccountNames = Names is null ? ImmutableDictionary<Address, string>.Empty : await Names.ReadAsync(_ledger.Genesis),
             History = _history,
             Trouble = replica.Trouble,
+            Outdated = Board?.FindReason("catching_up") ?? Board?.FindReason("ledger_unconfirmed"),
+            MissedChallenge = Board?.FindReason("challenge_missed"),
             Consensus = Consensus?.Describe(),
         };
     }

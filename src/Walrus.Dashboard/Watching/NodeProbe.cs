@@ -60,10 +60,11 @@ public sealed class NodeProbe(
     private async Task<NodeSign> AskAsync(CommitteeMember member, CancellationToken deadline, CancellationToken caller)
     {
         AnswerTimes times = _times.GetValueOrDefault(member.NodeId, AnswerTimes.None);
+        string[] problems;
         long start = clock.Underlying.GetTimestamp();
         try
         {
-            await clients.For(member).GetHealthAsync(detailed: false, deadline);
+            problems = (await clients.For(member).GetHealthAsync(detailed: false, deadline)).Problems;
             times = times.With(clock.Underlying.GetElapsedTime(start));
             Outages?.Answered(member.Name);
         }
@@ -76,9 +77,9 @@ public sealed class NodeProbe(
         }
 
         if (_last.GetValueOrDefault(member.NodeId) is { Report.Backlog: 0 } known)
-            return known with { Times = times };
+            return known with { Times = times, Problems = problems };
         NodeSign answering = nodes.Hosts(member.Name) ? await AskForReportAsync(member, deadline) : new NodeSign(Answers: true);
-        return answering with { Times = times };
+        return answering with { Times = times, Problems = problems };
     }
 
     private async Task<NodeSign> AskForReportAsync(CommitteeMember member, CancellationToken cancellationToken)

@@ -10,4 +10,7 @@ public sealed record NodeSign(bool Answers, NodeReport? Report = null, ScrubStat
 {
     /// <summary>How long its last answers took; null when it gave none.</summary>
     public AnswerTimes? Times { get; init; }
+
+    /// <summary>What keeps it from voting or from taking uploads, named as in <c>/health</c>.</summary>
+    internal string[] Problems { get; init; } = [];
 }

@@ -31,6 +31,7 @@ internal sealed class Aggregator(
     /// <exception cref="LedgerBehindException">Whether it is cannot be said yet.</exception>
     public async ValueTask RequireCertifiedAsync(BlobId blob, CancellationToken cancellationToken)
     {
+        await replica.RequireRecentAsync(cancellationToken);
         if (IsCertified(blob))
             return;
         await replica.RequireCaughtUpAsync(cancellationToken);
@@ -57,6 +58,7 @@ internal sealed class Aggregator(
     /// <exception cref="LedgerBehindException">Whether there is one cannot be said yet.</exception>
     public async ValueTask<BlobObject?> FindObjectAsync(ObjectId id, CancellationToken cancellationToken)
     {
+        await replica.RequireRecentAsync(cancellationToken);
         if (FindObject(id) is { } known)
             return known;
         await replica.RequireCaughtUpAsync(cancellationToken);

@@ -47,9 +47,10 @@ public static partial class UnforeseenErrors
             if (outages?.IsDue() != false)
                 Log.Lost(logger, http.Request.Method, http.Request.Path, lost.Message);
             http.Response.Clear();
-            await http.ErrorAsync(
-                ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE",
-                "a part of the service does not answer at the moment; please try again");
+            string cause = lost.InnerException is LedgerHaltedException
+                ? lost.Message
+                : "a part of the service does not answer at the moment; please try again";
+            await http.ErrorAsync(ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE", cause);
         }
         catch (Exception failure) when (!http.Response.HasStarted)
         {

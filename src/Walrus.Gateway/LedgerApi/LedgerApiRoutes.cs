@@ -117,6 +117,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     /// <summary>Sends a record made under the replica's lock, so that it shows one height; false if there is none.</summary>
     public async Task<bool> TryAnswerAsync(HttpContext http, Func<LedgerMachine, object?> find)
     {
+        await replica.RequireRecentAsync(http.RequestAborted);
         (ulong height, object? body) = replica.Read(machine => (machine.Head.Height, find(machine)));
         if (body is null)
             return false;

@@ -63,7 +63,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     {
         cancellationToken.ThrowIfCancellationRequested();
         // Most stores lead at once, so the two round trips can overlap.
-        _catchingUp = wait ? null : replica.RequireCaughtUpAsync(cancellationToken);
+        _catchingUp = wait ? null : replica.RequireKnownBlocksAsync(cancellationToken);
         _catchingUp?.Ignore();
         StoreTurn turn = await TakeTurnAsync(wait);
         (Leads, Taken) = (turn.Leads, turn.Taken);
@@ -86,7 +86,7 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
     public Task RequireCaughtUpAsync(CancellationToken cancellationToken)
     {
         (Task? early, _catchingUp) = (_catchingUp, null);
-        return early is { IsFaulted: false } && Taken.Length == 0 ? early : replica.RequireCaughtUpAsync(cancellationToken);
+        return early is { IsFaulted: false } && Taken.Length == 0 ? early : replica.RequireKnownBlocksAsync(cancellationToken);
     }
 
     /// <summary>Runs the store while it renews the lease, then reports to the grain.</summary>

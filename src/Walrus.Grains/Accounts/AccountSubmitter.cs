@@ -80,8 +80,17 @@ public sealed class AccountSubmitter
     /// Submits commands that should apply only once even if another process submits equal ones, as those of a store. That allows a guess at
     /// the nonce, which saves the round trip to a distant grain.
     /// </summary>
-    internal Task<TransactionEffects> SubmitOnceAsync(TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by) =>
-        SubmitAsync(commands, by, mayGuess: true, CancellationToken.None);
+    /// <remarks>A client waits for these, so they fail early if the ledger is known to have stopped.</remarks>
+    internal async Task<TransactionEffects> SubmitOnceAsync(TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by)
+    {
+        // The missing members may just have come back.
+        for (long started = _time.GetTimestamp(); _replica.Contact?.Halt is not null && _time.GetElapsedTime(started) < NormalPause;)
+            await Task.Delay(RetryPause, _time);
+        return await SubmitAsync(commands, SendUnlessHaltedAsync, mayGuess: true, CancellationToken.None);
+
+        Task<SubmissionReply> SendUnlessHaltedAsync(LedgerSubmission submission) =>
+            _replica.Contact?.Halt is { } cause ? throw new LedgerHaltedException(cause) : by(submission);
+    }
 
     private async Task<TransactionEffects> SubmitAsync(
         TransactionBuilder commands, Func<LedgerSubmission, Task<SubmissionReply>> by, bool mayGuess, CancellationToken cancellationToken)
@@ -240,7 +249,7 @@ public sealed class AccountSubmitter
                     still = (_replica.Position, _time.GetTimestamp());
                 if (_time.GetElapsedTime(still.Since) > NormalPause)
                     _replica.NoteSilence(unknown is JournalLockedException ? unknown : new TimeoutException($"{Orderer} does not answer."));
-                if (_time.GetElapsedTime(started) > Limit)
+                if (unknown is LedgerHaltedException || _time.GetElapsedTime(started) > Limit)
                     throw new LedgerSilentException(unknown);
             }
 
@@ -282,4 +291,8 @@ public sealed class LedgerRefusedException(string reason) : Exception($"The ledg
 }
 
 /// <summary>The ledger did not say in time what became of a transaction: it may still be applied until it expires, or never.</summary>
-public sealed class LedgerSilentException(Exception lastFailure) : Exception("The ledger does not answer.", lastFailure);
+public sealed class LedgerSilentException(Exception lastFailure)
+    : Exception(lastFailure is LedgerHaltedException ? lastFailure.Message : "The ledger does not answer.", lastFailure);
+
+/// <summary>The committee decides no blocks. The message says why, and any caller may see it.</summary>
+internal sealed class LedgerHaltedException(string cause) : Exception(cause);

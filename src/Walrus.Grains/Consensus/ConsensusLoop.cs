@@ -15,9 +15,9 @@ namespace Walrus.Grains.Consensus;
 /// </summary>
 internal sealed class ConsensusLoop(
     LocalVoters voters, HeightKeeper heights, TransactionPool pool, PeerLinks links, DecisionSync sync, ConsensusWatch watch,
-    ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock) : BackgroundService
+    CommitteeContact contact, ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock) : BackgroundService
 {
-    private const int EventsPerSync = 64;
+    private const int EventsPerSync = 64, AbsentProposerMs = 100;
     private static readonly TimeSpan BusyPoll = TimeSpan.FromMilliseconds(100), Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan DecisionWait = TimeSpan.FromMilliseconds(500);
 
@@ -59,6 +59,7 @@ internal sealed class ConsensusLoop(
         await watch.StartAsync(stoppingToken);
         await StartHeightAsync();
         (pool.Added, replica.WaitForOthers) = (Wake, WaitForDecisionAsync);
+        contact.FoundAhead = peer => Post(() => Fetch(Members.FirstOrDefault() ?? voters.Observer, peer));
         await using ITimer alarm = _time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Task.Run(() => WakeOnBlocksAsync(stoppingToken), stoppingToken).Ignore();
         // A former follower has no writer for its journal yet.
@@ -142,7 +143,7 @@ internal sealed class ConsensusLoop(
         switch (output)
         {
             case Output.Schedule(TimerId timer, long delayMs):
-                FireAsync(voter, voter.Validator, timer, delayMs).Ignore();
+                FireAsync(voter, voter.Validator, timer, AwaitsAbsentProposer(timer) ? AbsentProposerMs : delayMs).Ignore();
                 break;
             case Output.Send(NodeId to, Request { Round: Request.DecisionsOnly }):
                 Fetch(voter, to);
@@ -170,8 +171,17 @@ internal sealed class ConsensusLoop(
         }
     }
 
+    /// <summary>
+    /// A storage challenge has only seconds to open, which a wait for a member that is down would use up. Once every member has had a
+    /// round, the full timeouts apply, so that a wrong guess cannot stall the ledger.
+    /// </summary>
+    private bool AwaitsAbsentProposer(TimerId timer) =>
+        timer is { Kind: TimerKind.Timeout, Step: Step.Propose } && timer.Round < Height.Context.Validators.Count
+        && links.IsUnreachable(Height.Context.Validators.Members[Height.Context.Rotation.ProposerOf(timer.Round)].Id);
+
     private void Receive(NodeId from, NodeId to, Message message)
     {
+        links.NoteHeard(from);
         bool isMuted = _rejectedAt.TryGetValue(from, out long at) && _time.GetElapsedTime(at) < Second;
         if (isMuted || voters.Find(to) is not { IsRunning: true } voter)
             return;
@@ -222,7 +232,7 @@ internal sealed class ConsensusLoop(
     private async Task WaitForDecisionAsync(CancellationToken cancellationToken)
     {
         const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing;
-        while (sync.IsBehind && !cancellationToken.IsCancellationRequested)
+        while ((sync.IsBehind || contact.IsBehind) && !cancellationToken.IsCancellationRequested)
             await replica.NextMove().WaitAsync(BusyPoll, _time, cancellationToken).ConfigureAwait(Quietly);
         if (voters.OfNodes.Any(static voter => voter.HasSeenBlock))
             await replica.WaitForHeightAsync(Height.Context.Height, DecisionWait, _time, cancellationToken);

@@ -40,6 +40,9 @@ internal static class ConsensusServices
             provider.GetRequiredService<LedgerReplica>().CommitteeRetention = provider.GetRequiredService<LedgerRetention>();
             return provider.GetRequiredService<ConsensusLoop>();
         });
+        services.AddSingleton<CommitteeContact>();
+        services.AddHostedService(static provider =>
+            provider.GetRequiredService<LedgerReplica>().Contact = provider.GetRequiredService<CommitteeContact>());
         services.AddHostedService<ClockVoter>();
     }
 }

@@ -1,5 +1,6 @@
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Ledger;
@@ -12,7 +13,17 @@ namespace Walrus.Grains.Health;
 /// <param name="Health">Its report; null if there is none.</param>
 /// <param name="Failure">Why there is none.</param>
 /// <param name="IsReachable">Whether it answered at all. A node that refuses to report may still serve its slivers.</param>
-internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string? Failure, bool IsReachable);
+internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string? Failure, bool IsReachable)
+{
+    /// <summary>The node's <see cref="NodeHandicaps"/>. It may not know that it is far behind the block that the prober had.</summary>
+    public string[] ListProblems(LedgerMachine machine, ulong height)
+    {
+        bool lags = machine.OrdersByCommittee && height > CommitteeContact.UsualLag
+            && Health?.LatestCheckpointSequenceNumber < height - CommitteeContact.UsualLag;
+        string[] reported = Health?.Problems ?? [];
+        return lags ? [.. reported.Union([NodeHandicaps.CatchingUp])] : reported;
+    }
+}
 
 /// <summary>Asks storage nodes for their health over HTTP, at the address and with the keys that the ledger has for them.</summary>
 internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients clients, NetworkClock clock)
@@ -27,6 +38,12 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
         ProbeResult[] results = await Task.WhenAll(nodes.Select(node => AskAsync(node, either.Token)));
         cancellationToken.ThrowIfCancellationRequested();
         return results;
+    }
+
+    public async Task<ProbeResult> AskAsync(StorageNode node)
+    {
+        using CancellationTokenSource limit = new(Timeout, clock.Underlying);
+        return await AskAsync(node, limit.Token);
     }
 
     private async Task<ProbeResult> AskAsync(StorageNode node, CancellationToken cancellationToken)

@@ -61,9 +61,21 @@ internal sealed partial class HealthBoard : BackgroundService
             "walrus.health.problem", Measure, unit: null, "1 while the process has this problem, otherwise 0.");
     }
 
+    /// <summary>Says which problems cannot be judged at the moment. They count as absent.</summary>
+    public Func<Problem, bool> IsUnknown { get; set; } = static _ => false;
+
+    /// <summary>The reason of a problem, as of the last check; null if the process does not have it.</summary>
+    public string? FindReason(string name)
+    {
+        lock (_lock)
+            return _states.FirstOrDefault(entry => entry.Key.Name == name && entry.Value.IsActive).Value?.Reason;
+    }
+
     /// <summary>Says that a problem exists, or with a null reason that it does not. Repeating it only updates the reason.</summary>
     public void Report(Problem problem, string? reason)
     {
+        if (reason is not null && IsUnknown(problem))
+            reason = null;
         lock (_lock)
         {
             if (!_states.TryGetValue(problem, out State? state))

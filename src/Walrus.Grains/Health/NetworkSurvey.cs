@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Consensus;
@@ -56,6 +57,8 @@ internal sealed class NetworkSurvey(
         Task<ProbeResult[]> probing = probe.AskAsync(NodesWithDuties, CancellationToken.None);
         (Task<ProcessStatusBody[]> asking, Task<bool> reading) = (AskProcessesAsync(), JournalAnswersAsync());
         (ProbeResult[] probed, ProcessStatusBody[] processes, bool journalAnswers) = (await probing, await asking, await reading);
+        replica.Contact?.Note(probed);
+        ulong? catchingUpTo = replica.Contact is { IsBehind: true } contact ? contact.ProvenHeight : null;
         string? proposer = consensus.Describe()?.Proposer;
         string? orderer = proposer is null
             ? processes.FirstOrDefault(static process => process.IsOrderer)?.Name
@@ -64,10 +67,10 @@ internal sealed class NetworkSurvey(
         {
             Committee planned = machine.ForecastCommittee();
             NodeStatusBody[] nodes = [.. probed.Select(result => Describe(result, machine, planned, height))];
-            ToleranceBody tolerance = Tolerate(nodes, machine.Genesis.Shards);
+            ToleranceBody tolerance = catchingUpTo is null ? Tolerate(nodes, machine.Genesis.Shards) : new(Writes: -1, Reads: -1);
             LedgerStatusBody ledger = new(
                 machine.Head.Height, ((long)clock.GetUnixMilliseconds() - (long)machine.Head.Header.TimestampMs) / 1000,
-                replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer);
+                replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer, catchingUpTo);
             return new NetworkStatusBody(
                 Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes);
@@ -81,20 +84,28 @@ internal sealed class NetworkSurvey(
         if (tolerance.Writes < 0 || ledger.IsStalled || !ledger.DatabaseAnswers)
             return NetworkStatusBody.Unhealthy;
         // A node that has lost its shards and is down costs nothing: the others rebuild what it does not hand over.
-        bool isWell = nodes.All(static node => node.State == NodeStatusBody.Up || node is { Shards: 0, PlannedShards: 0 })
+        bool isWell = nodes.All(static node => node is { State: NodeStatusBody.Up, Problems: null } or { Shards: 0, PlannedShards: 0 })
             && processes.All(static process => process is { Answers: true, Problems: [] });
         return isWell ? NetworkStatusBody.Healthy : NetworkStatusBody.Degraded;
     }
 
-    /// <summary>A recovering node confirms new blobs, but may lack old ones.</summary>
+    /// <summary>A store needs one quorum that votes and one that takes slivers. A recovering node does both.</summary>
     private static ToleranceBody Tolerate(NodeStatusBody[] nodes, int shards)
     {
-        IEnumerable<int> confirming = from node in nodes where node.State != NodeStatusBody.Down select node.Shards;
-        IEnumerable<int> serving = from node in nodes where node.State == NodeStatusBody.Up select node.Shards;
+        IEnumerable<int> serving = from node in nodes where HoldsEverything(node) select node.Shards;
         return new ToleranceBody(
-            CountTolerated(confirming, ShardWeights.MinCorrect(shards)),
+            Math.Min(CountWithout(NodeHandicaps.StopsVotes), CountWithout(NodeHandicaps.StopsUploads)),
             CountTolerated(serving, new RedStuffParameters(shards).PrimarySymbols));
+
+        int CountWithout(Func<string, bool> stops) => CountTolerated(
+            from node in nodes where node.State != NodeStatusBody.Down && node.Problems?.Any(stops) != true select node.Shards,
+            ShardWeights.MinCorrect(shards));
     }
+
+    /// <summary>A node whose journal is stalled does not know which blobs it lacks.</summary>
+    private static bool HoldsEverything(NodeStatusBody node) => node is { State: NodeStatusBody.Up, Repairs: 0 }
+        && !(node.Problems ?? []).Any(
+            name => name == NodeHandicaps.ForeignData || (name == NodeHandicaps.Stalled && node.BlocksBehind > 0));
 
     /// <summary>The nodes that have shards, will get some, or still hand theirs over; by name, with node-2 before node-10.</summary>
     private static IEnumerable<ObjectId> NodesWithDuties(LedgerMachine machine)
@@ -115,13 +126,15 @@ internal sealed class NetworkSurvey(
     private static NodeStatusBody Describe(ProbeResult result, LedgerMachine machine, Committee planned, ulong height)
     {
         StorageNode node = result.Node;
-        string state = result.Health is not { } health ? NodeStatusBody.Down
-            : health.NodeStatus.StartsWith("Recovery", StringComparison.Ordinal) ? NodeStatusBody.Recovering
-            : NodeStatusBody.Up;
         ulong? behind = result.Health?.LatestCheckpointSequenceNumber is { } reached ? height - Math.Min(height, reached) : null;
+        string[] problems = result.ListProblems(machine, height);
+        bool isCatchingUp = problems.Contains(NodeHandicaps.CatchingUp);
+        string state = result.Health is not { } health ? NodeStatusBody.Down
+            : isCatchingUp || health.NodeStatus.StartsWith("Recovery", StringComparison.Ordinal) ? NodeStatusBody.Recovering
+            : NodeStatusBody.Up;
         return new NodeStatusBody(
             node.Id, node.Name, node.Url, state, machine.CurrentCommittee.Find(node.Id)?.Weight ?? 0, planned.Find(node.Id)?.Weight ?? 0,
-            node.Votes.NodeCapacity, result.Health?.EventProgress.Pending, behind);
+            node.Votes.NodeCapacity, result.Health?.EventProgress.Pending, behind, problems is [] ? null : problems);
     }
 
     private async Task<bool> JournalAnswersAsync()

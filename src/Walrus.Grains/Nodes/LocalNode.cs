@@ -11,6 +11,8 @@ namespace Walrus.Grains.Nodes;
 /// <summary>A storage node that this process hosts: its identity and its disk. Everything else about it is on the ledger.</summary>
 public sealed class LocalNode
 {
+    private const long LeastFreeBytes = 64 << 10;
+
     private volatile bool _stopped;
 
     /// <summary>Creates a running node.</summary>
@@ -55,6 +57,13 @@ public sealed class LocalNode
 
     /// <summary>Why it does not follow the ledger; null while it does.</summary>
     internal string? FollowingFailure { get; set; }
+
+    /// <summary>The disk of its slivers; null if they are kept elsewhere.</summary>
+    internal DriveInfo? Disk { get; init; }
+
+    /// <summary>Why it cannot store slivers; null if it can. A full disk counts before a write has failed.</summary>
+    internal string? DiskFailure => Store.GetStatistics().Unwritable
+        ?? (Disk is { IsReady: true, AvailableFreeSpace: < LeastFreeBytes } ? "its disk is full" : null);
 
     /// <summary>Whether its slivers belong to another ledger.</summary>
     internal bool HasForeignSlivers { get; set; }

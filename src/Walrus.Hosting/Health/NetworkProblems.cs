@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using Walrus.Core.Parameters;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -27,6 +28,7 @@ internal sealed class NetworkProblems(
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private static readonly Problem NodesDown = new("nodes_down") { Grace = TwoProbes };
+    private static readonly Problem NodesImpaired = new("nodes_impaired") { Grace = TwoProbes };
     private static readonly Problem NoQuorum = new("no_quorum") { Grace = TwoProbes };
     private static readonly Problem CutOff = new("cut_off", Stops: ListenerRoles.Gateway | ListenerRoles.S3) { Grace = TwoProbes };
 
@@ -35,11 +37,14 @@ internal sealed class NetworkProblems(
     {
         using IDisposable untraced = SuppressInstrumentationScope.Begin();
         HashSet<string> local = [.. own.All.Select(static node => node.Name)];
+        ulong height = replica.Read(static machine => machine.Head.Height);
         ProbeResult[] results = await probe.AskAsync(
             machine => from member in machine.CurrentCommittee.Members
                        where !local.Contains(machine.FindNode(member.Node)!.Name)
                        select member.Node,
             cancellationToken);
+        replica.Contact?.Note(results);
+        ReportImpaired(results, height);
         ProbeResult[] down = [.. results.Where(static result => !result.IsReachable)];
         (int shards, int away) = replica.Read(machine =>
             (machine.Genesis.Shards, down.Sum(result => machine.CurrentCommittee.Find(result.Node.Id)?.Weight ?? 0)));
@@ -59,6 +64,8 @@ internal sealed class NetworkProblems(
     {
         await replica.WaitForPositionAsync(1, stoppingToken);
         board.Watch(new Problem("ledger_behind") { Grace = TimeSpan.FromSeconds(15) }, () => replica.Read(FindOldBlock));
+        MissedChallenges challenges = new(clock);
+        board.Watch(new Problem("challenge_missed"), () => replica.IsBehind ? null : replica.Read(challenges.Explain));
         board.Watch(new Problem("epoch_overdue") { Grace = Minute }, () => replica.Read(FindLateEpoch));
         board.Watch(new Problem("shards_overdue") { Grace = Minute }, () => replica.Read(FindLateShards));
         board.Watch(new Problem("ledger_history") { IsLogged = false }, () => replica.HistoryFailure is { } failure
@@ -75,6 +82,21 @@ internal sealed class NetworkProblems(
         IEnumerable<string> named =
             down.Take(NamedNodes).Select(static result => $"{result.Node.Name} at {result.Node.Url} ({result.Failure})");
         return string.Join(", ", named) + (down.Length > NamedNodes ? $" and {down.Length - NamedNodes} more" : "");
+    }
+
+    /// <summary>Among independent operators, a process with only a node is all that some of them watch.</summary>
+    private void ReportImpaired(ProbeResult[] results, ulong height)
+    {
+        string[] impaired = replica.Read(machine => (string[])
+        [
+            .. from result in results
+               let problems = result.ListProblems(machine, height)
+               where problems.Length > 0
+               select $"{result.Node.Name} ({string.Join(", ", problems)})",
+        ]);
+        bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
+        string names = string.Join(", ", impaired);
+        board.Report(NodesImpaired, isReported ? $"These nodes answer, but count as failed: {names}. `walrus status` shows more." : null);
     }
 
     private string? FindOldBlock(LedgerMachine machine)

@@ -1,37 +1,39 @@
 using Microsoft.Extensions.Hosting;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Hosting.Nodes;
 
 /// <summary>
-/// Records the nodes' current URLs and network keys on the ledger before they listen. With a stale URL, uploads would go to whichever
-/// program listens there now; with a stale key, every client would refuse the node.
+/// Records the nodes' current URLs and network keys on the ledger. With a stale URL, uploads would go to whichever program listens there
+/// now; with a stale key, every client would refuse the node. Where others order the ledger, a process has to catch up first, and does
+/// not make its start depend on them.
 /// </summary>
 internal sealed class NodeAddresses(
-    IReadOnlyList<HostedNode> nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters accounts) : BackgroundService
+    IReadOnlyList<HostedNode> nodes, LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters accounts, HealthBoard board,
+    NetworkClock clock) : BackgroundService
 {
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(10), RetryPause = TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[] _later = [];
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        // A node that was told nothing starts even if the ledger is unreachable.
-        HostedNode[] told = [.. nodes.Where(
-            static hosted => hosted.IsUrlGiven || hosted.NetworkKey is not null || hosted.RemovesNetworkKey)];
-        if (told.Length > 0)
-        {
-            await replica.WaitForPositionAsync(1, cancellationToken);
-            await replica.CatchUpAsync(cancellationToken);
-            told = [.. told.Where(hosted => Find(hosted) is not null)];
-            await Task.WhenAll(told.Select(hosted => RegisterAsync(hosted, cancellationToken)));
-        }
-
-        _later = [.. nodes.Except(told)];
+        HostedNode[] outdated = await FindOutdatedAsync(cancellationToken);
+        HostedNode[] now = replica.IsRefilled ? [] : outdated;
+        await Task.WhenAll(now.Select(hosted => RegisterAsync(hosted, cancellationToken)));
+        _later = [.. nodes.Except(now)];
         await base.StartAsync(cancellationToken);
+        if (outdated.Length > now.Length)
+            await Task.WhenAny(_recorded.Task, ExecuteTask!, Task.Delay(StartWait, clock.Underlying, cancellationToken));
     }
 
     /// <summary>Checks the other nodes once the ledger knows them. A node may be registered long after its start.</summary>
@@ -40,23 +42,87 @@ internal sealed class NodeAddresses(
         if (_later.Length == 0)
             return;
         await replica.WaitForPositionAsync(1, stoppingToken);
-        await replica.WaitUntilCaughtUpAsync(stoppingToken);
-        await Task.WhenAll(_later.Select(async hosted =>
+        await replica.WaitUntilCurrentAsync(stoppingToken);
+        HostedNode[] unknown = [.. _later.Where(hosted => Find(hosted) is null)];
+        await Task.WhenAll(_later.Except(unknown).Select(hosted => KeepTryingAsync(hosted, stoppingToken)));
+        _recorded.SetResult();
+        await Task.WhenAll(unknown.Select(async hosted =>
         {
             for (Task moved = replica.NextMove(); Find(hosted) is null; moved = replica.NextMove())
                 await moved.WaitAsync(stoppingToken);
+
             // The URL of its registration is newer than that of its start.
-            await RegisterAsync(hosted with { IsUrlGiven = false }, stoppingToken);
+            await KeepTryingAsync(hosted with { IsUrlGiven = false }, stoppingToken);
         }));
+    }
+
+    /// <summary>A node that was told nothing starts even if the ledger is unreachable.</summary>
+    private async Task<HostedNode[]> FindOutdatedAsync(CancellationToken cancellationToken)
+    {
+        HostedNode[] told = [.. nodes.Where(
+            static hosted => hosted.IsUrlGiven || hosted.NetworkKey is not null || hosted.RemovesNetworkKey)];
+        if (told.Length == 0)
+            return [];
+        await replica.WaitForPositionAsync(1, cancellationToken);
+        if (!replica.OrdersByCommittee)
+            await replica.CatchUpAsync(cancellationToken);
+        return [.. told.Where(hosted => Find(hosted) is { } known && FindChange(hosted, known) is not null)];
     }
 
     private StorageNode? Find(HostedNode hosted) =>
         replica.Read(machine => machine.Nodes().FirstOrDefault(
             node => node.Account == hosted.Node.Account.Address && node.Name == hosted.Node.Name));
 
+    private async Task KeepTryingAsync(HostedNode hosted, CancellationToken stopping)
+    {
+        Problem outdated = new("node_address_outdated") { Node = hosted.Node.Name };
+        while (true)
+        {
+            try
+            {
+                await RegisterAsync(hosted, stopping);
+                board.Report(outdated, reason: null);
+                return;
+            }
+            catch (TimeoutException silent)
+            {
+                board.Report(outdated, $"{silent.Message} It keeps trying.");
+            }
+
+            await Task.Delay(RetryPause, clock.Underlying, stopping);
+            await replica.WaitUntilCurrentAsync(stopping);
+        }
+    }
+
+    /// <exception cref="TimeoutException">Another attempt may succeed.</exception>
+    /// <exception cref="OptionException">It will not.</exception>
     private async Task RegisterAsync(HostedNode hosted, CancellationToken cancellationToken)
     {
         StorageNode known = Find(hosted)!;
+        if (FindChange(hosted, known) is not { } profile)
+            return;
+        try
+        {
+            TransactionBuilder change = new TransactionBuilder().Add(new ChangeNodeProfile(known.Id, profile));
+            await accounts.For(hosted.Node.Account).SubmitAsync(change, cancellationToken);
+            committees.Renew();
+        }
+        catch (Exception failure) when (failure is LedgerRefusedException or LedgerSilentException)
+        {
+            string news = profile.Url == known.Url.TrimEnd('/')
+                ? "has another network key now, but the ledger still has the old one"
+                : $"is now at {profile.Url}, but the ledger still says {known.Url}";
+            string message = $"{known.Name} {news} and could not be told: {failure.Message}";
+            throw MayPass(failure) ? new TimeoutException(message, failure) : new OptionException(message);
+        }
+    }
+
+    private static bool MayPass(Exception failure) => failure is LedgerSilentException
+        or LedgerRefusedException { Reason: Reason.EExpiredTransaction or Reason.EWrongNonce or SubmissionRefusals.ResourceExhausted };
+
+    /// <summary>The profile that the node should have; null if it has it.</summary>
+    private static NodeProfile? FindChange(HostedNode hosted, StorageNode known)
+    {
         if (!known.NetworkKey.IsEmpty && hosted is { NetworkKey: null, RemovesNetworkKey: false })
         {
             throw new OptionException(
@@ -65,21 +131,7 @@ internal sealed class NodeAddresses(
         }
 
         NodeProfile profile = known.Profile with { Url = UrlOf(hosted, known), NetworkKey = hosted.NetworkKey?.PublicKey ?? default };
-        if (profile.Url == known.Url.TrimEnd('/') && profile.NetworkKey.Span.SequenceEqual(known.NetworkKey.Span))
-            return;
-        try
-        {
-            TransactionBuilder change = new TransactionBuilder().Add(new ChangeNodeProfile(known.Id, profile));
-            await accounts.For(hosted.Node.Account).SubmitAsync(change, cancellationToken);
-            committees.Renew();
-        }
-        catch (Exception refused) when (refused is LedgerRefusedException or LedgerSilentException)
-        {
-            string news = profile.Url == known.Url.TrimEnd('/')
-                ? "has another network key now, but the ledger still has the old one"
-                : $"is now at {profile.Url}, but the ledger still says {known.Url}";
-            throw new OptionException($"{known.Name} {news} and could not be told: {refused.Message}");
-        }
+        return profile.Url == known.Url.TrimEnd('/') && profile.NetworkKey.Span.SequenceEqual(known.NetworkKey.Span) ? null : profile;
     }
 
     /// <summary>The URL of this start if it names one; otherwise that of the ledger, with the scheme that the node speaks now.</summary>

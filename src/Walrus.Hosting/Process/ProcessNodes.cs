@@ -5,6 +5,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Slivers;
@@ -29,6 +30,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
     /// <summary>One sentence for each node that could not be opened.</summary>
     public IReadOnlyList<string> Faults => _faults;
+
+    private Uri? NotedUrl => OperatorNote.Find(options.KeysFolder) is { } note && note.Name == options.NodeName ? note.Url : null;
 
     /// <summary>A network that was founded from options has its nodes wherever the current options say.</summary>
     private bool IsLocalNetwork => genesis.Name == NetworkPlan.LocalName;
@@ -100,7 +103,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         int founders = genesis.Nodes.Length;
         int index = options.NodeIndex ?? genesis.Nodes.TakeWhile(node => node.Name != options.NodeName).Count();
         if (index >= founders && options.NodeName is { } joined)
-            return new PlannedNode(index, joined, options.PublicUrl ?? _listeners.DefaultNodeUrl(index));
+            return new PlannedNode(index, joined, options.PublicUrl ?? NotedUrl ?? _listeners.DefaultNodeUrl(index));
         if (index >= founders)
             throw new OptionException($"--node-index {index}: the genesis has {founders} nodes; one that joined later has a --node-name.");
         GenesisNode founder = genesis.Nodes[index];
@@ -126,6 +129,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             ProtocolKey = protocolKey,
             Account = account,
             Store = store,
+            Disk = options.Slivers == StorageKind.Local ? FindDisk(StorageFactory.SliverFolder(options, node.Name)) : null,
             Bookmark = await OpenBookmarkAsync(node.Name, cancellationToken),
             LedgerWasRestored = ledgerWasRestored,
         };
@@ -154,6 +158,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         await bookmark.WriteAsync(default, cancellationToken);
         return new MemoryLedgerBookmark();
     }
+
+    /// <summary>Windows has no <see cref="DriveInfo"/> for a network share.</summary>
+    private static DriveInfo? FindDisk(string folder) => folder.StartsWith(@"\\", StringComparison.Ordinal) ? null : new DriveInfo(folder);
 
     private static string Explain(string folder, Exception failure) =>
         !Directory.Exists(folder) && new DirectoryInfo(folder).LinkTarget is { } target

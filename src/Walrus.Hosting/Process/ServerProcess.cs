@@ -1,4 +1,5 @@
 using Walrus.Client.Founding;
+using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
 using Walrus.Grains;
@@ -11,6 +12,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;
@@ -67,6 +69,8 @@ public sealed class ServerProcess : IAsyncDisposable
             OptionFiles.PrepareDataFolder(folder);
         if (options.ClusterSecret is not null)
             options = ClusterEntry.RecallName(options);
+        else
+            options = RecallOperator(options);
         // A follower's journal may be empty or behind. Its nodes compare once it has been filled.
         bool compares = options.Ledger is null || (options.LedgerWasRestored && await FollowerRewind.RunAsync(options, time, cancellation));
         bool restored = compares && await new LedgerComparison(options).RunAsync(cancellation);
@@ -108,11 +112,26 @@ public sealed class ServerProcess : IAsyncDisposable
             Directory.Delete(names, recursive: true);
     }
 
+    /// <summary>
+    /// A server that is not told which node it hosts runs that of <c>walrus operator init</c>. The URL stays as the ledger has it, because
+    /// the node may have moved since.
+    /// </summary>
+    private static ServerOptions RecallOperator(ServerOptions options)
+    {
+        if (options.HostsOneNode || options.GenesisFile is null || !options.Roles.HasFlag(ServerRoles.Node)
+            || OperatorNote.Find(options.KeysFolder) is not { } note)
+            return options;
+        Uri url = options.PublicUrl ?? note.Url;
+        return options with { NodeName = note.Name, NodePort = url.Port, NodeTls = options.NodeTls ?? url.Scheme == Uri.UriSchemeHttps };
+    }
+
     private async Task OpenAsync(TimeProvider time, bool ledgerWasRestored, CancellationToken cancellationToken)
     {
         Genesis genesis = await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken);
         if (_follower is not null)
-            await PrepareFollowerAsync(_follower, genesis, time, cancellationToken);
+            await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);
+        if (_follower is not null || genesis.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1)))
+            await JoinAsync(genesis, time, cancellationToken);
         if (LedgerStore.Of(_options) is AzureLedgerStore azure)
             _inUse = await azure.MarkInUseAsync(time);
         MemberKeys members = new(_keys, genesis) { IsFollower = _follower is not null };
@@ -178,10 +197,9 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private LocalLedgerSnapshots SnapshotsIn(string folder) => new(Path.Combine(LedgerFolder!, "snapshots", folder));
 
-    /// <summary>Founds a follower's journal, and starts it from a snapshot if it is new and no other process shares it.</summary>
-    private async Task PrepareFollowerAsync(FollowerStart follower, Genesis genesis, TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>Starts a journal that others fill from a snapshot, if it is new and no other process shares it.</summary>
+    private async Task JoinAsync(Genesis genesis, TimeProvider time, CancellationToken cancellationToken)
     {
-        await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);
         bool isShared = _options.IsCluster && (_options.Journal != StorageKind.Local || _options.LedgerFolder is not null);
         if (!_options.JoinsFromSnapshot || isShared || LedgerFolder is null || await _journal.GetHeadAsync(cancellationToken) > 1)
             return;
@@ -189,12 +207,15 @@ public sealed class ServerProcess : IAsyncDisposable
         LocalLedgerSnapshots snapshots = SnapshotsIn("");
         if ((await snapshots.ListAsync(cancellationToken)).Any(static position => position != EpochSnapshots.JoinedPosition))
             return;
-        SnapshotJoin join = new(new LedgerFounding(genesis, new BlsAggregateVerifier()), _journal, snapshots, _checkpoints, time)
+        LedgerFounding founding = new(genesis, new BlsAggregateVerifier());
+        SnapshotJoin join = new(founding, _journal, snapshots, _checkpoints, time)
         {
             FollowsAnyClock = _options.FollowsAnyClock || _options.ClockCatchUp,
             Warn = Console.Error.WriteLine,
         };
-        await join.RunAsync(follower.Reach(genesis, _transport), _transport, cancellationToken);
+        IEnumerable<LedgerSource> contacts =
+            _follower?.Reach(genesis, _transport) ?? await join.FindFoundersAsync(_transport, cancellationToken);
+        await join.RunAsync(contacts, _transport, cancellationToken);
     }
 
     private ConsensusParts PlanConsensus() => new()

@@ -95,6 +95,9 @@ public sealed partial class ChallengeMember(
     /// <summary>Takes one step, and says when to look again; null: when the ledger moves.</summary>
     private async Task<TimeSpan?> TryStepAsync()
     {
+        // The challenges that a catching-up process replays are over.
+        if (replica.IsBehind)
+            return FailurePause;
         ulong now = (ulong)(clock.GetUtcNow() + node.ClockError).ToUnixTimeMilliseconds();
         if (replica.Read(machine => ChallengeDuty.Of(machine, node.Name, now)) is not { } duty)
             return null;

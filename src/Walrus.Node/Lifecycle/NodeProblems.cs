@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -46,7 +47,7 @@ internal sealed partial class NodeProblems(
     {
         int unproven = 0;
         Watch(new("node_stopped"), () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
-        Watch(new("node_disk"), () => node.Store.GetStatistics().Unwritable is { } cause
+        Watch(new("node_disk"), () => node.DiskFailure is { } cause
             ? $"serves reads, but refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk."
             : null);
         Watch(new("node_stalled") { Grace = TimeSpan.FromSeconds(15) }, () => node.FollowingFailure is { } cause
@@ -67,7 +68,9 @@ internal sealed partial class NodeProblems(
             : null);
 
         // A later round does not end the problem until it is over.
-        int CountUnproven(LedgerMachine machine) => machine.RunningRound is null ? unproven = machine.CountUnproven(node.Name) : unproven;
+        int CountUnproven(LedgerMachine machine) => machine.RunningRound is null
+            ? unproven = MissedChallenges.IsHeld(machine) ? machine.CountUnproven(node.Name) : 0
+            : unproven;
 
         void Watch(Problem problem, Func<string?> check) =>
             board.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);

@@ -25,7 +25,8 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
     /// <exception cref="StorageNodeRefusalException">ForbiddenBlob: it was denied network-wide.</exception>
     public async ValueTask<bool> IsServedAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        if (IsOwed(blob) || await IsRegisteredAsync(blob, cancellationToken) || replica.Read(machine => machine.IsShown(blob)))
+        if (IsOwed(blob) || await IsRegisteredAsync(blob, replica.RequireCaughtUpAsync, cancellationToken)
+            || replica.Read(machine => machine.IsShown(blob)))
             return true;
         return replica.Read(machine => machine.FindBlob(blob)?.Denied is null)
             ? false
@@ -35,34 +36,19 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
     private bool IsOwed(BlobId blob) => replica.Retention is not null && !replica.Read(machine => machine.IsRegistered(blob))
         && node.IsOwed(replica, blob) && node.Store.ContainsMetadata(blob);
 
-    /// <summary>Whether the blob is live on the ledger; before "no" the replica catches up once (interfaces 7.3).</summary>
-    public async ValueTask<bool> IsRegisteredAsync(BlobId blob, CancellationToken cancellationToken)
-    {
-        if (!replica.Read(machine => machine.IsRegistered(blob)))
-        {
-            await CatchUpAsync(replica, cancellationToken);
-            if (!replica.Read(machine => machine.IsRegistered(blob)))
-                return false;
-        }
-
-        // Before a client is told what the store holds.
-        await pending.StoreAsync(blob);
-        return true;
-    }
+    /// <summary>Whether the blob is live, for writers. Uploads often overtake their registration, so this asks no other node.</summary>
+    public ValueTask<bool> IsRegisteredAsync(BlobId blob, CancellationToken cancellationToken) =>
+        IsRegisteredAsync(blob, replica.RequireKnownBlocksAsync, cancellationToken);
 
     /// <summary>Before any "no" that rests on the ledger.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable: what the ledger says is unknown yet.</exception>
-    public static async ValueTask CatchUpAsync(LedgerReplica replica, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await replica.RequireCaughtUpAsync(cancellationToken);
-        }
-        catch (LedgerBehindException behind)
-        {
-            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, behind.Message);
-        }
-    }
+    public static ValueTask CatchUpAsync(LedgerReplica replica, CancellationToken cancellationToken) =>
+        RefuseIfBehindAsync(replica.RequireCaughtUpAsync(cancellationToken));
+
+    /// <summary>Before an answer about a blob that the ledger has.</summary>
+    /// <exception cref="StorageNodeRefusalException">Unavailable: this process lacks blocks that it knows of.</exception>
+    public ValueTask RefreshAsync(CancellationToken cancellationToken) => RefuseIfBehindAsync(
+        replica.MayBeOutdated ? replica.RequireRecentAsync(cancellationToken) : replica.RequireKnownBlocksAsync(cancellationToken));
 
     /// <summary>Completes when the blob is registered or the time is up.</summary>
     public async Task WaitForRegistrationAsync(BlobId blob, TimeSpan wait, CancellationToken cancellationToken)
@@ -79,5 +65,32 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
             // Waited long enough: the answer is the one that there is now.
             return;
         }
+    }
+
+    private static async ValueTask RefuseIfBehindAsync(Task catchingUp)
+    {
+        try
+        {
+            await catchingUp;
+        }
+        catch (LedgerBehindException behind)
+        {
+            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, behind.Message);
+        }
+    }
+
+    /// <summary>Before "no" the replica catches up once (interfaces 7.3).</summary>
+    private async ValueTask<bool> IsRegisteredAsync(BlobId blob, Func<CancellationToken, Task> catchUp, CancellationToken cancellationToken)
+    {
+        if (!replica.Read(machine => machine.IsRegistered(blob)))
+        {
+            await RefuseIfBehindAsync(catchUp(cancellationToken));
+            if (!replica.Read(machine => machine.IsRegistered(blob)))
+                return false;
+        }
+
+        // Before a client is told what the store holds.
+        await pending.StoreAsync(blob);
+        return true;
     }
 }

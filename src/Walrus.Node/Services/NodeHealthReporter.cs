@@ -29,7 +29,27 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
         EventProgress progress = new(report.EventCursor, (ulong)report.Backlog, report.EventCursor == 0 ? null : report.EventCursor - 1);
         return new NodeHealth(
             time.GetElapsedTime(_started), report.Epoch, node.ProtocolKey.PublicKey.Bytes,
-            report.Status, progress, summary, detail, height);
+            report.Status, progress, summary, detail, height)
+        {
+            Problems = [.. FindProblems()],
+            VotedHeight = replica.Contact?.FindVoter(node)?.VotedHeight,
+        };
+    }
+
+    private IEnumerable<string> FindProblems()
+    {
+        if (replica.IsBehind)
+            yield return NodeHandicaps.CatchingUp;
+
+        // The journal of a sole orderer is that of all its nodes, and has its own line in the status.
+        if (replica.IsRefilled && replica.JournalTrouble is not null)
+            yield return NodeHandicaps.Stalled;
+        if (replica.Contact is { } contact && contact.FindVoter(node) is not { CanVote: true })
+            yield return NodeHandicaps.NotVoting;
+        if (node.DiskFailure is not null)
+            yield return NodeHandicaps.Disk;
+        if (node.HasForeignSlivers)
+            yield return NodeHandicaps.ForeignData;
     }
 
     private static ShardHealth Describe(ShardReport shard) => new(shard.Shard, shard.Status switch

@@ -203,9 +203,11 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     /// <inheritdoc/>
     public async ValueTask<BlobStatus> BlobStatusAsync(BlobId blob, CancellationToken cancellation)
     {
-        // With the orderer gone, a follower still says what it knows.
-        if (_replica.Copying.Trouble is null || !_replica.Read(machine => machine.IsRegistered(blob)))
+        // With the orderer or the committee gone, a node still says what it knows.
+        if (!_replica.Read(machine => machine.IsRegistered(blob)))
             await BlobRegistrations.CatchUpAsync(_replica, cancellation);
+        else if (_replica.Copying.Trouble is null)
+            await _registrations.RefreshAsync(cancellation);
         return _replica.Read(machine => BlobStatusView.Of(machine, blob));
     }
 

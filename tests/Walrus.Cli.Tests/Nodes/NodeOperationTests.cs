@@ -15,13 +15,18 @@ public sealed class NodeOperationTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _live.DisposeAsync();
 
     [Fact]
-    public async Task The_operator_of_all_nodes_changes_a_parameter()
+    public async Task The_operator_of_all_nodes_changes_a_price_a_parameter_and_a_feature()
     {
         WalrusNetwork network = await _live.GetAsync();
         (await RunAsync(["set-parameter", "ChallengeSkewMillis", "1"])).AssertFails(1, "takes 5 to 10000");
         await DoAsync("set-parameter", "ChallengeSkewMillis", "777");
+        await DoAsync("enable-feature", "DeniedBlobsEnd");
+        for (int node = 0; node < 4; node++)
+            await DoAsync("set-votes", $"node-{node}", "--read-price", "1000");
+        Assert.Equal(1000UL, network.Ledger.Read(static machine => machine.Prices.Read));
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
         Assert.Equal(777UL, network.Ledger.Read(static machine => machine.Parameter(GovernedParameter.ChallengeSkewMillis)));
+        Assert.True(network.Ledger.Read(static machine => machine.IsActive(Feature.DeniedBlobsEnd)));
     }
 
     [Fact]

@@ -1,10 +1,14 @@
+using System.Diagnostics;
+using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Challenges;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger;
+using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Governance;
@@ -34,20 +38,26 @@ public sealed class OperatorsTests
         Assert.Equal("before", await ReadAsync(third, before));
 
         third.IsCutOff = true;
-        Task<string> waiting = StoreAsync(second, "during");
-        await Until("the ledger has stalled", () => Status(network, second).IsStalled);
+        Assert.Contains("node-0 does not answer, node-2 does not answer", await RefuseStoreAsync(second), StringComparison.Ordinal);
+        long asked = Stopwatch.GetTimestamp();
+        Assert.Contains("only 6 of 13 shards can vote", await RefuseStoreAsync(second), StringComparison.Ordinal);
+        Timing.Report("a refusal during a known halt", Stopwatch.GetElapsedTime(asked), TimeSpan.FromSeconds(5));
         Assert.Equal(2, second.Ledger.Read(static machine => machine.Events(0, int.MaxValue).Count(item => item.Body is BlobRegistered)));
         Assert.Equal("after", await ReadAsync(second, after));
 
+        // Two operators can rule out that a block was decided without them. One cannot.
+        BlobId unknown = new(new byte[32]);
+        await Until("the blob is not found", async () => await AskAsync(second, $"/v1/blobs/{unknown}") == HttpStatusCode.NotFound);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(third, $"/v1/blobs/{unknown}"));
+
         await founder.StartAsync();
-        // That store gives up if the founder is slow to return.
-        if (await Record.ExceptionAsync(() => waiting) is { } refusal)
-            Assert.StartsWith("503 ", refusal.Message, StringComparison.Ordinal);
-        else
-            Assert.Equal("during", await ReadAsync(second, await waiting));
+        await Until("the ledger runs again", () => second.Ledger.Contact!.Halt is null);
         string resumed = await StoreAsync(second, "resumed");
 
+        foreach (string path in new[] { $"/v1/blobs/{resumed}", "/v1/blobs/by-object-id/0x5", "/v1/ledger/objects/0x5" })
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(third, path));
         third.IsCutOff = false;
+        Assert.NotEqual(HttpStatusCode.NotFound, await AskAsync(third, $"/v1/blobs/{resumed}"));
         await AssertOneLedgerAsync(network);
         Assert.Equal("resumed", await ReadAsync(third, resumed));
         Assert.Equal("after", await ReadAsync(founder, after));
@@ -89,6 +99,31 @@ public sealed class OperatorsTests
         Assert.Equal(accused.Length > 0, honest.Any(each =>
             network.Services(each.Index).GetRequiredService<HealthBoard>().Check().Any(
                 static active => active.Problem.Name == "double_vote")));
+    }
+
+    /// <summary>In an epoch of four minutes, a round has 2.4 seconds to open, and the wait for a proposer takes two.</summary>
+    [Fact]
+    [Suite(Suite.Operators)]
+    public async Task A_challenge_opens_although_the_next_proposer_is_down()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four with { Epoch = TimeSpan.FromMinutes(4) }, Cancellation);
+        WalrusTestOperator first = network.Operators[0];
+        await StoreAsync(first, "asked for");
+        ChallengeSchedule schedule = first.Ledger.Read(static machine => machine.ChallengeSchedule!);
+        DateTimeOffset pause = DateTimeOffset.FromUnixTimeMilliseconds((long)schedule.PauseMs(0));
+        await network.Clock.AdvanceAsync(pause.AddSeconds(-6) - network.Clock.Read().Now, Cancellation);
+
+        WalrusTestOperator absent = network.Operators[Status(network, first).Proposer[^1] - '0'];
+        WalrusTestOperator witness = network.Operators.First(each => each != absent);
+        absent.IsCutOff = true;
+        await WaitAsync(witness, "has seen the challenge", machine =>
+            MissedChallenges.IsHeld(machine) || machine.Head.Header.TimestampMs >= schedule.OpenUntilMs(schedule.Rounds - 1));
+
+        ChallengeRound? opened =
+            witness.Ledger.Read(static machine => machine.Challenge.Rounds.FirstOrDefault(round => round.Opening is not null));
+        Assert.NotNull(opened);
+        TimeSpan took = TimeSpan.FromMilliseconds(opened.Opening!.AtMs - schedule.RevealMs(0));
+        Timing.Report("the opening of a challenge", took, TimeSpan.FromMilliseconds(schedule.OpenUntilMs(0) - schedule.RevealMs(0)));
     }
 
     [Fact]
@@ -141,6 +176,22 @@ public sealed class OperatorsTests
         string body = await response.Content.ReadAsStringAsync(Cancellation);
         Assert.True(response.IsSuccessStatusCode, $"{(int)response.StatusCode} {body}");
         return (string)System.Text.Json.Nodes.JsonNode.Parse(body)!["newlyCreated"]!["blobObject"]!["blobId"]!;
+    }
+
+    private static async Task<string> RefuseStoreAsync(WalrusTestOperator at)
+    {
+        using HttpClient http = at.CreateHttpClient();
+        WalrusRequestException refusal =
+            await Assert.ThrowsAsync<WalrusRequestException>(() => new WalrusTestClient(http).StoreAsync(new byte[10]));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, refusal.Code);
+        return refusal.Body;
+    }
+
+    private static async Task<HttpStatusCode> AskAsync(WalrusTestOperator at, string path)
+    {
+        using HttpClient http = at.CreateHttpClient();
+        using HttpResponseMessage response = await http.GetAsync(path, Cancellation);
+        return response.StatusCode;
     }
 
     private static async Task<string> ReadAsync(WalrusTestOperator at, string blob)

@@ -89,6 +89,22 @@ public sealed class ProblemTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_challenge_that_was_not_held_is_a_problem_of_the_network_until_one_is()
+    {
+        await _network.Client.StoreAsync(new byte[1000], epochs: 9);
+        LocalNode[] silent = [.. Services.GetRequiredService<LocalNodes>().All.Take(2)];
+        Array.ForEach(silent, static node => node.Conduct = ChallengeConduct.StaysSilent);
+        await _network.Clock.AdvanceAsync(TimeSpan.FromMinutes(59), Cancel);
+        Assert.Matches("^Degraded\nchallenge_missed: The storage challenge of epoch 1 was not held[^\n]*$", await AskAsync());
+
+        Array.ForEach(silent, static node => node.Conduct = default);
+        await _network.Clock.AdvanceEpochsAsync(1, Cancel);
+        Assert.Contains("challenge of epoch 1 was not held", await AskAsync(), StringComparison.Ordinal);
+        await _network.Clock.AdvanceAsync(TimeSpan.FromMinutes(59), Cancel);
+        Assert.Equal("Healthy", await AskAsync());
+    }
+
+    [Fact]
     public async Task A_gateway_warns_before_capacity_and_money_run_out()
     {
         Assert.Equal("Healthy", await AskAsync());

@@ -3,10 +3,11 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Support.Stores;
 
-/// <summary>A journal in memory that does what a test says before it takes the lock, appends, or is read: waits, or throws.</summary>
-internal sealed class HinderedJournal : ILedgerJournal
+/// <summary>A journal that does what a test says before it takes the lock, appends, or is read: waits, or throws.</summary>
+/// <param name="inner">Keeps the records; by default, in memory.</param>
+internal sealed class HinderedJournal(ILedgerJournal? inner = null) : ILedgerJournal
 {
-    private readonly MemoryLedgerJournal _inner = new();
+    private readonly ILedgerJournal _inner = inner ?? new MemoryLedgerJournal();
 
     public Func<Task> BeforeAcquire { get; set; } = static () => Task.CompletedTask;
 

@@ -22,9 +22,11 @@ internal sealed class HeightKeeper(
     private Seal? _appended;
     private long _emptyBlockAtMs;
 
-    /// <summary>Whether the committee has yet to decide its first block, as far as this journal knows.</summary>
+    /// <summary>Whether the committee has yet to decide its first block, as far as this journal knows. A snapshot has no seal.</summary>
     public async Task<bool> IsFirstAsync(CancellationToken cancellationToken) =>
-        await FindSealAsync(replica.Read(static machine => machine.Head.Height), cancellationToken) is null;
+        replica.Read(static machine => machine.Head.Height) is var head
+        && !(head > 1 && replica.Position == EpochSnapshots.JoinedPosition)
+        && await FindSealAsync(head, cancellationToken) is null;
 
     /// <summary>The height after the replica's head.</summary>
     public async Task<HeightBlocks> NextAsync(Action<LedgerMachine> look, CancellationToken cancellationToken)

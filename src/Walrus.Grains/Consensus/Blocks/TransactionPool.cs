@@ -118,7 +118,7 @@ internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding foun
             entry.SentAt ??= now;
             bool toAll = entry.BroadcastAt is { } last
                 ? _time.GetElapsedTime(last, now) >= BroadcastEvery
-                : entry.IsChallengeStep || _time.GetElapsedTime(entry.SentAt.Value, now) >= BroadcastAfter;
+                : entry.IsChallengeStep || entry.OpensChallenge || _time.GetElapsedTime(entry.SentAt.Value, now) >= BroadcastAfter;
             if (toAll || entry.SentTo != proposer)
                 due.Add((Frame(entry.Signed), toAll));
             (entry.SentTo, entry.BroadcastAt) = (proposer, toAll ? now : entry.BroadcastAt);
@@ -270,6 +270,9 @@ internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding foun
     private sealed record Entry(SignedTransaction Signed, long Arrived, bool IsChallengeStep)
     {
         public ulong Nonce => Signed.Transaction.Nonce;
+
+        /// <summary>Every process may send one, so no block has to include it. It is as urgent as a member's step.</summary>
+        public bool OpensChallenge => Signed.Transaction.Commands is [OpenChallenge];
 
         /// <summary>The sender that waits here; null if the transaction was forwarded.</summary>
         public PendingSubmission? Own { get; set; }

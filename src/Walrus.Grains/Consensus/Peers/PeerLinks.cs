@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
@@ -34,6 +35,13 @@ internal sealed partial class PeerLinks(
     // Only the consensus loop uses it. Transactions have no sender.
     private readonly Dictionary<(NodeId? From, NodeId To), Outbox> _outboxes = [];
 
+    private readonly ConcurrentDictionary<NodeId, bool> _unreachable = [];
+
+    /// <summary>Whether the last request to a peer got no answer, and nothing has come from it since.</summary>
+    public bool IsUnreachable(NodeId peer) => _unreachable.GetValueOrDefault(peer);
+
+    public void NoteHeard(NodeId peer) => _unreachable.TryRemove(peer, out _);
+
     public void SendMessage(LocalNode sender, NodeId from, NodeId to, byte[] message) =>
         OutboxOf(from, to, body => PostAsync(
             to, "v1/consensus/messages", body, PeerCredential.Create(_network, from.ToObjectId(), to.ToObjectId(), sender.Account, body)))
@@ -49,11 +57,12 @@ internal sealed partial class PeerLinks(
         try
         {
             using PooledBytes body = await ChannelTo(peer).GetBytesAsync(path, ConsensusLimits.BatchBytes, Timeout, cancellationToken);
+            NoteHeard(peer);
             return [.. MessageFormat.ReadAll(body.Memory.Span, ConsensusLimits.BatchItems).OfType<Decision>()];
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            Log.NotReached(logger, peer.ToObjectId(), failure.Message);
+            NoteFailure(peer, failure);
             return [];
         }
     }
@@ -68,12 +77,19 @@ internal sealed partial class PeerLinks(
             await ChannelTo(to).SendAsync(
                 HttpMethod.Post, path, new UploadContent(body), Timeout, static (_, _) => Task.FromResult(true), CancellationToken.None,
                 credential is null ? null : headers => headers.TryAddWithoutValidation(PeerCredential.Header, credential));
+            NoteHeard(to);
         }
         // A peer chooses its URL and its answers, so any failure can be its doing. What matters is sent again.
         catch (Exception failure)
         {
-            Log.NotReached(logger, to.ToObjectId(), failure.Message);
+            NoteFailure(to, failure);
         }
+    }
+
+    private void NoteFailure(NodeId peer, Exception failure)
+    {
+        _unreachable[peer] = failure is NodeUnreachableException;
+        Log.NotReached(logger, peer.ToObjectId(), failure.Message);
     }
 
     private NodeChannel ChannelTo(NodeId peer)

@@ -31,6 +31,13 @@ internal sealed class Voter(
 
     public bool IsMember => _height.Context.Validators.PositionOf(id) >= 0;
 
+    /// <summary>Whether it has a signing record, and a disk that takes the next one. Any thread may ask.</summary>
+    public bool CanVote => record?.Synced is not null && DiskFailure is null;
+
+    /// <summary>It has precommitted no block after this one. Null if it has lost its record. Any thread may ask.</summary>
+    public ulong? VotedHeight =>
+        record?.Synced is not { } signed ? null : signed.State.Locked is null ? Math.Max(signed.Height, 1) - 1 : signed.Height;
+
     public bool HasDecided { get; private set; }
 
     /// <summary>Whether it has seen a valid block for this height, which others may have decided already.</summary>

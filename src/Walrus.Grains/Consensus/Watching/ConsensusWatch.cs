@@ -46,6 +46,9 @@ internal sealed partial class ConsensusWatch
             "The fewest nodes that together could halt the ledger.");
     }
 
+    /// <summary>For how long the next block has been due.</summary>
+    public TimeSpan Waiting => _round?.WaitingSince is { } since ? _time.GetElapsedTime(since) : TimeSpan.Zero;
+
     /// <summary>The fewest nodes without which the others have no quorum.</summary>
     public static int FewestToHalt(ValidatorSet validators)
     {
@@ -90,7 +93,7 @@ internal sealed partial class ConsensusWatch
         else
             _waitingSince ??= _time.GetTimestamp();
         bool isStalled = _waitingSince is { } since && _time.GetElapsedTime(since) > Stall;
-        _round = new Round(context, number, isStalled);
+        _round = new Round(context, number, isStalled, _waitingSince);
         if (isStalled)
         {
             _replica.Answering.Fail(new TimeoutException(
@@ -166,7 +169,7 @@ internal sealed partial class ConsensusWatch
 
     private IEnumerable<Measurement<int>> Measure(Func<Round, int> read) => _round is { } round ? [new(read(round))] : [];
 
-    private sealed record Round(HeightContext Context, int Number, bool IsStalled);
+    private sealed record Round(HeightContext Context, int Number, bool IsStalled, long? WaitingSince);
 
     private static partial class Log
     {

@@ -24,12 +24,40 @@ internal sealed class SnapshotJoin(
 {
     private const int MaxMembers = 8;
     private const int MaxFrameBytes = 64 << 20;
+    private static readonly TimeSpan FounderWait = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether a snapshot of any date will do.</summary>
     public bool FollowsAnyClock { get; init; }
 
     /// <summary>Receives the reason why an offered snapshot was rejected.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
+
+    /// <summary>The first of the genesis's nodes that answers, as the only contact. While a network is being founded, none may.</summary>
+    public async Task<IEnumerable<LedgerSource>> FindFoundersAsync(IStorageNodeConnector nodes, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(FounderWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        Task<LedgerSource?>[] asked =
+            [.. founding.Genesis.Nodes.Select(node => AskAsync(LedgerSource.OfNode(nodes, new Uri(node.Url), node.NetworkKey)))];
+        LedgerSource?[] answers = await Task.WhenAll(asked);
+        cancellationToken.ThrowIfCancellationRequested();
+        return answers.OfType<LedgerSource>().Take(1);
+
+        async Task<LedgerSource?> AskAsync(LedgerSource founder)
+        {
+            try
+            {
+                await founder.GetMembersAsync(either.Token);
+                await either.CancelAsync();
+                return founder;
+            }
+            catch (Exception silent) when (silent is LedgerApiException or OperationCanceledException)
+            {
+                // The health checks report unreachable members.
+                return null;
+            }
+        }
+    }
 
     /// <summary>Tries each contact and some members that it names. Returns the snapshot's block, or null if none offers one.</summary>
     public async Task<BlockHeader?> RunAsync(
@@ -98,7 +126,7 @@ internal sealed class SnapshotJoin(
             await checkpoints.PutHandoverAsync(handover.Checkpoint.Header.Epoch, BcsFormat.ToBytes(handover));
         // Last: until now, a crash leaves a journal that joins again.
         JournalEntry entry = new JournalEntry.Appended(BcsFormat.FromBytes<Block>(block));
-        await journal.AcquireWriterAsync(cancellationToken);
+        await founding.FoundAsync(journal, cancellationToken);
         await journal.AppendAsync(EpochSnapshots.JoinedPosition - 1, [BcsFormat.ToBytes(entry)], cancellationToken);
         return head;
     }

@@ -1,9 +1,11 @@
+using Walrus.Grains.Consensus;
+
 namespace Walrus.Grains.Ledger;
 
 /// <content>Catching up with the journal and, if another operator orders the ledger, with that operator.</content>
 public sealed partial class LedgerReplica
 {
-    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(1), CommitteeLimit = TimeSpan.FromSeconds(2);
 
     /// <summary>Copies another operator's blocks into the journal; null if this operator writes its own.</summary>
     internal LedgerCopier? Copier { get; set; }
@@ -25,6 +27,18 @@ public sealed partial class LedgerReplica
 
     /// <summary>Waits for blocks that other operators may have already; null unless the committee orders.</summary>
     internal Func<CancellationToken, Task>? WaitForOthers { get; set; }
+
+    /// <summary>Asks the members how far the ledger is; null unless the committee orders.</summary>
+    internal CommitteeContact? Contact { get => OrdersByCommittee ? field : null; set; }
+
+    /// <summary>Whether the committee is known to be far ahead, so that this state is history.</summary>
+    internal bool IsBehind => Contact?.IsBehind == true;
+
+    /// <summary>Whether it is behind, or has not been able to rule that out since its start.</summary>
+    internal bool MayBeOutdated => Contact is { IsBehind: true } or { IsConfirmed: false };
+
+    /// <summary>Why this process cannot read or write its journal; null if it can.</summary>
+    internal string? JournalTrouble => Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble;
 
     internal async Task WaitUntilCommitteeOrdersAsync(CancellationToken cancellationToken)
     {
@@ -52,19 +66,35 @@ public sealed partial class LedgerReplica
     /// Call this before answering "not found".
     /// If it fails, the answer is "not known yet", which callers answer with 503 and <c>Retry-After</c>.
     /// </summary>
-    /// <exception cref="LedgerBehindException">It has not caught up within a second.</exception>
-    public async Task RequireCaughtUpAsync(CancellationToken cancellation = default)
+    /// <exception cref="LedgerBehindException">It has not caught up within a second, or two if it has to ask the committee.</exception>
+    public Task RequireCaughtUpAsync(CancellationToken cancellation = default) => RequireAsync(Contact, cancellation);
+
+    /// <summary>
+    /// As <see cref="RequireCaughtUpAsync"/>, but saves the round trip to the committee. For writes, which the ledger checks anyway.
+    /// </summary>
+    internal Task RequireKnownBlocksAsync(CancellationToken cancellationToken) =>
+        RequireAsync(MayBeOutdated ? Contact : null, cancellationToken);
+
+    /// <summary>Call this before answering with what the state has. A process that is merely cut off keeps serving that.</summary>
+    /// <exception cref="LedgerBehindException">The state is history, or nothing but the genesis.</exception>
+    internal Task RequireRecentAsync(CancellationToken cancellationToken) =>
+        IsBehind || (MayBeOutdated && Position == 1) ? RequireCaughtUpAsync(cancellationToken) : Task.CompletedTask;
+
+    /// <summary>Completes when <see cref="RequireCaughtUpAsync"/> succeeds, however long that takes.</summary>
+    internal async Task WaitUntilCurrentAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(CatchUpLimit, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
-        try
+        while (true)
         {
-            if (!await TryCatchUpAsync(either.Token))
-                throw new IOException(Trouble);
-        }
-        catch (Exception behind) when (behind is OperationCanceledException or IOException && !cancellation.IsCancellationRequested)
-        {
-            throw new LedgerBehindException(behind);
+            try
+            {
+                await RequireCaughtUpAsync(cancellationToken);
+                return;
+            }
+            catch (LedgerBehindException)
+            {
+                // The health checks report why.
+                await Task.Delay(PauseWhenUnreachable, _time, cancellationToken);
+            }
         }
     }
 
@@ -85,6 +115,23 @@ public sealed partial class LedgerReplica
                 // The loop that follows the journal reports this.
                 await Task.Delay(PauseWhenUnreachable, _time, cancellation);
             }
+        }
+    }
+
+    private async Task RequireAsync(CommitteeContact? committee, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(committee is null ? CatchUpLimit : CommitteeLimit, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            if (!await TryCatchUpAsync(either.Token))
+                throw new IOException(Trouble);
+            if (committee is not null)
+                await committee.ConfirmAsync(either.Token);
+        }
+        catch (Exception behind) when (behind is OperationCanceledException or IOException && !cancellationToken.IsCancellationRequested)
+        {
+            throw new LedgerBehindException(behind);
         }
     }
 

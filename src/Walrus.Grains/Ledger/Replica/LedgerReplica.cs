@@ -113,7 +113,7 @@ public sealed partial class LedgerReplica : BackgroundService
     public bool IsLed => _isLed && Copier is null;
 
     /// <summary>One sentence that says why the ledger is stalled in this process; null if it is not.</summary>
-    public string? Trouble => Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble ?? Answering.Trouble;
+    public string? Trouble => JournalTrouble ?? Answering.Trouble;
 
     /// <summary>Why events or snapshots cannot be written; null if they can.</summary>
     internal string? HistoryFailure => _events?.Failure ?? _keeper?.Failure;
@@ -225,7 +225,7 @@ public sealed partial class LedgerReplica : BackgroundService
     internal void NoteSilence(Exception cause)
     {
         // The committee's silence is reported with its reason.
-        if (!OrdersByCommittee && (Ordering.Trouble ?? Following.Trouble ?? Copying.Trouble ?? Copier?.Dates.Trouble) is null)
+        if (!OrdersByCommittee && (JournalTrouble ?? Copier?.Dates.Trouble) is null)
             Answering.Fail(cause);
     }
 

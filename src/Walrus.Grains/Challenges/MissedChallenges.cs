@@ -1,0 +1,35 @@
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+
+namespace Walrus.Grains.Challenges;
+
+/// <summary>
+/// Notices a storage challenge that was due and not held. That is no node's fault, and costs none its reward, but nothing was proven.
+/// The ledger forgets it with the epoch, so this remembers it until a challenge is held. Call it under the replica's lock.
+/// </summary>
+internal sealed class MissedChallenges(NetworkClock clock)
+{
+    private Epoch? _missed;
+
+    /// <summary>Whether members with half of the shards have answered in this epoch. With fewer, the ledger ignores the result.</summary>
+    public static bool IsHeld(LedgerMachine machine) =>
+        2 * machine.Challenge.Answered.Keys.Sum(node => machine.CurrentCommittee.Find(node)?.Weight ?? 0) >= machine.Genesis.Shards;
+
+    public string? Explain(LedgerMachine machine)
+    {
+        if (IsHeld(machine) || machine.ChallengeSettings.Rounds == 0 || _missed?.Plus(1) < machine.Epoch)
+            _missed = null;
+        else if (IsOver(machine))
+            _missed = machine.Epoch;
+        return _missed is { } epoch
+            ? $"The storage challenge of epoch {epoch} was not held, so no node has proven its data. Too few nodes took part in time. "
+                + "Check that all operators run, and their load and clocks."
+            : null;
+    }
+
+    /// <summary>A network that was switched off until its epoch had ended never began the challenge.</summary>
+    private bool IsOver(LedgerMachine machine) => machine is { ChallengeSchedule: { } schedule, RunningRound: null, EligibleBlobs: > 0 }
+        && machine.Head.Header.TimestampMs >= schedule.OpenUntilMs(schedule.Rounds - 1)
+        && (!machine.Challenge.Rounds.IsEmpty || clock.GetUnixMilliseconds() < machine.EpochStatus.EndMs);
+}

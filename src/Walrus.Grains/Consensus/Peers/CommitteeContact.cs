@@ -1,0 +1,198 @@
+using Microsoft.Extensions.Hosting;
+using Walrus.Client.StorageNodes;
+using Walrus.Consensus;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Checkpoints;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Committees;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>
+/// Finds out whether this process has the committee's last block, and why no block is decided. A process that is cut off hears nothing, as
+/// does one on an idle network, so only asking the members can tell. Thread-safe.
+/// </summary>
+internal sealed class CommitteeContact(
+    LedgerReplica replica, CommitteeProbe probe, LocalVoters voters, DecisionSync sync, ConsensusWatch watch, NetworkClock clock)
+    : BackgroundService
+{
+    /// <summary>A process that takes part may lag by so many blocks for a moment.</summary>
+    public const ulong UsualLag = 16;
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1), QuorumWait = TimeSpan.FromMilliseconds(700);
+    private static readonly TimeSpan SlowBlock = TimeSpan.FromSeconds(3), LostBlock = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<ObjectId, Task<ProbeResult>> _lastAsked = [], _queued = [];
+    private ulong _proven, _firstTarget = ulong.MaxValue;
+    private volatile Shortage? _shortage;
+
+    /// <summary>Called with a member that has blocks which this process lacks.</summary>
+    public Action<NodeId>? FoundAhead { get; set; }
+
+    /// <summary>The last block that the committee is known to have decided.</summary>
+    public ulong ProvenHeight => Volatile.Read(ref _proven);
+
+    /// <summary>Whether this process has been current at some moment since its start.</summary>
+    public bool IsConfirmed => Head >= Volatile.Read(ref _firstTarget);
+
+    /// <summary>Whether it is known to lack blocks, other than for a moment.</summary>
+    public bool IsBehind => ProvenHeight > Head + (IsConfirmed ? UsualLag : 0);
+
+    /// <summary>Why this process gets no transaction decided, in words for any caller; null unless that is known.</summary>
+    public string? Halt => watch.Waiting is var waiting && waiting < SlowBlock ? null
+        : replica.JournalTrouble is not null ? "This operator cannot write its copy of the ledger. Use another operator's gateway."
+        : _shortage is { } shortage && shortage.Head == Head ? shortage.Reason
+        : waiting > LostBlock ? $"The ledger has stopped: the committee has not decided block {Head + 1} for {waiting.TotalSeconds:0} s."
+        : null;
+
+    private ulong Head => replica.Read(static machine => machine.Head.Height);
+
+    public Voter? FindVoter(LocalNode node) => voters.OfNodes.FirstOrDefault(voter => voter.Node == node);
+
+    /// <summary>Completes when this process has every block that was decided before the call.</summary>
+    /// <exception cref="IOException">Too few members answer.</exception>
+    public async Task ConfirmAsync(CancellationToken cancellationToken)
+    {
+        ulong target = await FindTargetAsync(cancellationToken) ?? throw new IOException("Too few members of the committee answer.");
+        await replica.WaitForHeightAsync(target, Timeout.InfiniteTimeSpan, clock.Underlying, cancellationToken);
+    }
+
+    /// <summary>Learns from a probe of all members of other processes.</summary>
+    public void Note(IReadOnlyList<ProbeResult> results)
+    {
+        (List<Seat> seats, HeightClaims claims) = ReadSeats();
+        List<(Seat Seat, string Why)> absent = [];
+        foreach (Seat seat in seats)
+        {
+            ProbeResult? result = results.FirstOrDefault(result => result.Node.Id == seat.Node.Id);
+            if (seat.Own is null)
+                AddClaim(claims, seat, result?.Health);
+            if (ExplainAbsence(seat, result) is { } why)
+                absent.Add((seat, why));
+        }
+
+        Learn(claims);
+        _shortage = FindShortage(seats.Sum(static seat => seat.Weight), absent);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await replica.WaitUntilCommitteeOrdersAsync(stoppingToken);
+        await Task.WhenAll(RepeatAsync(FollowHeightAsync, stoppingToken), RepeatAsync(FollowVotersAsync, stoppingToken));
+    }
+
+    private static string? ExplainAbsence(Seat seat, ProbeResult? result) => (seat.Own, result) switch
+    {
+        ({ } own, _) => own is { CanVote: true, Node.Stopped: false } ? null : "does not vote",
+        (_, { IsReachable: false }) => "does not answer",
+        (_, { Health: { } health }) when health.Problems.Any(NodeHandicaps.StopsVotes) => "does not vote",
+        _ => null,
+    };
+
+    private Shortage? FindShortage(int shards, List<(Seat Seat, string Why)> absent)
+    {
+        int voting = shards - absent.Sum(static member => member.Seat.Weight);
+        if (ShardWeights.IsQuorum(voting, shards))
+            return null;
+        string names = string.Join(", ", absent.Select(static member => $"{member.Seat.Node.Name} {member.Why}"));
+        return new Shortage(
+            Head, $"The ledger has stopped, or this operator is cut off: only {voting} of {shards} shards can vote, "
+                + $"and a block needs more than two thirds ({names}).");
+    }
+
+    private async Task RepeatAsync(Func<CancellationToken, Task> step, CancellationToken stopping)
+    {
+        using PeriodicTimer tick = new(Period, clock.Underlying);
+        do
+            await step(stopping);
+        while (await tick.WaitForNextTickAsync(stopping));
+    }
+
+    private async Task FollowHeightAsync(CancellationToken stopping)
+    {
+        if (!IsConfirmed || IsBehind || sync.IsBehind)
+            await FindTargetAsync(stopping);
+    }
+
+    private async Task FollowVotersAsync(CancellationToken stopping)
+    {
+        if (watch.Waiting >= SlowBlock - Period)
+            Note(await Task.WhenAll(ReadSeats().Seats.Where(static seat => seat.Own is null).Select(AskAsync)).WaitAsync(stopping));
+    }
+
+    /// <summary>Waits briefly for a quorum of answers, and then makes do with more than a third.</summary>
+    private async Task<ulong?> FindTargetAsync(CancellationToken cancellationToken)
+    {
+        (List<Seat> seats, HeightClaims claims) = ReadSeats();
+        Dictionary<Task, Seat> asked = claims.EndAt(Head + 1) ? [] : seats.Where(static seat => seat.Own is null).ToDictionary(AskAny);
+        Task patience = Task.Delay(QuorumWait, clock.Underlying, CancellationToken.None);
+        while (asked.Count > 0 && !claims.EndAt(Head + 1) && !(patience.IsCompleted && claims.Target is not null))
+        {
+            Task done = await Task.WhenAny(patience.IsCompleted ? asked.Keys : asked.Keys.Append(patience)).WaitAsync(cancellationToken);
+            if (asked.Remove(done, out Seat? seat))
+                AddClaim(claims, seat, (await (Task<ProbeResult>)done).Health);
+        }
+
+        Learn(claims);
+        return claims.Target;
+
+        Task AskAny(Seat seat) => AskAsync(seat);
+    }
+
+    /// <summary>The members, and the claims of those that run here.</summary>
+    private (List<Seat> Seats, HeightClaims Claims) ReadSeats() => replica.Read(machine =>
+    {
+        List<Seat> seats = [.. machine.CurrentCommittee.Members.Select(
+            member => new Seat(machine.FindNode(member.Node)!, member.Weight, voters.Find(member.Node.ToNodeId())))];
+        HeightClaims claims = new(machine.Genesis.Shards);
+        ulong head = machine.Head.Height;
+        foreach (Seat seat in seats.Where(static seat => seat.Own is not null))
+            claims.Add(new HeightClaim(seat.Weight, head, seat.Own!.VotedHeight is { } voted ? Math.Max(head, voted) : null));
+        return (seats, claims);
+    });
+
+    /// <summary>Release 1.0.0 reports only its last block.</summary>
+    private void AddClaim(HeightClaims claims, Seat seat, NodeHealth? health)
+    {
+        if (health?.LatestCheckpointSequenceNumber is not { } decided)
+            return;
+        bool hasLostRecord = health.VotedHeight is null && health.Problems.Contains(NodeHandicaps.NotVoting);
+        claims.Add(new HeightClaim(seat.Weight, decided, hasLostRecord ? null : Math.Max(decided, health.VotedHeight ?? 0)));
+        if (decided > Head + 1)
+            FoundAhead?.Invoke(seat.Node.Id.ToNodeId());
+    }
+
+    private void Learn(HeightClaims claims)
+    {
+        lock (_lock)
+        {
+            Volatile.Write(ref _proven, Math.Max(_proven, claims.Proven));
+            Volatile.Write(ref _firstTarget, Math.Min(_firstTarget, claims.Target ?? ulong.MaxValue));
+        }
+    }
+
+    /// <summary>A request that is sent after this call. Callers share it, so a member has one in flight however many ask.</summary>
+    private Task<ProbeResult> AskAsync(Seat seat)
+    {
+        ObjectId id = seat.Node.Id;
+        lock (_lock)
+            return _queued.GetValueOrDefault(id) ?? (_queued[id] = _lastAsked[id] = AskAfterAsync(_lastAsked.GetValueOrDefault(id)));
+
+        async Task<ProbeResult> AskAfterAsync(Task? previous)
+        {
+            await (previous ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            lock (_lock)
+                _queued.Remove(id);
+            return await probe.AskAsync(seat.Node);
+        }
+    }
+
+    private sealed record Seat(StorageNode Node, int Weight, Voter? Own);
+
+    private sealed record Shortage(ulong Head, string Reason);
+}

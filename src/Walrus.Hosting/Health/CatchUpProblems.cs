@@ -1,0 +1,34 @@
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+
+namespace Walrus.Hosting.Health;
+
+/// <summary>Reports that this process lacks the committee's blocks, or may. What follows from its old state is left unsaid.</summary>
+internal static class CatchUpProblems
+{
+    private static readonly HashSet<string> OfTheState =
+    [
+        "capacity_low", "challenge_missed", "epoch_overdue", "gateway_funds", "ledger_behind", "node_funds", "node_idle", "node_repairs",
+        "node_stalled", "node_unproven", "s3_funds_low", "s3_maintenance_failing", "s3_objects_lost", "shards_overdue",
+    ];
+
+    // While the process replays, the committee that it asks may be an old one.
+    private static readonly HashSet<string> OfTheMembers = ["cut_off", "no_quorum", "nodes_down", "nodes_impaired", "not_voting"];
+
+    public static void Watch(HealthBoard board, LedgerReplica replica)
+    {
+        board.IsUnknown = problem =>
+            OfTheState.Contains(problem.Name) ? replica.MayBeOutdated : OfTheMembers.Contains(problem.Name) && replica.IsBehind;
+        board.Watch(new Problem("catching_up", Stops: ListenerRoles.Gateway | ListenerRoles.S3), () => DescribeProgress(replica));
+        board.Watch(
+            new Problem("ledger_unconfirmed") { Grace = TimeSpan.FromSeconds(3) },
+            () => replica is { MayBeOutdated: true, IsBehind: false }
+                ? "This process cannot tell whether its ledger is current: too few members have answered since it started. "
+                    + "Check its network, and that the other operators run."
+                : null);
+    }
+
+    private static string? DescribeProgress(LedgerReplica replica) => replica.Contact is { IsBehind: true } contact
+        ? $"This process is catching up, and has block {replica.Read(static machine => machine.Head.Height)} of {contact.ProvenHeight}."
+        : null;
+}

@@ -1,0 +1,32 @@
+using Walrus.Grains.Consensus;
+
+namespace Walrus.Grains.Tests.Consensus;
+
+/// <summary>Four members with 25 shards each. A negative height stands for a member that has lost its signing record.</summary>
+public sealed class HeightClaimsTests
+{
+    [Theory]
+    [InlineData(new[] { 7 }, null, 0)]
+    [InlineData(new[] { 7, 9 }, 9, 7)]
+    [InlineData(new[] { -7, 9 }, null, 7)]
+    [InlineData(new[] { -1, -1, 9, 9 }, 9, 9)]
+    [InlineData(new[] { 7, 7, 9 }, 9, 7)]
+    [InlineData(new[] { 7, 7, 7, 1_000_000 }, 7, 7)]
+    [InlineData(new[] { 0, 0, 9, 9 }, 9, 9)]
+    public void More_than_a_third_must_answer_and_no_minority_moves_the_result(int[] heights, int? target, int proven)
+    {
+        HeightClaims claims = new(shards: 100);
+        foreach (int height in heights)
+            claims.Add(new HeightClaim(Weight: 25, (ulong)Math.Abs(height), height < 0 ? null : (ulong)height));
+        Assert.Equal(((ulong?)target, (ulong)proven), (claims.Target, claims.Proven));
+    }
+
+    [Fact]
+    public void A_block_that_a_member_has_precommitted_may_be_decided_elsewhere()
+    {
+        HeightClaims claims = new(shards: 100);
+        claims.Add(new HeightClaim(Weight: 25, Decided: 7, Bound: 7));
+        claims.Add(new HeightClaim(Weight: 25, Decided: 7, Bound: 8));
+        Assert.Equal((8UL, 7UL, false), (claims.Target, claims.Proven, claims.EndAt(8)));
+    }
+}
