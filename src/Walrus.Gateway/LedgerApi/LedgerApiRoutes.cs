@@ -94,11 +94,12 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         }
         catch (RefusalException refused) when (!http.Response.HasStarted)
         {
-            await RefuseAsync(http, refused);
+            bool isUnknown = refused.StatusCode == StatusCodes.Status404NotFound && replica.MayBeOutdated;
+            await RefuseAsync(http, isUnknown ? ToRefusal(new LedgerBehindException()) : refused);
         }
         catch (LedgerBehindException behind) when (!http.Response.HasStarted)
         {
-            await RefuseAsync(http, Refusals.Ledger(ErrorStatus.Unavailable, LedgerBehindException.Reason, behind.Message));
+            await RefuseAsync(http, ToRefusal(behind));
         }
     };
 
@@ -144,6 +145,9 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
 
     /// <summary>The height of the replica now.</summary>
     public ulong Height => replica.Read(static machine => machine.Head.Height);
+
+    private static RefusalException ToRefusal(LedgerBehindException behind) =>
+        Refusals.Ledger(ErrorStatus.Unavailable, LedgerBehindException.Reason, behind.Message);
 
     private async Task RefuseAsync(HttpContext http, RefusalException refused)
     {

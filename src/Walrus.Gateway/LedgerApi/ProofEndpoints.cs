@@ -32,6 +32,7 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
     private async Task ProveAsync(HttpContext http, QueryReader query)
     {
         BlobId blob = http.BlobId("blobId");
+        await replica.RequireRecentAsync(http.RequestAborted);
         AvailabilityProof proof;
         try
         {

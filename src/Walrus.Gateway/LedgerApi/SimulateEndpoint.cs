@@ -28,6 +28,7 @@ internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica,
     private async Task SimulateAsync(HttpContext http)
     {
         byte[] bytes = await TransactionBody.ReadAsync(http);
+        await replica.RequireRecentAsync(http.RequestAborted);
         using IDisposable pass = await _limiter.TryEnterAsync(http.RequestAborted)
             ?? throw Refusals.Ledger(
                 ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many simulations are waiting; try again later");

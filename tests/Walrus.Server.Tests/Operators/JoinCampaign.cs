@@ -94,8 +94,9 @@ public sealed class JoinCampaign : IAsyncLifetime
         S3Probe s3 = new(wiped.Data);
         await s3.SendAsync(HttpMethod.Get, "/bucket/file", expected: HttpStatusCode.ServiceUnavailable);
         await s3.SendAsync(HttpMethod.Put, "/another", expected: HttpStatusCode.ServiceUnavailable);
-        Assert.Contains("REPLICA_BEHIND", (await wiped.GetAsync($"/v1/blobs/{new BlobId(new byte[32])}")).Body, StringComparison.Ordinal);
-        Assert.Contains("ledger_unconfirmed", await wiped.GetProblemsAsync());
+        foreach (string path in new[] { "/v1/ledger/info", "/v1/challenges/9", $"/v1/blobs/{blob}" })
+            Assert.Contains("REPLICA_BEHIND", (await wiped.GetAsync(path)).Body, StringComparison.Ordinal);
+        await Until("it says that it cannot know", async () => (await wiped.GetProblemsAsync()).Contains("ledger_unconfirmed"));
 
         wiped.IsCutOff = false;
         await Until("it has caught up", () => !wiped.Ledger.MayBeOutdated);

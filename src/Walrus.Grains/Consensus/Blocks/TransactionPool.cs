@@ -47,7 +47,7 @@ internal sealed class TransactionPool(LedgerReplica replica, LedgerFounding foun
             return new SubmissionReply(refusal, null, replica.Position);
         // The sender may have got its money, or seen the new epoch, at an operator that is a block ahead.
         if (replica.Read(machine => machine.FindRefusal(own.Transaction.Transaction)) is not null)
-            await replica.CatchUpAsync();
+            await replica.RequireCaughtUpAsync();
         if (replica.Read(machine => Locked(() => Admit(machine, own.Transaction, own))) is { } reason)
             own.Refuse(reason, replica.Position);
         else if (!own.Reply.IsCompleted)

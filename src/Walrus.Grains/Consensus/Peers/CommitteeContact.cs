@@ -99,7 +99,8 @@ internal sealed class CommitteeContact(
         int voting = shards - absent.Sum(static member => member.Seat.Weight);
         if (ShardWeights.IsQuorum(voting, shards))
             return null;
-        string names = string.Join(", ", absent.Select(static member => $"{member.Seat.Node.Name} {member.Why}"));
+        IEnumerable<string> causes = absent.Select(static member => $"{member.Seat.Node.Name} {member.Why}");
+        string names = string.Join(", ", causes.Order(StringComparer.Ordinal));
         return new Shortage(
             Head, $"The ledger has stopped, or this operator is cut off: only {voting} of {shards} shards can vote, "
                 + $"and a block needs more than two thirds ({names}).");

@@ -76,9 +76,11 @@ public sealed partial class LedgerReplica
         RequireAsync(MayBeOutdated ? Contact : null, cancellationToken);
 
     /// <summary>Call this before answering with what the state has. A process that is merely cut off keeps serving that.</summary>
-    /// <exception cref="LedgerBehindException">The state is history, or nothing but the genesis.</exception>
+    /// <exception cref="LedgerBehindException">The state is history, or only what a new process begins with.</exception>
     internal Task RequireRecentAsync(CancellationToken cancellationToken) =>
-        IsBehind || (MayBeOutdated && Position == 1) ? RequireCaughtUpAsync(cancellationToken) : Task.CompletedTask;
+        IsBehind || (MayBeOutdated && Position <= EpochSnapshots.JoinedPosition)
+            ? RequireCaughtUpAsync(cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>Completes when <see cref="RequireCaughtUpAsync"/> succeeds, however long that takes.</summary>
     internal async Task WaitUntilCurrentAsync(CancellationToken cancellationToken)
