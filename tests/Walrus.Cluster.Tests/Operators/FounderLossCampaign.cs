@@ -75,7 +75,8 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
         Task<Exception?> store = _load.TryStoreAsync(Witness);
         await _load.ReadAllAsync(Founders[1]);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, Assert.IsType<WalrusRequestException>(await store).Code);
-        Assert.Contains("ledger_stalled", await Witness.RunAsync("curl -s $WALRUS_URL/health"), StringComparison.Ordinal);
+        await _network.UntilAsync("the stall is reported", async () =>
+            (await Witness.RunAsync("curl -s $WALRUS_URL/health")).Contains("ledger_stalled", StringComparison.Ordinal));
         await _network.Hosts.HealAsync();
         await MeasureResumingAsync("the return of the three", targetSeconds: 30);
     }

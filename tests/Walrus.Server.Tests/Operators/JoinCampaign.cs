@@ -11,7 +11,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Server.Tests.Operators;
 
-/// <summary>Operators that start with an empty data folder: a new one, and one that has lost its own.</summary>
+/// <summary>Operators that join, lose their data folder, and leave.</summary>
 [Suite(Suite.Operators)]
 public sealed class JoinCampaign : IAsyncLifetime
 {
@@ -106,6 +106,21 @@ public sealed class JoinCampaign : IAsyncLifetime
         await HostedOperators.RunAsync("s3", "restore", "--data", wiped.Data);
         await s3.SendAsync(HttpMethod.Get, "/bucket/file");
         await Until("it votes again", async () => !(await wiped.GetProblemsAsync()).Contains("not_voting"), limit: ReplayLimit);
+    }
+
+    [Fact]
+    public async Task A_founder_leaves_and_the_others_keep_its_blobs()
+    {
+        await _network.FoundAsync(operators: 5, epoch: "20s");
+        (HostedOperator leaver, HostedOperator witness) = (_network.All[0], _network.All[1]);
+        (BlobId blob, byte[] bytes) = await leaver.StoreAsync();
+        await leaver.RunAsync("node", "retire", leaver.Name, "--keys", leaver.Keys, "--yes");
+        await Until(
+            "the status no longer lists it", async () => (await witness.GetStatusAsync()).Nodes.All(node => node.Name != leaver.Name),
+            limit: ReplayLimit);
+        await leaver.StopAsync();
+        Assert.Equal(bytes, await witness.ReadAsync(blob));
+        await witness.StoreAsync();
     }
 
     private static StorageNode FindNode(HostedOperator of, HostedOperator at) =>
