@@ -10,7 +10,6 @@ using Walrus.Gateway.Development;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
 using Walrus.Hosting.Dashboard;
