@@ -96,11 +96,12 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         }
         catch (RefusalException refused) when (!http.Response.HasStarted)
         {
-            await RefuseAsync(http, refused);
+            bool isUnknown = refused.StatusCode == StatusCodes.Status404NotFound && replica.MayBeOutdated;
+            await RefuseAsync(http, isUnknown ? ToRefusal(new LedgerBehindException()) : refused);
         }
         catch (LedgerBehindException behind) when (!http.Response.HasStarted)
         {
-            await RefuseAsync(http, Refusals.Ledger(ErrorStatus.Unavailable, LedgerBehindException.Reason, behind.Message));
+            await RefuseAsync(http, ToRefusal(behind));
         }
     };
 
@@ -119,6 +120,7 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
     /// <summary>Sends a record made under the replica's lock, so that it shows one height; false if there is none.</summary>
     public async Task<bool> TryAnswerAsync(HttpContext http, Func<LedgerMachine, object?> find)
     {
+        await replica.RequireRecentAsync(http.RequestAborted);
         (ulong height, object? body) = replica.Read(machine => (machine.Head.Height, find(machine)));
         if (body is null)
             return false;
@@ -145,6 +147,9 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
 
     /// <summary>The height of the replica now.</summary>
     public ulong Height => replica.Read(static machine => machine.Head.Height);
+
+    private static RefusalException ToRefusal(LedgerBehindException behind) =>
+        Refusals.Ledger(ErrorStatus.Unavailable, LedgerBehindException.Reason, behind.Message);
 
     private async Task RefuseAsync(HttpContext http, RefusalException refused)
     {
