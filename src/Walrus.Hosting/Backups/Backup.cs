@@ -5,6 +5,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;
@@ -144,7 +145,9 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
 
     private async Task<int> SaveKeysAsync(BackupArchive.Writer archive, CancellationToken cancellationToken)
     {
-        string[] files = Directory.Exists(options.KeysFolder) ? Directory.GetFiles(options.KeysFolder, "*.key") : [];
+        string[] files = Directory.Exists(options.KeysFolder)
+            ? [.. Directory.GetFiles(options.KeysFolder, "*.key"), .. Directory.GetFiles(options.KeysFolder, $"*{OperatorNote.Extension}")]
+            : [];
         if (files.Length == 0 && options is { ClusterSecret: null, Seed: null })
             throw new BackupException($"There are no keys in {options.KeysFolder ?? "a folder"}. {SameOptions}");
 

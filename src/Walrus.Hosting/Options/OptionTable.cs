@@ -82,7 +82,8 @@ internal static class OptionTable
     public static readonly TypedOption<Uri[]?> Ledger = Optional(
         "ledger", Urls, "none", "gateways or nodes of the operator that orders the ledger, if that is another one");
     public static readonly TypedOption<bool?> JoinFromSnapshot = Optional(
-        "join-from-snapshot", Flag, "on for --roles node", "with --ledger: begin at a signed snapshot, without the blocks before it");
+        "join-from-snapshot", Flag, "on, except for a follower with more roles than node",
+        "begin a ledger that others order at a signed snapshot, without the blocks before it");
     public static readonly TypedOption<bool> ClockCatchUp = Add(
         "clock-catch-up", Flag, false, "for one start with --ledger: accept a ledger whose time is ahead of this machine's clock");
     public static readonly TypedOption<StorageKind?> Journal = Optional(

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Founding;
 /// <param name="Capacity">The encoded bytes that it offers.</param>
 internal sealed record OperatorNote(string Name, Uri Url, ulong Capacity)
 {
-    private const string Extension = ".operator";
+    public const string Extension = ".operator";
 
     public static bool Exists(string keysFolder) => FindFile(keysFolder) is not null;
 

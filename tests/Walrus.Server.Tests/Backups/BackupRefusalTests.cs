@@ -34,7 +34,7 @@ public sealed class BackupRefusalTests : IAsyncLifetime
         if (!OperatingSystem.IsWindows())
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Archive));
         Assert.Contains("holds secret keys", _backup.Error, StringComparison.Ordinal);
-        Assert.Contains("lacks the bytes of 5 packed files", _backup.Error, StringComparison.Ordinal);
+        Assert.Contains("lacks the bytes of 7 packed files", _backup.Error, StringComparison.Ordinal);
         Assert.Contains("the server is not running", _backup.Error, StringComparison.Ordinal);
         await AssertRefusedAsync("already exists", "backup", "backup");
     }

@@ -53,7 +53,7 @@ internal sealed class HostedOperator(HostedOperators network, string name)
     public async Task StartAsync()
     {
         string[] roles = HasS3 ? ["--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"] : ["--roles", "node,gateway"];
-        string[] files = ["--genesis", network.Genesis, "--keys", Keys, "--data", Data, "--join-from-snapshot", "true"];
+        string[] files = ["--genesis", network.Genesis, "--keys", Keys, "--data", Data];
         _server = await HostedServer.StartAsync(
             [.. files, .. roles, "--gateway-port", $"{_gatewayPort}", "--dev", "false"], environment: null, AddFaults);
     }
