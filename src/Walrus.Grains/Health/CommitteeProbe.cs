@@ -15,11 +15,14 @@ namespace Walrus.Grains.Health;
 /// <param name="IsReachable">Whether it answered at all. A node that refuses to report may still serve its slivers.</param>
 internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string? Failure, bool IsReachable)
 {
+    // A sole orderer does not wait for anyone.
+    private const ulong UsualLagOfFollower = 100;
+
     /// <summary>The node's <see cref="NodeHandicaps"/>. It may not know that it is far behind the block that the prober had.</summary>
     public string[] ListProblems(LedgerMachine machine, ulong height)
     {
-        bool lags = machine.OrdersByCommittee && height > CommitteeContact.UsualLag
-            && Health?.LatestCheckpointSequenceNumber < height - CommitteeContact.UsualLag;
+        ulong usual = machine.OrdersByCommittee ? CommitteeContact.UsualLag : UsualLagOfFollower;
+        bool lags = height > usual && Health?.LatestCheckpointSequenceNumber < height - usual;
         string[] reported = Health?.Problems ?? [];
         return lags ? [.. reported.Union([NodeHandicaps.CatchingUp])] : reported;
     }

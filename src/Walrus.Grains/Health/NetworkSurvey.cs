@@ -92,10 +92,12 @@ internal sealed class NetworkSurvey(
     /// <summary>A store needs one quorum that votes and one that takes slivers. A recovering node does both.</summary>
     private static ToleranceBody Tolerate(NodeStatusBody[] nodes, int shards)
     {
-        IEnumerable<int> serving = from node in nodes where HoldsEverything(node) select node.Shards;
-        return new ToleranceBody(
-            Math.Min(CountWithout(NodeHandicaps.StopsVotes), CountWithout(NodeHandicaps.StopsUploads)),
-            CountTolerated(serving, new RedStuffParameters(shards).PrimarySymbols));
+        // Under load, many nodes lack one blob or another for a moment. That alone does not mean that nothing can be read.
+        int reads = Math.Max(CountReaders(static node => node.Repairs == 0), Math.Min(0, CountReaders(static _ => true)));
+        return new ToleranceBody(Math.Min(CountWithout(NodeHandicaps.StopsVotes), CountWithout(NodeHandicaps.StopsUploads)), reads);
+
+        int CountReaders(Func<NodeStatusBody, bool> counts) => CountTolerated(
+            from node in nodes where IsUpToDate(node) && counts(node) select node.Shards, new RedStuffParameters(shards).PrimarySymbols);
 
         int CountWithout(Func<string, bool> stops) => CountTolerated(
             from node in nodes where node.State != NodeStatusBody.Down && node.Problems?.Any(stops) != true select node.Shards,
@@ -103,7 +105,7 @@ internal sealed class NetworkSurvey(
     }
 
     /// <summary>A node whose journal is stalled does not know which blobs it lacks.</summary>
-    private static bool HoldsEverything(NodeStatusBody node) => node is { State: NodeStatusBody.Up, Repairs: 0 }
+    private static bool IsUpToDate(NodeStatusBody node) => node.State == NodeStatusBody.Up
         && !(node.Problems ?? []).Any(
             name => name == NodeHandicaps.ForeignData || (name == NodeHandicaps.Stalled && node.BlocksBehind > 0));
 

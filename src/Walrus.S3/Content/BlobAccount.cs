@@ -97,6 +97,9 @@ internal sealed class BlobAccount(S3Setup setup, LedgerReplica replica, AccountS
     /// <summary>Call it before concluding that the ledger lacks something.</summary>
     public Task CatchUpAsync(CancellationToken cancellationToken) => replica.RequireCaughtUpAsync(cancellationToken);
 
+    /// <summary>The same without asking the committee, once this process has been current. It works during a halt.</summary>
+    public Task RequireKnownBlocksAsync(CancellationToken cancellationToken) => replica.RequireKnownBlocksAsync(cancellationToken);
+
     /// <summary>Submits the commands as one transaction, if there are any.</summary>
     public Task SubmitAsync(IReadOnlyCollection<Command> commands, CancellationToken cancellationToken) => commands.Count == 0
         ? Task.CompletedTask

@@ -34,7 +34,11 @@ internal sealed class RecordHistory
             if (BcsFormat.FromBytes<JournalEntry>(entry.Bytes.Span) is not JournalEntry.Appended { Block: Block block })
                 continue;
             if (block.Header.Height != ++height)
-                throw S3Exception.ServiceUnavailable($"This process lacks block {height}. Use one that has the ledger's whole history.");
+            {
+                throw S3Exception.ServiceUnavailable(
+                    $"This process lacks block {height}. Use one that has the whole ledger, "
+                    + "or start a new one with --join-from-snapshot false.");
+            }
 
             foreach (SignedTransaction signed in block.Transactions.Where(signed => signed.Transaction.Sender == account))
                 history.Note(signed.Transaction, DateTimeOffset.FromUnixTimeMilliseconds((long)block.Header.TimestampMs));

@@ -46,6 +46,11 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
     public async Task<List<SnapshotLink>> ListHeadsAsync(CancellationToken cancellationToken)
     {
         await account.CatchUpAsync(cancellationToken);
+        return ListKnownHeads();
+    }
+
+    private List<SnapshotLink> ListKnownHeads()
+    {
         ulong nonce = account.Nonce;
         IEnumerable<SnapshotLink> links = account.ListBlobs().SelectMany(static page => page).Select(Read).OfType<SnapshotLink>();
         List<SnapshotLink> heads = [.. links.Where(static link => link.Label.IsLast).OrderBy(static link => link.Rank)];
@@ -73,7 +78,8 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
             link = next?.Rank.CompareTo(link.Rank) > 0 ? next : null;
         }
 
-        return (await ListHeadsAsync(cancellationToken)).LastOrDefault();
+        await account.RequireKnownBlocksAsync(cancellationToken);
+        return ListKnownHeads().LastOrDefault();
     }
 
     public SnapshotLink? Find(ObjectId? id) => id is { } known ? Read(account.Find(known)) : null;

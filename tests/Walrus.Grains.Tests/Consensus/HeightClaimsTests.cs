@@ -28,5 +28,9 @@ public sealed class HeightClaimsTests
         claims.Add(new HeightClaim(Weight: 25, Decided: 7, Bound: 7));
         claims.Add(new HeightClaim(Weight: 25, Decided: 7, Bound: 8));
         Assert.Equal((8UL, 7UL, false), (claims.Target, claims.Proven, claims.EndAt(8)));
+        Assert.Equal((true, false), (claims.IsTargetUndecided, claims.HasQuorum));
+
+        claims.Add(new HeightClaim(Weight: 25, Decided: 8, Bound: 8));
+        Assert.Equal((false, true), (claims.IsTargetUndecided, claims.HasQuorum));
     }
 }

@@ -26,9 +26,14 @@ internal sealed class CommitteeContact(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1), QuorumWait = TimeSpan.FromMilliseconds(700);
     private static readonly TimeSpan SlowBlock = TimeSpan.FromSeconds(3), LostBlock = TimeSpan.FromSeconds(30);
 
+    // A stranger who asks for missing blobs must not keep the members busy.
+    private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(10);
+
     private readonly Lock _lock = new();
-    private readonly Dictionary<ObjectId, Task<ProbeResult>> _lastAsked = [], _queued = [];
+    private readonly Dictionary<ObjectId, Task<ProbeResult>> _queued = [];
+    private readonly Dictionary<ObjectId, Task> _lastAsked = [];
     private ulong _proven, _firstTarget = ulong.MaxValue;
+    private (ulong Height, long Since) _undecided;
     private volatile Shortage? _shortage;
 
     /// <summary>Called with a member that has blocks which this process lacks.</summary>
@@ -42,6 +47,9 @@ internal sealed class CommitteeContact(
 
     /// <summary>Whether it is known to lack blocks, other than for a moment.</summary>
     public bool IsBehind => ProvenHeight > Head + (IsConfirmed ? UsualLag : 0);
+
+    /// <summary>Whether some member says that it has later blocks.</summary>
+    public bool HearsOfLaterBlocks => sync.IsBehind;
 
     /// <summary>Why this process gets no transaction decided, in words for any caller; null unless that is known.</summary>
     public string? Halt => watch.Waiting is var waiting && waiting < SlowBlock ? null
@@ -172,8 +180,14 @@ internal sealed class CommitteeContact(
     {
         lock (_lock)
         {
-            Volatile.Write(ref _proven, Math.Max(_proven, claims.Proven));
-            Volatile.Write(ref _firstTarget, Math.Min(_firstTarget, claims.Target ?? ulong.MaxValue));
+            // The members of an old committee may have lied.
+            Volatile.Write(ref _proven, claims.HasQuorum ? claims.Proven : Math.Max(_proven, claims.Proven));
+
+            ulong target = claims.Target ?? ulong.MaxValue;
+            if (claims.IsTargetUndecided && target != _undecided.Height)
+                _undecided = (target, clock.Underlying.GetTimestamp());
+            bool isHalted = claims.IsTargetUndecided && clock.Underlying.GetElapsedTime(_undecided.Since) >= SlowBlock;
+            Volatile.Write(ref _firstTarget, Math.Min(_firstTarget, isHalted ? target - 1 : target));
         }
     }
 
@@ -182,7 +196,13 @@ internal sealed class CommitteeContact(
     {
         ObjectId id = seat.Node.Id;
         lock (_lock)
-            return _queued.GetValueOrDefault(id) ?? (_queued[id] = _lastAsked[id] = AskAfterAsync(_lastAsked.GetValueOrDefault(id)));
+        {
+            if (_queued.TryGetValue(id, out Task<ProbeResult>? next))
+                return next;
+            next = _queued[id] = AskAfterAsync(_lastAsked.GetValueOrDefault(id));
+            _lastAsked[id] = Task.WhenAll(next, Task.Delay(Spacing, clock.Underlying));
+            return next;
+        }
 
         async Task<ProbeResult> AskAfterAsync(Task? previous)
         {

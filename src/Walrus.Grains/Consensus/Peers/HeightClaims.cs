@@ -42,6 +42,12 @@ internal sealed class HeightClaims(int shards)
         }
     }
 
+    /// <summary>Whether so many have answered that their claims overrule earlier ones.</summary>
+    public bool HasQuorum => ShardWeights.IsQuorum(_claims.Sum(static claim => claim.Weight), shards);
+
+    /// <summary>Whether the target is a block that some have voted for and none has. In a halt, it stays that way.</summary>
+    public bool IsTargetUndecided => Target is { } target && target - 1 == _claims.Max(static claim => claim.Decided);
+
     public void Add(HeightClaim claim) => _claims.Add(claim);
 
     /// <summary>Whether a quorum has precommitted nothing after this block, so that further answers do not matter.</summary>

@@ -78,7 +78,7 @@ public sealed partial class LedgerReplica
     /// <summary>Call this before answering with what the state has. A process that is merely cut off keeps serving that.</summary>
     /// <exception cref="LedgerBehindException">The state is history, or only what a new process begins with.</exception>
     internal Task RequireRecentAsync(CancellationToken cancellationToken) =>
-        IsBehind || (MayBeOutdated && Position <= EpochSnapshots.JoinedPosition)
+        IsBehind || (MayBeOutdated && (Position <= EpochSnapshots.JoinedPosition || Contact is { HearsOfLaterBlocks: true }))
             ? RequireCaughtUpAsync(cancellationToken)
             : Task.CompletedTask;
 
