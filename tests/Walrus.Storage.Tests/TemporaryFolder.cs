@@ -5,14 +5,14 @@ public sealed class TemporaryFolder : IDisposable
 {
     private const string MemoryDisk = "/dev/shm";
 
-    public string Path { get; } = Directory.CreateTempSubdirectory("walrus-storage-").FullName;
+    public string Path { get; }
 
     /// <summary>A folder on a disk in memory where there is one, for what is opened hundreds of times.</summary>
-    public static TemporaryFolder InMemory() => new(Directory.Exists(MemoryDisk)
-        ? Directory.CreateDirectory(System.IO.Path.Combine(MemoryDisk, System.IO.Path.GetRandomFileName())).FullName
-        : Directory.CreateTempSubdirectory("walrus-storage-").FullName);
+    public static TemporaryFolder InMemory() => Directory.Exists(MemoryDisk)
+        ? new(Directory.CreateDirectory(System.IO.Path.Combine(MemoryDisk, System.IO.Path.GetRandomFileName())).FullName)
+        : new();
 
-    public TemporaryFolder() { }
+    public TemporaryFolder() => Path = Directory.CreateTempSubdirectory("walrus-storage-").FullName;
 
     private TemporaryFolder(string path) => Path = path;
 
