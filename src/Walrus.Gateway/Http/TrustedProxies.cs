@@ -26,9 +26,6 @@ internal sealed class TrustedProxies(IPNetwork[] ranges)
         return all.Contains(null) ? null : new TrustedProxies([.. all.OfType<IPNetwork>()]);
     }
 
-    public static IPAddress? AddressOf(HttpContext http) =>
-        http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : http.Connection.RemoteIpAddress;
-
     /// <summary>Gives requests from these proxies the address and the scheme of their clients.</summary>
     public void Use(IApplicationBuilder application)
     {
@@ -46,11 +43,17 @@ internal sealed class TrustedProxies(IPNetwork[] ranges)
         application.Use(NoteHiddenClient).UseForwardedHeaders(options);
     }
 
+    public (IPAddress? Address, bool IsSecure, bool IsHidden) DescribeClient(HttpContext http) =>
+        (AddressOf(http), IsSecure(http), HidesClient(http));
+
+    private static IPAddress? AddressOf(HttpContext http) =>
+        http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : http.Connection.RemoteIpAddress;
+
     /// <summary>Whether a proxy has passed the request on, and its client's address is unknown.</summary>
-    public bool HidesClient(HttpContext http) => ranges is [] ? IsForwarded(http) : http.Items.ContainsKey(this);
+    private bool HidesClient(HttpContext http) => ranges is [] ? IsForwarded(http) : http.Items.ContainsKey(this);
 
     /// <summary>Until the operator names proxies, any peer in a private network may say that its client uses HTTPS.</summary>
-    public bool IsSecure(HttpContext http) => http.Request.IsHttps
+    private bool IsSecure(HttpContext http) => http.Request.IsHttps
         || (ranges is [] && http.Request.Headers["X-Forwarded-Proto"] == "https" && (AddressOf(http) is null || Private.Sent(http)));
 
     private static bool IsForwarded(HttpContext http) => Array.Exists(ForwardingHeaders, http.Request.Headers.ContainsKey);

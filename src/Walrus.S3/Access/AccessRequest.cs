@@ -48,12 +48,8 @@ internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Buc
     public AccessContext Context { get; init; } = new();
 
     /// <summary>The same question about one version of a key, or about its current object.</summary>
-    public AccessRequest About(string key, string? versionId, StoredObject? found) => this with
-    {
-        Key = key,
-        Object = found is { Summary.IsMarker: false } ? found.Summary.Attributes : null,
-        Context = Context with { VersionId = versionId },
-    };
+    public AccessRequest About(string key, string? versionId, ObjectAttributes? found) =>
+        this with { Key = key, Object = found, Context = Context with { VersionId = versionId } };
 
     /// <summary>The same question with another action. Without versioning, the version "null" is just the object.</summary>
     public AccessRequest For(S3Action action)

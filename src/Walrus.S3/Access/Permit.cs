@@ -31,15 +31,16 @@ internal sealed record Permit(AccessRequest Question, S3Action[] Extras)
     public bool Allows(S3Action optional) => Extras.Contains(optional);
 
     /// <summary>A transaction calls this with the version that it finds. After a change, the client must repeat the request.</summary>
-    public StoredObject? RequireUnchanged(StoredObject? found)
+    public void RequireUnchanged(ObjectAttributes? now)
     {
-        if (!_dependsOnObject || found is not { Summary: { IsMarker: false, Attributes: var now } })
-            return found;
+        if (!_dependsOnObject || now is null)
+            return;
 
         ObjectAttributes judged = Question.Object ?? ObjectAttributes.None;
         bool isSame = (now.Owner, now.LegalHold, now.Acl is null) == (judged.Owner, judged.LegalHold, judged.Acl is null)
             && now.Acl.AsSpan().SequenceEqual(judged.Acl) && now.Tags.AsSpan().SequenceEqual(judged.Tags);
-        return isSame ? found : throw S3Exception.ObjectChanged();
+        if (!isSame)
+            throw S3Exception.ObjectChanged();
     }
 
     private static AccessRequest AsListing(AccessRequest read) =>

@@ -40,6 +40,9 @@ internal sealed record StoredObject(
 {
     public IEnumerable<Segment> Segments => Parts.SelectMany(static part => part.Segments);
 
+    /// <summary>Null for a delete marker.</summary>
+    public ObjectAttributes? LiveAttributes => Summary.IsMarker ? null : Summary.Attributes;
+
     /// <summary>An object of a single part.</summary>
     public static StoredObject Of(string key, DateTimeOffset modified, Part part, ChecksumAlgorithm algorithm, ObjectMetadata metadata)
     {

@@ -59,11 +59,12 @@ internal static class OldObjects
         await AssertAsOpenAsBeforeAsync(root.Variables["AWS_ENDPOINT_URL"]);
     }
 
-    /// <summary>Anyone could read and list the public bucket, and do nothing else.</summary>
+    /// <summary>Anyone can still read and list the public bucket, and do nothing else.</summary>
     private static async Task AssertAsOpenAsBeforeAsync(string endpoint)
     {
-        string[] reads = ["GET /two blobs", "HEAD /two blobs", "GET ", "GET ?list-type=2", "GET ?location", "GET ?acl"];
-        string[] others = ["PUT /new", "DELETE /two blobs", "POST /new?uploads", "GET ?uploads", "PUT ?acl", "DELETE ?policy", "DELETE "];
+        string[] reads = ["GET /two blobs", "HEAD /two blobs", "GET ", "GET ?list-type=2", "GET ?location"];
+        string[] others =
+            ["PUT /new", "DELETE /two blobs", "POST /new?uploads", "GET ?uploads", "GET ?acl", "PUT ?acl", "DELETE ?policy", "DELETE "];
         using HttpClient anonymous = new();
         foreach (string bucket in (string[])["public", "private"])
         {

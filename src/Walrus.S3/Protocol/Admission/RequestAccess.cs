@@ -70,7 +70,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         if (request.Found.Bucket?.Settings.Policy is not null || request.Header(S3Request.CopySourceHeader) is not null)
             context = context with { Values = ReadValues(request) };
         AccessRequest question = new(request.Caller, default, request.Found.Bucket) { Context = context };
-        return question.About(request.Key, request.Version, request.Found.Object);
+        return question.About(request.Key, request.Version, request.Found.Object?.LiveAttributes);
     }
 
     private static ImmutableDictionary<string, string> ReadValues(S3Request request)
@@ -165,7 +165,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         context = context.With($"s3:{S3Request.CopySourceHeader}", name.Path)
             .With($"s3:{CustomerAlgorithm}", request.Header($"{EncryptionHeaders.OfSource}-customer-algorithm"));
         AccessRequest read = (copy with { Bucket = bucket, Context = context })
-            .About(name.Key, name.Version, found).For(S3Action.GetObject);
+            .About(name.Key, name.Version, found?.LiveAttributes).For(S3Action.GetObject);
         await PayAsync(request, read);
         bool showsTags = Permit.Require(read, implied: [], [S3Action.GetObjectTagging]).Allows(S3Action.GetObjectTagging);
         return new CopySource(name, bucket, found, showsTags ? found?.Summary.Attributes.Tags : null);
@@ -198,7 +198,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
 
         AccessRequest AskAbout(Deletion entry, StoredObject? found) =>
             (all with { Context = all.Context.With("s3:if-match", entry.ETag) })
-                .About(entry.Key, entry.Version, found).For(S3Action.DeleteObject);
+                .About(entry.Key, entry.Version, found?.LiveAttributes).For(S3Action.DeleteObject);
 
         async Task<bool> FindAllAsync(SqlSession db)
         {

@@ -61,7 +61,7 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog)
     {
         KeyState state = await db.FindKeyAsync(request.Bucket, entry.Key);
         StoredObject? target = entry.Version is null ? state.Current : await db.FindVersionAsync(state.Bucket, entry.Key, entry.Version);
-        entry.Permit!.RequireUnchanged(target);
+        entry.Permit!.RequireUnchanged(target?.LiveAttributes);
         if (entry.ETag is { } etag && !Conditions.Matches(etag, (target ?? throw S3Exception.NoSuchKey(entry.Key)).Summary.ETag))
             throw S3Exception.PreconditionFailed("If-Match");
         if (entry.Version is null)

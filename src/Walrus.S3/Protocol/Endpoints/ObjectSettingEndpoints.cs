@@ -87,7 +87,8 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLoc
             {
                 (Bucket bucket, _, StoredObject? current) = await db.FindKeyAsync(request.Bucket, request.Key);
                 StoredObject? found = request.Version is null ? current : await db.FindVersionAsync(bucket, request.Key, request.Version);
-                StoredObject version = request.RequireObject(request.Permit.RequireUnchanged(found));
+                request.Permit.RequireUnchanged(found?.LiveAttributes);
+                StoredObject version = request.RequireObject(found);
                 ObjectSummary summary = version.Summary with { Attributes = change(bucket, version.Summary.Attributes) };
                 if (summary.Attributes.Acl != version.Summary.Attributes.Acl)
                     await BucketSettingEndpoints.RequireUsersAsync(db, summary.Attributes.Acl, bucket.Owner, summary.Attributes.Owner);

@@ -94,7 +94,8 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
     private static async Task<StoredObject> FindAgainAsync(SqlSession db, S3Request request)
     {
         StoredObject? found = await db.FindVersionAsync(request.Bucket, request.Key, request.Version);
-        return request.RequireObject(request.Permit.RequireUnchanged(found));
+        request.Permit.RequireUnchanged(found?.LiveAttributes);
+        return request.RequireObject(found);
     }
 
     /// <summary>Sets status and headers, and finds the first segments of the bytes to send. Most objects need no further query.</summary>

@@ -5,7 +5,6 @@ using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
-using Walrus.Gateway.Http;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
@@ -39,8 +38,8 @@ internal sealed class S3Request
     public S3Request(HttpContext http, S3Setup setup, DateTimeOffset now)
     {
         (Http, Now) = (http, now);
-        TrustedProxies proxies = setup.Gateway.Proxies;
-        From = new RequestSource(TrustedProxies.AddressOf(http), proxies.IsSecure(http), proxies.HidesClient(http));
+        (IPAddress? address, bool isSecure, bool isHidden) = setup.Gateway.Proxies.DescribeClient(http);
+        From = new RequestSource(address, isSecure, isHidden);
         string[] target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?', 2);
 
         // A client that takes the server for a proxy sends the whole URL.
