@@ -115,7 +115,9 @@ public sealed class RestoreCampaign(ITestOutputHelper output) : IAsyncDisposable
             <LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix>1</Prefix>
                 <Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>
             """);
-        await _network.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        // A walk that has met a lost object pauses for up to 16 minutes.
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(17));
         await _network.DeleteAsync($"/{bucket}?lifecycle");
         foreach (string path in _objects.Keys.Where(path => path.StartsWith($"/{bucket}/1", StringComparison.Ordinal)).ToList())
         {
