@@ -42,7 +42,7 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
             await EraseTwoAsync();
             uint erasedIn = (await Witness.Ledger.GetInfoAsync()).Epoch.Value;
             OperatorHost eighth = await JoinAsync();
-            await VoteEarlyAsync();
+            await VoteEarlyAsync(eighth);
             await AssertNewcomerProposesAsync(eighth);
             await AssertEpochsGoOnAsync(erasedIn + 1);
             await UntilStoredAsync(eighth, $"{eighth.Name} has stored a blob");
@@ -115,12 +115,16 @@ public sealed class FounderLossCampaign(ITestOutputHelper output) : IAsyncLifeti
     }
 
     /// <summary>Votes in the first half of an epoch, because a proposal closes at its end.</summary>
-    private async Task VoteEarlyAsync()
+    private async Task VoteEarlyAsync(OperatorHost eighth)
     {
         await _network.UntilAsync(
             "there is time for a vote", async () => (await Witness.Ledger.GetInfoAsync()).EpochState != "NextSelected");
         string proposed = await Survivors[0].RunAsync("walrus node set-parameter ChallengeWindows 512 --propose --keys keys --json");
-        await RunAsync(Survivors[1..], $"walrus node vote {JsonElement.Parse(proposed).GetProperty("proposal")} --keys keys");
+
+        // Once the newcomer has shards, the other survivors alone may lack a quorum.
+        bool isMember = (await Witness.Ledger.GetInfoAsync()).Members.Any(member => member.Name == eighth.Name);
+        OperatorHost[] voters = isMember ? [.. Survivors[1..], eighth] : Survivors[1..];
+        await RunAsync(voters, $"walrus node vote {JsonElement.Parse(proposed).GetProperty("proposal")} --keys keys");
     }
 
     private async Task AssertNewcomerProposesAsync(OperatorHost eighth)

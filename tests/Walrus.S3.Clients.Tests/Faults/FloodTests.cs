@@ -9,6 +9,7 @@ namespace Walrus.S3.Clients.Tests;
 
 /// <summary>A thousand unsigned connections send the largest documents and the costliest matches, while another bucket stores.</summary>
 [Suite(Suite.S3Faults)]
+[CollectionDefinition(nameof(FloodTests), DisableParallelization = true), Collection(nameof(FloodTests))]
 public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Connections = 1000, MaxMemory = 1_000_000_000;
