@@ -45,13 +45,15 @@ internal sealed partial class OverdueSync(LedgerReplica replica, AccountSubmitte
     /// <exception cref="LedgerRefusedException">The sync has already ended.</exception>
     public async Task RaiseAsync()
     {
+        // A development clock may leap as soon as the alarm is on the ledger.
+        DateTimeOffset now = clock.GetUtcNow();
         TransactionEffects effects = await submitters.Operator.SubmitAsync(new TransactionBuilder().Add(new ForceSyncDone()));
         EpochSyncOverdue alarm = effects.Events.Select(static item => item.Body).OfType<EpochSyncOverdue>().Single();
         if (alarm.Forced)
             Log.GoesOn(logger, alarm.Epoch, alarm.SyncedWeight, replica.Read(static machine => machine.Genesis.Shards), FindMissing());
         else if (_raised is null)
             Log.Waits(logger, alarm.Epoch, alarm.SyncedWeight, replica.Read(static machine => machine.Genesis.Shards), FindMissing());
-        (_raised, _raisedAt) = (alarm, clock.GetUtcNow());
+        (_raised, _raisedAt) = (alarm, now);
     }
 
     private string FindMissing() => string.Join(", ", replica.Read(static (LedgerMachine machine) => machine.CurrentCommittee.Members
