@@ -94,7 +94,13 @@ internal static class OldSettings
     public static async Task AssertAsync(S3Probe s3)
     {
         foreach ((string name, string document) in Documents)
-            Assert.Equal(document.Fields(), (await s3.CallAsync($"GET /configured?{name}")).Fields());
+        {
+            // Since release 1.1, the answer has this default, as Amazon's does.
+            string answer = await s3.CallAsync($"GET /configured?{name}");
+            answer = answer.Replace("<BucketKeyEnabled>false</BucketKeyEnabled>", "", StringComparison.Ordinal);
+            Assert.Equal(document.Fields(), answer.Fields());
+        }
+
         await s3.AssertDeniedAsync("PUT /configured/page?acl", headers: new() { ["x-amz-acl"] = "public-read" });
         string full = await s3.CallAsync("PUT /configured/large", new string('.', Quota), expected: HttpStatusCode.Forbidden);
         Assert.Equal("QuotaExceeded", full.ValueOf("Code"));
