@@ -43,11 +43,11 @@ internal sealed class RunningS3 : IDisposable
     public async Task<bool> IsRunningAsync(CancellationToken cancellationToken) =>
         await AskStatusAsync(cancellationToken) is (not null, _) or (_, { Code: "ServiceUnavailable" or "SlowDown" });
 
-    /// <summary>Returns false if nothing listens.</summary>
+    /// <summary>Returns false if nothing listens, or a server that does not know this folder's key.</summary>
     /// <exception cref="BackupException">It cannot be asked.</exception>
     public async Task<bool> HasBucketsAsync(CancellationToken cancellationToken) => await AskStatusAsync(cancellationToken) switch
     {
-        (_, { } failure) when !ConnectionFailure.IsRefused(failure) => throw new BackupException(
+        (_, { Code: not "InvalidAccessKeyId" } failure) when !ConnectionFailure.IsRefused(failure) => throw new BackupException(
             $"This command finds no database of S3, and the server does not say whether it has buckets. {failure.Message}"),
         (var status, _) => status?.Buckets.Length > 0,
     };
