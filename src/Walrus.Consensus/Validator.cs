@@ -111,6 +111,8 @@ internal sealed class Validator(ValidatorParts parts, SigningRecord? record, lon
         else if (message is Request request)
         {
             CatchUp.Answer(from, request, Runner);
+            if (request.Height == height && request.Round != Request.DecisionsOnly && Runner.Context.Validators.PositionOf(from) >= 0)
+                Runner.Start();
         }
         else if (message.Height == height)
         {

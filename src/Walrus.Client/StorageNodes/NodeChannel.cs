@@ -12,10 +12,11 @@ namespace Walrus.Client.StorageNodes;
 /// </summary>
 internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 {
-    public Task<PooledBytes> GetBytesAsync(string path, int limit, TimeSpan timeout, CancellationToken cancellationToken) =>
+    public Task<PooledBytes> GetBytesAsync(
+        string path, int limit, TimeSpan timeout, CancellationToken cancellationToken, Action<HttpRequestHeaders>? addHeaders = null) =>
         SendAsync(
             HttpMethod.Get, path, content: null, timeout,
-            (response, token) => ReadBytesAsync(RequireOk(response), limit, token), cancellationToken);
+            (response, token) => ReadBytesAsync(RequireOk(response), limit, token), cancellationToken, addHeaders);
 
     public Task<T> GetJsonAsync<T>(string path, TimeSpan timeout, Func<JsonElement, T> read, CancellationToken cancellationToken) =>
         SendAsync(

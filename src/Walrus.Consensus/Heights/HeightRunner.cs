@@ -56,9 +56,17 @@ internal sealed class HeightRunner
     public void Receive(NodeId from, Message message, long clockMs)
     {
         if (message is Decision decision)
+        {
             Decision = _intake.Verify(from, decision) ? decision : null;
-        else if (_intake.Add(from, message, State.Round, clockMs))
-            Start();
+            return;
+        }
+
+        if (!_intake.Add(from, message, State.Round, clockMs))
+            return;
+        // A faulty member may wake everyone but the proposer, which would then seem to have failed.
+        if (IsIdle && message is Vote && ProposerOf(State.Round) != _parts.Self)
+            _outputs.Add(new Output.Send(ProposerOf(State.Round), new Request(Context.Height, State.Round)));
+        Start();
     }
 
     /// <summary>Takes a vote that arrives after the decision. It can still be evidence.</summary>

@@ -52,6 +52,11 @@ internal sealed class MessageIntake(
             : block.Envelope.Round == proposal.Round && block.Envelope.Proposer == proposerId;
         if (!justified)
             return Reject(from, "The proposal has a wrong envelope or an invalid prevote certificate.");
+        if (!parts.Blocks.IsExecuted(block))
+        {
+            outputs.Add(new Output.ExecuteBlock(from, proposal, clockMs));
+            return false;
+        }
 
         // The signature does not cover the body. An invalid one counts against the proposal only if the proposer itself sent it.
         bool isValid = IsValid(block);

@@ -18,6 +18,9 @@ internal abstract record Output
     /// <summary>Start building a block with this date, and answer with <see cref="Input.BlockBuilt"/>.</summary>
     public sealed record BuildBlock(ulong Height, int Round, long TimestampMs) : Output;
 
+    /// <summary>Execute the block of a genuine proposal, and then pass the proposal in again with the time of its arrival.</summary>
+    public sealed record ExecuteBlock(NodeId From, Proposal Proposal, long ArrivedMs) : Output;
+
     /// <summary>Sync the block and its certificate to the journal, and answer with <see cref="Input.StartHeight"/>. Always last.</summary>
     public sealed record Decide(Decision Decision) : Output;
 

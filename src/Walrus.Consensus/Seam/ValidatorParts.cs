@@ -25,6 +25,9 @@ internal interface IBlockValidator
     /// </summary>
     bool IsValid(Candidate block);
 
+    /// <summary>Whether <see cref="IsValid"/> would answer at once. If not, a proposal gives <see cref="Output.ExecuteBlock"/>.</summary>
+    bool IsExecuted(Candidate block) => true;
+
     /// <summary>
     /// Whether this node should prevote for a valid block that is proposed for the first time. Like the check of its date, the answer may
     /// differ between nodes, but it must be yes in all late rounds.

@@ -1,84 +1,83 @@
-using System.Threading.Channels;
-using Microsoft.Extensions.Hosting;
+using System.Runtime.ExceptionServices;
 using Walrus.Consensus;
-using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Request = Walrus.Consensus.Request;
 
 namespace Walrus.Grains.Consensus;
 
+/// <summary>What the consensus loop asks of the world. Messages may get lost, and results come back as events.</summary>
+internal interface IConsensusIo
+{
+    /// <summary>Whether the last request to a peer got no answer, and nothing has come from it since.</summary>
+    bool IsUnreachable(NodeId peer);
+
+    void NoteHeard(NodeId peer);
+
+    void SendMessage(Voter sender, NodeId to, byte[] message);
+
+    void SendTransaction(Voter? sender, NodeId to, byte[] framed);
+
+    /// <summary>Asks a peer for decisions, and always answers with <see cref="LoopEvent.Fetched"/>.</summary>
+    void Fetch(Voter? asker, NodeId peer, ulong from, bool wait);
+
+    void Schedule(LoopEvent due, TimeSpan delay);
+
+    /// <summary>Runs work beside the loop, one piece at a time and in order.</summary>
+    void Compute(Func<LoopEvent> work);
+
+    /// <summary>Has this operator's writer append a decided block. Returns the journal's head.</summary>
+    Task<long> AppendDecidedAsync(ulong height, byte[] entry);
+}
+
 /// <summary>
-/// Runs this process's part in ordering by the committee (consensus 2). One loop feeds all its voters, syncs their records together, and
-/// then carries out their outputs. It rests until the ledger says that the committee orders.
+/// This process's part in ordering by the committee (consensus 2). A turn feeds events to all its voters, syncs their records together,
+/// and then carries out their outputs. The loop has no threads or timers of its own, so a simulator can run it.
 /// </summary>
 internal sealed class ConsensusLoop(
-    LocalVoters voters, HeightKeeper heights, TransactionPool pool, PeerLinks links, DecisionSync sync, ConsensusWatch watch,
-    CommitteeContact contact, ILedgerOrderer orderer, LedgerReplica replica, NetworkClock clock) : BackgroundService
+    LoopEvents events, IConsensusIo io, LocalVoters voters, HeightKeeper heights, TransactionPool pool, TransactionForwarder forwarder,
+    DecisionFetcher fetcher, ConsensusWatch watch, LedgerReplica replica, NetworkClock clock)
 {
     private const int EventsPerSync = 64, AbsentProposerMs = 100;
     private static readonly TimeSpan BusyPoll = TimeSpan.FromMilliseconds(100), Second = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan DecisionWait = TimeSpan.FromMilliseconds(500);
 
-    private readonly Channel<Action> _events = Channel.CreateUnbounded<Action>(new UnboundedChannelOptions { SingleReader = true });
     private readonly TimeProvider _time = clock.Underlying;
     private readonly Dictionary<NodeId, long> _rejectedAt = [];
+
+    // The proposals whose blocks are being executed: one for each voter and sender.
+    private readonly Dictionary<(Voter, NodeId From), Execution> _executions = [];
     private volatile HeightBlocks? _height;
     private long _tidiedAt;
-    private CancellationToken _stopping;
 
     public bool IsRunning => _height is not null;
 
-    private HeightBlocks Height => _height!;
+    public HeightBlocks Height => _height!;
+
+    /// <summary>When the next turn is due if no event comes.</summary>
+    public TimeSpan Rest => heights.UntilEmptyBlock(atMost: pool.Count == 0 ? Second : BusyPoll) is { Ticks: > 0 } rest ? rest : BusyPoll;
+
+    private HeightContext Context => Height.Context;
 
     private bool IsDecided => voters.All.Any(static voter => voter.HasDecided);
 
     private long Now => clock.WallMilliseconds;
 
-    private IEnumerable<Voter> Members => voters.OfNodes.Where(static voter => voter is { IsRunning: true, IsMember: true });
-
-    public NodeId? FindId(LocalNode node) => voters.OfNodes.FirstOrDefault(voter => voter.Node == node)?.Id;
-
-    /// <summary>Hands a peer's messages to a node, and returns when it has handled them.</summary>
-    public Task DeliverAsync(NodeId from, NodeId to, List<Message> messages)
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
-        TaskCompletionSource handled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        // One event for each, because a decision must be appended before the next message is looked at.
-        foreach (Message message in messages)
-            Post(() => Receive(from, to, message));
-        Post(handled.SetResult);
-        return handled.Task.WaitAsync(_stopping);
+        await voters.LoadAsync(await heights.IsFirstAsync(cancellationToken), cancellationToken);
+        await watch.StartAsync(cancellationToken);
+        await StartHeightAsync(cancellationToken);
+        pool.Added = events.Wake;
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        _stopping = stoppingToken;
-        await replica.WaitUntilCommitteeOrdersAsync(stoppingToken);
-        await voters.LoadAsync(await heights.IsFirstAsync(stoppingToken), stoppingToken);
-        await watch.StartAsync(stoppingToken);
-        await StartHeightAsync();
-        (pool.Added, replica.WaitForOthers) = (Wake, WaitForDecisionAsync);
-        contact.FoundAhead = peer => Post(() => Fetch(Members.FirstOrDefault() ?? voters.Observer, peer));
-        await using ITimer alarm = _time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        Task.Run(() => WakeOnBlocksAsync(stoppingToken), stoppingToken).Ignore();
-        // A former follower has no writer for its journal yet.
-        orderer.StartAsync(stoppingToken).Ignore();
-        while (true)
-        {
-            await TakeTurnAsync();
-            TimeSpan rest = heights.UntilEmptyBlock(atMost: pool.IsEmpty ? Second : BusyPoll);
-            alarm.Change(rest > TimeSpan.Zero ? rest : BusyPoll, Timeout.InfiniteTimeSpan);
-            await _events.Reader.WaitToReadAsync(stoppingToken);
-        }
-    }
-
-    private async Task TakeTurnAsync()
+    public async Task TakeTurnAsync(CancellationToken cancellationToken)
     {
         if (Height.IsOver)
-            await StartHeightAsync();
-        for (int i = 0; i < EventsPerSync && !IsDecided && _events.Reader.TryRead(out Action? next); i++)
-            next();
+            await StartHeightAsync(cancellationToken);
+        for (int i = 0; i < EventsPerSync && !IsDecided && events.Take() is { } next; i++)
+            Handle(next);
+        if (!IsDecided)
+            fetcher.Continue(Context.Height, Verify);
         if (_time.GetElapsedTime(_tidiedAt) >= Second)
             Tidy();
         bool hasWork = OfferWork();
@@ -93,21 +92,22 @@ internal sealed class ConsensusLoop(
 
         watch.NoteRound(Height, voters.OfNodes, hasWork);
         IEnumerable<Output.Decide> decisions = outputs.SelectMany(static own => own).OfType<Output.Decide>();
-        if (decisions.FirstOrDefault(output => output.Decision.Height == Height.Context.Height) is { } decide)
+        if (decisions.FirstOrDefault(output => output.Decision.Height == Context.Height) is { } decide)
         {
-            await heights.AppendAsync(Height, decide.Decision, _stopping);
-            await StartHeightAsync();
+            await heights.AppendAsync(Height, decide.Decision, cancellationToken);
+            await StartHeightAsync(cancellationToken);
         }
     }
 
-    private async Task StartHeightAsync()
+    private async Task StartHeightAsync(CancellationToken cancellationToken)
     {
         pool.Settle();
-        HeightBlocks height = await heights.NextAsync(voters.AddRegistered, _stopping);
+        _executions.Clear();
+        HeightBlocks height = await heights.NextAsync(voters.AddRegistered, cancellationToken);
         foreach (Voter voter in voters.All)
             voter.StartHeight(height, Now);
         _height = height;
-        Wake();
+        events.Wake();
     }
 
     /// <summary>Once a second: drops old transactions, restarts voters whose disk failed, and looks for permits.</summary>
@@ -120,147 +120,182 @@ internal sealed class ConsensusLoop(
         voters.ApplyPermits();
     }
 
-    /// <summary>Forwards this operator's transactions, and starts the round if there is anything to decide.</summary>
+    /// <summary>Forwards transactions, and starts the round if there is anything to decide.</summary>
     private bool OfferWork()
     {
-        NodeId proposer = (Members.FirstOrDefault() ?? voters.Observer).Validator!.Status.Proposer;
-        foreach ((byte[] transaction, bool toAll) in pool.TakeDue(proposer))
-        {
-            foreach (NodeId to in (toAll ? Everyone() : [proposer]).Where(member => voters.Find(member) is null))
-                links.SendTransaction(to, transaction);
-        }
-
+        forwarder.SendDue(Context.Validators);
         if (!pool.HasReady && heights.UntilEmptyBlock(atMost: Second) > TimeSpan.Zero)
             return false;
         // A node that is catching up would start a round at every old height.
-        foreach (Voter voter in Members.Where(voter => voter.Validator!.Status.IsIdle && !sync.IsBehind))
+        foreach (Voter voter in voters.Members.Where(voter => voter.Validator!.Status.IsIdle && !fetcher.IsBehind))
             voter.Handle(new Input.WorkPending(), Now);
         return true;
     }
 
+    private void Handle(LoopEvent next)
+    {
+        switch (next)
+        {
+            case LoopEvent.Received(NodeId from, NodeId to, Message message):
+                Receive(from, to, message);
+                break;
+            case LoopEvent.TimerFired fired when fired.Voter.Validator == fired.Validator:
+                Fire(fired);
+                break;
+            case LoopEvent.Built(Voter voter, { } block):
+                voter.Handle(block, Now);
+                break;
+            case LoopEvent.Executed(Voter voter, Output.ExecuteBlock request) when request.Proposal.Height == Context.Height:
+                Resume(voter, request);
+                break;
+            case LoopEvent.FoundAhead(NodeId peer, ulong height):
+                fetcher.NoteClaim(peer, height);
+                Fetch(voters.Members.FirstOrDefault() ?? voters.Observer, peer);
+                break;
+            case LoopEvent.Fetched(NodeId peer, List<Decision> decisions):
+                fetcher.Arrive(peer, decisions);
+                break;
+            case LoopEvent.Reached(TaskCompletionSource done):
+                done.SetResult();
+                break;
+            case LoopEvent.Failed(Exception failure):
+                ExceptionDispatchInfo.Throw(failure);
+                break;
+        }
+    }
+
     private void CarryOut(Voter voter, Output output)
     {
+        HeightBlocks height = Height;
         switch (output)
         {
             case Output.Schedule(TimerId timer, long delayMs):
-                FireAsync(voter, voter.Validator, timer, AwaitsAbsentProposer(timer) ? AbsentProposerMs : delayMs).Ignore();
+                TimeSpan delay = TimeSpan.FromMilliseconds(AwaitsAbsentProposer(timer) ? AbsentProposerMs : delayMs);
+                io.Schedule(new LoopEvent.TimerFired(voter, voter.Validator, timer), delay);
                 break;
             case Output.Send(NodeId to, Request { Round: Request.DecisionsOnly }):
                 Fetch(voter, to);
+                break;
+            case Output.Send(_, Request { Round: int round }) when FindExecution(voter, round) is not null:
+                // The block is here already.
                 break;
             case Output.Send(NodeId to, Message message):
                 Send(voter, [to], message);
                 break;
             case Output.Broadcast(Message message):
-                Send(voter, Everyone(), message);
+                Send(voter, Context.Validators.Members.Select(static member => member.Id), message);
                 break;
             case Output.SendDecisions(NodeId to, _, _):
                 // The peer fetches them when it sees this height.
-                Send(voter, [to], new Request(Height.Context.Height, Request.DecisionsOnly));
+                Send(voter, [to], new Request(Context.Height, Request.DecisionsOnly));
                 break;
-            case Output.BuildBlock request when request.Height == Height.Context.Height && Height.Build(request) is { } built:
-                Post(() => voter.Handle(built, Now));
+            case Output.BuildBlock request when request.Height == Context.Height:
+                io.Compute(() => new LoopEvent.Built(voter, height.Build(request)));
+                break;
+            case Output.ExecuteBlock request when request.Proposal.Height == Context.Height:
+                Execute(voter, height, request);
                 break;
             case Output.DoubleVote evidence:
                 watch.NoteDoubleVote(evidence);
                 break;
-            case Output.Rejected(NodeId from, string reason) when !Height.IsOver:
+            case Output.Rejected(NodeId from, string reason) when !height.IsOver:
                 _rejectedAt[from] = _time.GetTimestamp();
                 watch.NoteRejected(from, reason);
                 break;
         }
     }
 
-    /// <summary>
-    /// A storage challenge has only seconds to open, which a wait for a member that is down would use up. Once every member has had a
-    /// round, the full timeouts apply, so that a wrong guess cannot stall the ledger.
-    /// </summary>
-    private bool AwaitsAbsentProposer(TimerId timer) =>
-        timer is { Kind: TimerKind.Timeout, Step: Step.Propose } && timer.Round < Height.Context.Validators.Count
-        && links.IsUnreachable(Height.Context.Validators.Members[Height.Context.Rotation.ProposerOf(timer.Round)].Id);
-
     private void Receive(NodeId from, NodeId to, Message message)
     {
-        links.NoteHeard(from);
+        io.NoteHeard(from);
         bool isMuted = _rejectedAt.TryGetValue(from, out long at) && _time.GetElapsedTime(at) < Second;
         if (isMuted || voters.Find(to) is not { IsRunning: true } voter)
             return;
+        fetcher.NoteClaim(from, message.Height);
         if (message is not Request { Round: Request.DecisionsOnly })
             voter.Handle(new Input.Received(from, message), Now);
-        else if (message.Height > Height.Context.Height)
+        else if (message.Height > Context.Height)
             Fetch(voter, from);
     }
 
     private void Send(Voter sender, IEnumerable<NodeId> receivers, Message message)
     {
-        if (sender is not { IsRunning: true, Node: { } node })
+        if (sender is not { IsRunning: true, Node: not null })
             return;
         byte[]? bytes = null;
         foreach (NodeId to in receivers.Where(to => to != sender.Id))
         {
             if (voters.Find(to) is not null)
-                Post(() => Receive(sender.Id, to, message));
+                events.Post(new LoopEvent.Received(sender.Id, to, message));
             else
-                links.SendMessage(node, sender.Id, to, bytes ??= MessageFormat.ToBytes(message));
+                io.SendMessage(sender, to, bytes ??= MessageFormat.ToBytes(message));
         }
     }
+
+    /// <summary>Executes a proposed block beside the loop, so that votes and timers go on.</summary>
+    private void Execute(Voter voter, HeightBlocks height, Output.ExecuteBlock request)
+    {
+        if (!_executions.TryAdd((voter, request.From), new Execution(request.Proposal.Round)))
+            return;
+        io.Compute(() =>
+        {
+            height.IsValid(request.Proposal.Block);
+            return new LoopEvent.Executed(voter, request);
+        });
+    }
+
+    private void Resume(Voter voter, Output.ExecuteBlock request)
+    {
+        _executions.Remove((voter, request.From), out Execution? execution);
+        voter.Handle(new Input.Received(request.From, request.Proposal), request.ArrivedMs);
+        if (execution?.Timeout is { } timeout)
+            Handle(timeout);
+    }
+
+    /// <summary>A proposal that came in time does not fail because this node is slow to execute it.</summary>
+    private void Fire(LoopEvent.TimerFired fired)
+    {
+        if (IsProposeTimeout(fired.Timer) && FindExecution(fired.Voter, fired.Timer.Round) is { } execution)
+            execution.Timeout = fired;
+        else
+            fired.Voter.Handle(new Input.TimerFired(fired.Timer), Now);
+    }
+
+    /// <summary>The running execution of the block that a round's proposer has sent.</summary>
+    private Execution? FindExecution(Voter voter, int round) =>
+        _executions.GetValueOrDefault((voter, ProposerOf(round))) is { } execution && execution.Round == round ? execution : null;
+
+    /// <summary>
+    /// A storage challenge has only seconds to open, which a wait for a member that is down would use up. Once every member has had a
+    /// round, the full timeouts apply, so that a wrong guess cannot stall the ledger.
+    /// </summary>
+    private bool AwaitsAbsentProposer(TimerId timer) =>
+        IsProposeTimeout(timer) && timer.Round < Context.Validators.Count && io.IsUnreachable(ProposerOf(timer.Round));
+
+    private bool IsProposeTimeout(TimerId timer) =>
+        timer is { Kind: TimerKind.Timeout, Step: Step.Propose } && timer.Height == Context.Height;
+
+    private NodeId ProposerOf(int round) => Context.Validators.Members[Context.Rotation.ProposerOf(round)].Id;
 
     /// <summary>Without a member, only the process that writes its operator's journal follows. The others read that journal.</summary>
     private void Fetch(Voter asker, NodeId peer)
     {
-        bool follows = !Members.Any();
-        if (voters.Find(peer) is null && (follows ? asker == voters.Observer && replica.IsLed : asker == Members.First()))
-            sync.Ask(peer, follows, ApplyAsync, _stopping);
+        Voter? member = voters.Members.FirstOrDefault();
+        if (voters.Find(peer) is null && (member is null ? asker == voters.Observer && replica.IsLed : asker == member))
+            fetcher.Ask(peer, Context.Height);
     }
 
-    private async Task<bool> ApplyAsync(NodeId from, Decision decision)
+    private bool Verify(NodeId from, Decision decision)
     {
-        TaskCompletionSource<bool> verified = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(() =>
-        {
-            if (decision.Height == Height.Context.Height)
-                voters.Observer.Handle(new Input.Received(from, decision), Now);
-            verified.SetResult(voters.Observer.HasDecided);
-        });
-        if (!await verified.Task.WaitAsync(_stopping))
-            return false;
-        await replica.WaitForHeightAsync(decision.Height, Timeout.InfiniteTimeSpan, _time, _stopping);
-        return true;
+        voters.Observer.Handle(new Input.Received(from, decision), Now);
+        return voters.Observer.HasDecided;
     }
 
-    /// <summary>Another operator may have decided the block that is in the vote here, and have told its clients.</summary>
-    private async Task WaitForDecisionAsync(CancellationToken cancellationToken)
+    private sealed class Execution(int round)
     {
-        const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing;
-        while ((sync.IsBehind || contact.IsBehind) && !cancellationToken.IsCancellationRequested)
-            await replica.NextMove().WaitAsync(BusyPoll, _time, cancellationToken).ConfigureAwait(Quietly);
-        if (voters.OfNodes.Any(static voter => voter.HasSeenBlock))
-            await replica.WaitForHeightAsync(Height.Context.Height, DecisionWait, _time, cancellationToken);
-        cancellationToken.ThrowIfCancellationRequested();
+        public int Round => round;
+
+        /// <summary>The round's propose timeout, if it has fired meanwhile.</summary>
+        public LoopEvent.TimerFired? Timeout { get; set; }
     }
-
-    private async Task FireAsync(Voter voter, Validator? validator, TimerId timer, long delayMs)
-    {
-        await Task.Delay(TimeSpan.FromMilliseconds(delayMs), _time, _stopping);
-        Post(() =>
-        {
-            if (voter.Validator == validator)
-                voter.Handle(new Input.TimerFired(timer), Now);
-        });
-    }
-
-    private async Task WakeOnBlocksAsync(CancellationToken stopping)
-    {
-        for (Task moved = replica.NextMove(); ; Wake())
-        {
-            await moved.WaitAsync(stopping);
-            moved = replica.NextMove();
-        }
-    }
-
-    private IEnumerable<NodeId> Everyone() => Height.Context.Validators.Members.Select(static member => member.Id);
-
-    private void Post(Action action) => _events.Writer.TryWrite(action);
-
-    private void Wake() => Post(static () => { });
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.StorageNodes;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Grains.Consensus;
@@ -17,6 +18,8 @@ internal sealed record ConsensusParts
     /// <summary>Connections for votes, so that they never queue behind slivers. Null shares those of the process.</summary>
     public IStorageNodeConnector? Connector { get; init; }
 
+    public VoteSigner Signer { get; init; } = new();
+
     /// <summary>Nodes vote without a record, and for any move of the clock.</summary>
     public bool IsDevelopment { get; init; }
 }
@@ -26,9 +29,15 @@ internal static class ConsensusServices
     public static void AddConsensus(this IServiceCollection services, ConsensusParts parts)
     {
         services.AddSingleton(parts);
-        services.AddSingleton<TransactionPool>();
+        services.AddSingleton(static provider =>
+            ActivatorUtilities.CreateInstance<TransactionPool>(provider, provider.GetRequiredService<NetworkClock>().Underlying));
+        services.AddSingleton<LoopEvents>();
+        services.AddSingleton<ConsensusIo>();
+        services.AddSingleton<IConsensusIo>(static provider => provider.GetRequiredService<ConsensusIo>());
+        services.AddSingleton<TransactionForwarder>();
         services.AddSingleton<PeerLinks>();
-        services.AddSingleton<DecisionSync>();
+        services.AddSingleton<DecisionArchive>();
+        services.AddSingleton<DecisionFetcher>();
         services.AddSingleton<LocalVoters>();
         services.AddSingleton<HeightKeeper>();
         services.AddSingleton<EvidenceLog>();
@@ -38,7 +47,7 @@ internal static class ConsensusServices
         services.AddHostedService(static provider =>
         {
             provider.GetRequiredService<LedgerReplica>().CommitteeRetention = provider.GetRequiredService<LedgerRetention>();
-            return provider.GetRequiredService<ConsensusLoop>();
+            return ActivatorUtilities.CreateInstance<ConsensusService>(provider);
         });
         services.AddSingleton<CommitteeContact>();
         services.AddHostedService(static provider =>

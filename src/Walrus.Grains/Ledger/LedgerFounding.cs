@@ -17,6 +17,9 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
     /// <summary>Checks the committee's certificates.</summary>
     public ICertificateVerifier Certificates { get; } = new CertificateVerifier(Signatures);
 
+    /// <summary>How machines of this network are run.</summary>
+    internal LedgerOptions? Options { get; init; }
+
     /// <summary>Takes the journal's lock and makes sure that its first record is this genesis.</summary>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
     public async Task FoundAsync(ILedgerJournal journal, CancellationToken cancellation)
@@ -41,7 +44,7 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
     internal LedgerMachine CreateMachine(Genesis found)
     {
         RequireSame(found);
-        return new LedgerMachine(found, Certificates);
+        return new LedgerMachine(found, Certificates, Options);
     }
 
     internal void RequireSame(Genesis found)

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using Orleans.Placement;
 using Walrus.Client.Watching;
-using Walrus.Grains.Consensus;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Storage.Journals;
@@ -35,7 +34,7 @@ internal sealed class LedgerGrain(
     /// <summary>Activation returns at once, because it has a time limit and catching up with a long journal can take any time.</summary>
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        _ordering = LedgerOrdering.Start(journal, founding, replica, clock, options, logger, probe);
+        _ordering = LedgerOrdering.Start(journal, founding, replica, clock, options, logger, probe, pool);
         LeaveWhenOverAsync().Ignore();
         return Task.CompletedTask;
     }
@@ -47,9 +46,7 @@ internal sealed class LedgerGrain(
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("order transaction");
         LedgerSequencer sequencer = await _ordering.GetAsync();
-        return replica.OrdersByCommittee
-            ? await Task.Run(() => pool.SubmitAsync(submission))
-            : await sequencer.SubmitAsync(submission.SignedTransaction, submission.Fence) with { Orderer = _host };
+        return await sequencer.SubmitAsync(submission.SignedTransaction, submission.Fence) with { Orderer = _host };
     }
 
     public Task<long> GetHeadAsync() => _ordering.GetHeadAsync();

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Globalization;
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -6,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Nodes;
 
@@ -15,28 +18,33 @@ namespace Walrus.Node.Http;
 internal static class ConsensusEndpoints
 {
     private const int StrangersAtOnce = 512;
+
+    // An honest member has four requests in flight on a route, and a few more that it has abandoned.
+    private const int PerMemberAtOnce = 8;
     private static readonly TimeSpan MemoryWait = TimeSpan.FromSeconds(1);
 
     public static void MapConsensusApi(this IEndpointRouteBuilder routes, LocalNode node, ConsensusInbox inbox, TimeProvider time)
     {
         RefusalGuard guard = new(routes.ServiceProvider.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(ConsensusEndpoints)));
-        // Members and strangers have separate budgets, so that a flood of transactions cannot hold up votes.
-        RequestBodies members = new(new MemoryBudget(256 << 20, time), MemoryWait), strangers = new(
-            new MemoryBudget(64 << 20, time), MemoryWait);
-        RequestSlots readers = new(StrangersAtOnce);
-        void Map(string method, string pattern, RequestDelegate handler) =>
-            routes.MapMethods(pattern, [method], guard.Around(context => HandleAsync(context, handler)));
+        Share strangers = new(StrangersAtOnce, 64 << 20, time);
+        ConcurrentDictionary<ObjectId, Share> members = [];
+        Map(HttpMethods.Post, "/v1/consensus/messages", ReceiveMessagesAsync);
+        Map(HttpMethods.Post, "/v1/consensus/transactions", ReceiveTransactionsAsync);
+        Map(HttpMethods.Get, "/v1/consensus/decisions/{height}", ServeDecisionsAsync);
 
-        Map(HttpMethods.Post, "/v1/consensus/messages", context => ReceiveMessagesAsync(context, node, inbox, members));
-        Map(HttpMethods.Post, "/v1/consensus/transactions", context => ReceiveTransactionsAsync(context, inbox, strangers));
-        Map(HttpMethods.Get, "/v1/consensus/decisions/{height}", context => readers.UseAsync(() => ServeDecisionsAsync(context, inbox)));
+        void Map(string method, string pattern, Func<HttpContext, Caller, Task> handler) =>
+            routes.MapMethods(pattern, [method], guard.Around(context => HandleAsync(context, Identify(context), handler)));
+
+        Caller Identify(HttpContext context) => inbox.FindMember(node, context.Request.Headers[PeerCredential.Header]) is { } member
+            ? new(inbox, member, members.GetOrAdd(member.From, _ => new Share(PerMemberAtOnce, 2 * ConsensusLimits.BatchBytes, time)))
+            : new(inbox, Member: null, strangers);
     }
 
-    private static async Task HandleAsync(HttpContext context, RequestDelegate handler)
+    private static async Task HandleAsync(HttpContext context, Caller caller, Func<HttpContext, Caller, Task> handler)
     {
         try
         {
-            await handler(context);
+            await handler(context, caller);
         }
         catch (BcsException malformed)
         {
@@ -44,32 +52,59 @@ internal static class ConsensusEndpoints
         }
     }
 
-    private static async Task ReceiveMessagesAsync(HttpContext context, LocalNode node, ConsensusInbox inbox, RequestBodies bodies)
+    /// <summary>Answers when the messages are handled, which slows down a member that floods.</summary>
+    private static async Task ReceiveMessagesAsync(HttpContext context, Caller caller)
     {
-        Task<ReadOnlyMemory<byte>> ReadBodyAsync() =>
-            bodies.UseAsync(context, ConsensusLimits.BatchBytes, static body => ValueTask.FromResult<ReadOnlyMemory<byte>>(body.ToArray()));
-
-        context.Response.StatusCode = await inbox.ReceiveAsync(node, context.Request.Headers[PeerCredential.Header], ReadBodyAsync) switch
+        PeerCredential member = caller.Member ?? throw new RefusalException(
+            StatusCodes.Status401Unauthorized, $"the {PeerCredential.Header} header is not signed by a member of the committee");
+        using IDisposable slot = caller.Share.Batches.TryEnter()
+            ?? throw new RefusalException(StatusCodes.Status429TooManyRequests, "this member has too many requests in flight");
+        context.Response.StatusCode = await caller.Share.Messages.UseAsync(context, ConsensusLimits.BatchBytes, async body =>
         {
-            ConsensusInbox.Outcome.Taken => StatusCodes.Status204NoContent,
-            ConsensusInbox.Outcome.TooMany =>
-                throw new RefusalException(StatusCodes.Status429TooManyRequests, "this member has too many requests in flight"),
-            _ => throw new RefusalException(
-                StatusCodes.Status401Unauthorized, $"the {PeerCredential.Header} header is not signed by a member of the committee"),
-        };
+            await caller.Inbox.ReceiveMessagesAsync(member, body.Span);
+            return StatusCodes.Status204NoContent;
+        });
     }
 
-    private static async Task ReceiveTransactionsAsync(HttpContext context, ConsensusInbox inbox, RequestBodies bodies) =>
-        context.Response.StatusCode = await bodies.UseAsync(context, ConsensusLimits.BatchBytes, body =>
+    private static async Task ReceiveTransactionsAsync(HttpContext context, Caller caller) =>
+        context.Response.StatusCode = await caller.Share.Transactions.UseAsync(context, ConsensusLimits.BatchBytes, body =>
         {
-            inbox.ReceiveTransactions(body.Span);
+            caller.Inbox.ReceiveTransactions(body.Span);
             return ValueTask.FromResult(StatusCodes.Status204NoContent);
         });
 
-    private static async Task ServeDecisionsAsync(HttpContext context, ConsensusInbox inbox)
+    /// <summary>Waiting takes no reader's slot. If too many wait, the answer comes at once.</summary>
+    private static async Task ServeDecisionsAsync(HttpContext context, Caller caller)
     {
         if (!ulong.TryParse(context.GetRouteValue("height") as string, NumberStyles.None, CultureInfo.InvariantCulture, out ulong height))
             throw RefusalException.Malformed("Invalid URL: the height is not a whole number of 64 bits");
-        await context.OctetsAsync(await inbox.ServeDecisionsAsync(height, context.Request.Query["wait"] == "true", context.RequestAborted));
+        if (caller.Member?.Covers(PeerCredential.BodyOfFetch(height)) == false)
+            throw RefusalException.Malformed($"Invalid {PeerCredential.Header} header: it is signed for another height");
+        DecisionArchive archive = caller.Inbox.Decisions;
+        using (IDisposable? slot = context.Request.Query["wait"] == "true" ? caller.Share.Waits.TryEnter() : null)
+        {
+            if (slot is not null)
+                await archive.WaitAsync(height, context.RequestAborted);
+        }
+
+        await caller.Share.Reads.UseAsync(async () => await context.OctetsAsync(await archive.ServeAsync(height, context.RequestAborted)));
+    }
+
+    private sealed record Caller(ConsensusInbox Inbox, PeerCredential? Member, Share Share);
+
+    /// <summary>
+    /// What one member may occupy, or all strangers together. Nobody can use up another's share, and transactions cannot hold up votes.
+    /// </summary>
+    private sealed class Share(int requests, int bytes, TimeProvider time)
+    {
+        public ConcurrencyLimiter Batches { get; } = Limiters.Create(requests);
+
+        public ConcurrencyLimiter Waits { get; } = Limiters.Create(requests);
+
+        public RequestSlots Reads { get; } = new(requests);
+
+        public RequestBodies Messages { get; } = new(new MemoryBudget(bytes, time), MemoryWait);
+
+        public RequestBodies Transactions { get; } = new(new MemoryBudget(bytes, time), MemoryWait);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class SequencerRun : IAsyncDisposable
         await replica.StartAsync(CancellationToken.None);
         await (replay?.StartAsync(CancellationToken.None) ?? Task.CompletedTask);
         LedgerSequencer sequencer = await LedgerSequencer.StartAsync(
-            journal, founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, CancellationToken.None);
+            founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, CancellationToken.None);
         return new SequencerRun(journal, replica, replay, sequencer);
     }
 

@@ -33,7 +33,7 @@ public sealed class SyncPatienceTests : IAsyncLifetime
         LedgerFounding founding = new(SmallNetwork.Found(Keys), new BlsAggregateVerifier());
         _replica = new LedgerReplica(_journal, founding, _clock);
         _sequencer = await LedgerSequencer.StartAsync(
-            _journal, founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+            founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
         _submitters = new AccountSubmitters(
             new ProcessAccount(Keys.Account(NetworkFounder.GatewayAccount)), new Orderer(_sequencer), _replica, _clock);
     }

@@ -236,7 +236,7 @@ public sealed class AccountSubmitterTests
             LedgerFounding founding = new(ledger._genesis, new BlsAggregateVerifier());
             ledger._replica = new LedgerReplica(ledger._journal, founding, ledger._clock);
             ledger.Sequencer = await LedgerSequencer.StartAsync(
-                ledger._journal, founding, ledger._replica, ledger._clock,
+                founding, ledger._replica, ledger._clock,
                 new LedgerSequencerOptions { EarlyNonceWait = earlyNonceWait ?? TimeSpan.FromMilliseconds(20) },
                 NullLogger.Instance, TestContext.Current.CancellationToken);
             return ledger;

@@ -37,7 +37,7 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
     {
         await _replica.StartAsync(Cancel);
         _sequencer = await LedgerSequencer.StartAsync(
-            _journal, _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+            _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
     }
 
     public async ValueTask DisposeAsync()

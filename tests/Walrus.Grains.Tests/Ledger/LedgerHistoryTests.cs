@@ -153,7 +153,7 @@ public sealed class LedgerHistoryTests : IAsyncDisposable
         LedgerReplica replica = new(_journal, Founding, clock, new LocalLedgerSnapshots(_snapshots), options, events: log);
         await replica.StartAsync(Cancel);
         LedgerSequencer sequencer =
-            await LedgerSequencer.StartAsync(_journal, Founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+            await LedgerSequencer.StartAsync(Founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
         return new Process(replica, sequencer, log);
     }
 

@@ -96,7 +96,7 @@ public sealed class LedgerReplayTests : IAsyncDisposable
     {
         await _replay.StartAsync(Cancel);
         return await LedgerSequencer.StartAsync(
-            _journal, _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+            _founding, _replica, _clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
     }
 
     /// <summary>The header that a node signs at a height, or null if it signs none.</summary>

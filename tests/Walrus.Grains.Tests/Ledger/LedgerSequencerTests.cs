@@ -59,7 +59,7 @@ public sealed class LedgerSequencerTests
         LedgerFounding founding = new(SmallNetwork.Found(new KeyRing(folder: null, seed)), new BlsAggregateVerifier());
         NetworkClock clock = new(TimeProvider.System, Begin);
         return LedgerSequencer.StartAsync(
-            journal, founding, new LedgerReplica(journal, founding, clock), clock, new LedgerSequencerOptions(),
+            founding, new LedgerReplica(journal, founding, clock), clock, new LedgerSequencerOptions(),
             NullLogger.Instance, TestContext.Current.CancellationToken);
     }
 

@@ -102,7 +102,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
         NetworkClock clock = new(TimeProvider.System, Begin);
         LedgerReplica first = new(other, Founding, clock);
         await using (LedgerSequencer sequencer =
-            await LedgerSequencer.StartAsync(other, Founding, first, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel))
+            await LedgerSequencer.StartAsync(Founding, first, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel))
         {
             for (int i = 0; i < 12; i++)
                 await sequencer.AdvanceClockAsync(TimeSpan.FromSeconds(7));
@@ -141,7 +141,7 @@ public sealed class LedgerSnapshotTests : IAsyncDisposable
         using LedgerReplica replica = Replica(clock, options);
         await replica.StartAsync(Cancel);
         await using (LedgerSequencer sequencer =
-            await LedgerSequencer.StartAsync(_journal, Founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel))
+            await LedgerSequencer.StartAsync(Founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel))
         {
             for (int i = 0; i < blocks; i++)
                 await sequencer.AdvanceClockAsync(TimeSpan.FromSeconds(1));

@@ -31,10 +31,10 @@ public sealed class LedgerStarterTests
         Assert.Contains("no block came", replica.Trouble, StringComparison.Ordinal);
         await starter.StopAsync(Cancel);
         Assert.Single(warnings.Lines);
-        using (LedgerLead lead = await replica.LeadAsync(founding, Cancel))
+        await using (JournalWriter writer = await replica.LeadAsync(founding, Cancel))
         {
-            var block = lead.Machine.Prepare([], (ulong)clock.GetUtcNow().ToUnixTimeMilliseconds());
-            await lead.CommitAsync(block, lead.Position + 1, 1);
+            var block = writer.Machine.Prepare([], (ulong)clock.GetUtcNow().ToUnixTimeMilliseconds());
+            await writer.WriteAsync(block, movedTo: null, Cancel);
         }
 
         Assert.Null(replica.Trouble);

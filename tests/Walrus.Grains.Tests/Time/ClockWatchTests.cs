@@ -115,7 +115,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
         NetworkClock clock = new(_machine);
         LedgerReplica replica = new(_journal, _founding, clock);
         LedgerSequencer sequencer = await LedgerSequencer.StartAsync(
-            _journal, _founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
+            _founding, replica, clock, new LedgerSequencerOptions(), NullLogger.Instance, Cancel);
         StorageNodeClients clients = new(new OtherMachines(others), new RedStuffParameters(_founding.Genesis.Shards), TimeProvider.System);
         ClockWatch watch =
             new(clock, replica, new CommitteeDirectory(replica), new LocalNodes([]), clients, NullLogger<ClockWatch>.Instance);

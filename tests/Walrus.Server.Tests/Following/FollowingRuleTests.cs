@@ -31,8 +31,8 @@ public sealed class FollowingRuleTests : IAsyncLifetime
     private readonly MemoryLedgerJournal _journal = new();
     private readonly LedgerFounding _founding = new(Genesis, new BlsAggregateVerifier());
     private LedgerReplica _replica = null!;
-    private LedgerLead _lead = null!;
-    private BlockWriter _writer = null!;
+    private JournalWriter _lead = null!;
+    private FollowedBlocks _writer = null!;
 
     private ulong Height => _replica.Read(static machine => machine.Head.Height);
 
@@ -41,13 +41,13 @@ public sealed class FollowingRuleTests : IAsyncLifetime
         NetworkClock clock = new(_time);
         _replica = new LedgerReplica(_journal, _founding, clock);
         _lead = await _replica.LeadAsync(_founding, default);
-        _writer = new BlockWriter(_journal, _lead, new BlockDates(clock, new FollowSettings([])), until: static _ => false);
+        _writer = new FollowedBlocks(_lead, new BlockDates(clock, new FollowSettings([])));
     }
 
     public async ValueTask DisposeAsync()
     {
         _writer.Dispose();
-        _lead.Dispose();
+        await _lead.DisposeAsync();
         _replica.Dispose();
         await _journal.DisposeAsync();
     }

@@ -43,7 +43,7 @@ public sealed class JoinCampaign : IAsyncLifetime
             await Until($"it has block {height}", () => erin.Height >= height, limit: ReplayLimit);
             erin.IsCutOff = true;
             await AssertCatchingUpAsync(erin, old);
-            await Until("its download has broken off", () => !erin.Server.Services.GetRequiredService<DecisionSync>().IsBehind);
+            await Until("its download has broken off", () => !erin.Server.Services.GetRequiredService<DecisionFetcher>().IsBehind);
             erin.IsCutOff = false;
         }
 

@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Walrus.Consensus;
 using Walrus.Core;
 using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
-using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Transactions;
@@ -12,16 +14,17 @@ namespace Walrus.Grains.Consensus;
 
 /// <summary>
 /// One height, as all nodes of this process share it: its context, and the blocks that are built and proposed for it.
-/// Blocks are executed on a layer above the replica's state, which is then dropped. Only the journal changes the replica.
+/// Blocks are executed on a layer above the replica's state, which is then dropped. Only the journal changes the replica. Thread-safe.
 /// </summary>
 internal sealed class HeightBlocks(
     HeightContext context, CertifyingCommittee keys, bool duringChallenge, LedgerReplica replica, TransactionPool pool,
-    CertificateChecks certificates)
+    TimeProvider time)
 {
     // By then, a step that its member sent to everyone has reached an honest proposer too.
     private static readonly TimeSpan FairWait = TimeSpan.FromMilliseconds(500);
 
-    private readonly Dictionary<Digest, (ReadOnlyMemory<byte> Body, Block Block)> _valid = [];
+    private readonly ConcurrentDictionary<Digest, ValidBlock> _valid = [];
+    private readonly ConditionalWeakTable<Candidate, Candidate> _invalid = [];
 
     public HeightContext Context => context;
 
@@ -33,58 +36,46 @@ internal sealed class HeightBlocks(
     /// <summary>Returns null if the height is over.</summary>
     public Input.BlockBuilt? Build(Output.BuildBlock request)
     {
-        List<SignedTransaction> transactions = pool.SelectBlock();
-        if (replica.Read(machine => Execute(machine, transactions, (ulong)request.TimestampMs)) is not { } block)
+        List<SignedTransaction> transactions = pool.SelectBlock(ConsensusLimits.TransactionBytes);
+        if (Execute(transactions, (ulong)request.TimestampMs)?.Block is not { } block)
             return null;
-        (Digest header, byte[] body) = (block.Header.ComputeHash().ToDigest(), BcsFormat.ToBytes(block));
-        _valid[header] = (body, block);
+        Digest header = block.Header.ComputeHash().ToDigest();
+        byte[] body = BcsFormat.ToBytes(block);
+        _valid[header] = new ValidBlock(body, block, OmitsStep: false);
         return new Input.BlockBuilt(request, header, body);
     }
 
+    public bool IsExecuted(Candidate candidate) => FindValid(candidate) is not null || _invalid.TryGetValue(candidate, out _);
+
+    /// <summary>Executes the block, unless that has been done.</summary>
     public bool IsValid(Candidate candidate)
     {
-        if (_valid.TryGetValue(candidate.Envelope.Header, out var known) && known.Body.Span.SequenceEqual(candidate.Body.Span))
-            return known.Block.Header.TimestampMs == (ulong)candidate.TimestampMs;
-        if (Decode(candidate) is not { } block)
-            return false;
-
-        // Signatures are most of the work, and the replica's readers should not wait for them.
-        foreach (SignedTransaction signed in block.Transactions)
+        if (IsExecuted(candidate))
+            return FindValid(candidate) is not null;
+        List<SignedTransaction[]> dueSteps = duringChallenge ? FindDueSteps() : [];
+        if (Decode(candidate) is not { } block || !GivesItsHeader(block))
         {
-            pool.Recognize(signed);
-            if (!signed.HasValidSignature)
-                return false;
-            certificates.CheckAhead(signed);
+            _invalid.AddOrUpdate(candidate, candidate);
+            return false;
         }
 
-        Block? executed = replica.Read(machine => Execute(machine, block.Transactions, block.Header.TimestampMs));
-        if (executed?.Header != block.Header || executed.Transactions.Length != block.Transactions.Length)
-            return false;
-        _valid[candidate.Envelope.Header] = (candidate.Body, block);
+        _valid[candidate.Envelope.Header] = new ValidBlock(candidate.Body, block, OmitsStep(block, dueSteps));
         return true;
     }
 
     /// <summary>
     /// During a challenge, a block must not omit a member's step: that could cost the member its reward.
-    /// The rule ends once an honest member must have had a round, so a member that shows each node another step cannot stall the ledger.
+    /// The rule ends once an honest member must have had a round, so it cannot stall the ledger.
     /// </summary>
-    public bool IsFair(Candidate candidate)
-    {
-        if (!duringChallenge || WeightOfRoundsBefore(candidate.Envelope.Round) > context.Validators.MaxFaulty)
-            return true;
-        IEnumerable<TransactionDigest> included =
-            _valid[candidate.Envelope.Header].Block.Transactions.Select(static signed => signed.Digest);
-        return !pool.FindChallengeSteps(FairWait).Except(included).Any();
-    }
+    public bool IsFair(Candidate candidate) =>
+        !_valid[candidate.Envelope.Header].OmitsStep || WeightOfRoundsBefore(candidate.Envelope.Round) > context.Validators.MaxFaulty;
 
     /// <summary>The journal's entry for the decision of this height.</summary>
     public (Seal Seal, byte[] Entry) Record(Decision decision)
     {
         Candidate block = decision.Block;
         Seal seal = Seal.Of(decision, context.Rotation.After(block.Envelope, block.TimestampMs, duringChallenge));
-        Block decoded = _valid.TryGetValue(block.Envelope.Header, out var known)
-            ? known.Block
-            : BcsFormat.FromBytes<Block>(block.Body.Span);
+        Block decoded = FindValid(block)?.Block ?? BcsFormat.FromBytes<Block>(block.Body.Span);
         return (seal, BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Appended(decoded) { Seal = BcsFormat.ToBytes(seal) }));
     }
 
@@ -105,9 +96,50 @@ internal sealed class HeightBlocks(
         }
     }
 
-    private Block? Execute(LedgerMachine machine, IReadOnlyList<SignedTransaction> transactions, ulong timestampMs) =>
-        machine.Head.Height + 1 == context.Height ? machine.Prepare(transactions, timestampMs).Produced.Block : null;
+    private ValidBlock? FindValid(Candidate candidate) =>
+        _valid.TryGetValue(candidate.Envelope.Header, out ValidBlock? known)
+        && known.Block.Header.TimestampMs == (ulong)candidate.TimestampMs
+        && known.Body.Span.SequenceEqual(candidate.Body.Span)
+            ? known
+            : null;
+
+    private bool GivesItsHeader(Block block)
+    {
+        foreach (SignedTransaction signed in block.Transactions)
+            pool.Recognize(signed);
+        Block? executed = Execute(block.Transactions, block.Header.TimestampMs)?.Block;
+        return executed?.Header == block.Header && executed.Transactions.Length == block.Transactions.Length;
+    }
+
+    /// <summary>Each member's transactions up to its first step that has waited here long enough.</summary>
+    private List<SignedTransaction[]> FindDueSteps() => pool.Read<List<SignedTransaction[]>>(accounts =>
+        [.. from ready in accounts
+            let step = ready.FirstOrDefault(entry => entry.IsChallengeStep && time.GetElapsedTime(entry.Arrived) >= FairWait)
+            where step is not null
+            select ready.TakeWhile(entry => entry.Nonce <= step.Nonce).Select(static entry => entry.Signed).ToArray()]);
+
+    /// <summary>
+    /// Whether a step would still succeed after the block. It would not if the block has any transaction with its nonce, so a member gains
+    /// nothing by showing each node another step, or a forged one.
+    /// </summary>
+    private bool OmitsStep(Block block, List<SignedTransaction[]> dueSteps)
+    {
+        HashSet<(Address, ulong)> included = [.. block.Transactions.Select(PlaceOf)];
+        SignedTransaction[][] omitted = [.. dueSteps.Where(queue => !included.Contains(PlaceOf(queue[^1])))];
+        if (omitted.Length == 0)
+            return false;
+        HashSet<TransactionDigest> steps = [.. omitted.Select(static queue => queue[^1].Digest)];
+        ProducedBlock? longer = Execute([.. block.Transactions, .. omitted.SelectMany(static queue => queue)], block.Header.TimestampMs);
+        return longer?.Outcomes.Any(outcome => steps.Contains(outcome.Digest) && outcome.Effects?.Status == TransactionStatus.Ok) == true;
+
+        static (Address, ulong) PlaceOf(SignedTransaction signed) => (signed.Transaction.Sender, signed.Transaction.Nonce);
+    }
+
+    private ProducedBlock? Execute(IReadOnlyList<SignedTransaction> transactions, ulong timestampMs) =>
+        replica.Execute(machine => machine.Head.Height + 1 == context.Height ? machine.Prepare(transactions, timestampMs).Produced : null);
 
     private int WeightOfRoundsBefore(int round) => Enumerable.Range(0, Math.Min(round, context.Validators.Count))
         .Sum(earlier => context.Validators.Members[context.Rotation.ProposerOf(earlier)].Weight);
+
+    private sealed record ValidBlock(ReadOnlyMemory<byte> Body, Block Block, bool OmitsStep);
 }

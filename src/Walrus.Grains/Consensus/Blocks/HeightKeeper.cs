@@ -12,12 +12,11 @@ namespace Walrus.Grains.Consensus;
 /// Connects consensus to this operator's journal: reads each height's context from the replica, and has decisions appended.
 /// </summary>
 internal sealed class HeightKeeper(
-    LedgerReplica replica, LedgerFounding founding, TransactionPool pool, DecisionSync sync, ConsensusWatch watch, IGrainFactory grains,
-    NetworkClock clock, LedgerSequencerOptions options)
+    LedgerReplica replica, TransactionPool pool, DecisionArchive archive, ConsensusWatch watch, IConsensusIo io, NetworkClock clock,
+    LedgerSequencerOptions options)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly CertificateChecks _certificates = new(replica, founding.Certificates);
     private HeightContext? _last;
     private Seal? _appended;
     private long _emptyBlockAtMs;
@@ -48,7 +47,7 @@ internal sealed class HeightKeeper(
         // After a move of the clock, a block shows the new time at once.
         _emptyBlockAtMs = _last is not null && _last.ClockOffsetMs != facts.OffsetMs ? 0 : facts.EmptyBlockAtMs;
         _last = new HeightContext(head.Height + 1, rotation, (long)head.TimestampMs, facts.OffsetMs, facts.SkewMs);
-        return new HeightBlocks(_last, facts.Committee.Certifying, facts.DuringChallenge, replica, pool, _certificates);
+        return new HeightBlocks(_last, facts.Committee.Certifying, facts.DuringChallenge, replica, pool, clock.Underlying);
     }
 
     /// <summary>The time until a block is due without a transaction. Once it is due, the round's own timers take over.</summary>
@@ -60,12 +59,11 @@ internal sealed class HeightKeeper(
     public async Task AppendAsync(HeightBlocks height, Decision decision, CancellationToken cancellationToken)
     {
         (_appended, byte[] entry) = height.Record(decision);
-        IDecidedBlocks journal = grains.GetGrain<IDecidedBlocks>(0);
         while (!height.IsOver)
         {
             try
             {
-                long head = await journal.AppendDecidedAsync(decision.Height, entry).WaitAsync(cancellationToken);
+                long head = await io.AppendDecidedAsync(decision.Height, entry).WaitAsync(cancellationToken);
                 await replica.WaitForPositionAsync(head, cancellationToken);
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested && !replica.HasFailed)
@@ -94,7 +92,7 @@ internal sealed class HeightKeeper(
         {
             try
             {
-                return await sync.FindSealAsync(height, cancellationToken);
+                return await archive.FindSealAsync(height, cancellationToken);
             }
             catch (IOException)
             {

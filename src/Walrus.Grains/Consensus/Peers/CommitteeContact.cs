@@ -17,8 +17,8 @@ namespace Walrus.Grains.Consensus;
 /// does one on an idle network, so only asking the members can tell. Thread-safe.
 /// </summary>
 internal sealed class CommitteeContact(
-    LedgerReplica replica, CommitteeProbe probe, LocalVoters voters, DecisionSync sync, ConsensusWatch watch, NetworkClock clock)
-    : BackgroundService
+    LedgerReplica replica, CommitteeProbe probe, LocalVoters voters, DecisionFetcher fetcher, ConsensusWatch watch, LoopEvents events,
+    NetworkClock clock) : BackgroundService
 {
     /// <summary>A process that takes part may lag by so many blocks for a moment.</summary>
     public const ulong UsualLag = 16;
@@ -36,9 +36,6 @@ internal sealed class CommitteeContact(
     private (ulong Height, long Since) _undecided;
     private volatile Shortage? _shortage;
 
-    /// <summary>Called with a member that has blocks which this process lacks.</summary>
-    public Action<NodeId>? FoundAhead { get; set; }
-
     /// <summary>The last block that the committee is known to have decided.</summary>
     public ulong ProvenHeight => Volatile.Read(ref _proven);
 
@@ -49,7 +46,7 @@ internal sealed class CommitteeContact(
     public bool IsBehind => ProvenHeight > Head + (IsConfirmed ? UsualLag : 0);
 
     /// <summary>Whether some member says that it has later blocks.</summary>
-    public bool HearsOfLaterBlocks => sync.IsBehind;
+    public bool HearsOfLaterBlocks => fetcher.IsBehind;
 
     /// <summary>Why this process gets no transaction decided, in words for any caller; null unless that is known.</summary>
     public string? Halt => watch.Waiting is var waiting && waiting < SlowBlock ? null
@@ -124,7 +121,7 @@ internal sealed class CommitteeContact(
 
     private async Task FollowHeightAsync(CancellationToken stopping)
     {
-        if (!IsConfirmed || IsBehind || sync.IsBehind)
+        if (!IsConfirmed || IsBehind || fetcher.IsBehind)
             await FindTargetAsync(stopping);
     }
 
@@ -173,7 +170,7 @@ internal sealed class CommitteeContact(
         bool hasLostRecord = health.VotedHeight is null && health.Problems.Contains(NodeHandicaps.NotVoting);
         claims.Add(new HeightClaim(seat.Weight, decided, hasLostRecord ? null : Math.Max(decided, health.VotedHeight ?? 0)));
         if (decided > Head + 1)
-            FoundAhead?.Invoke(seat.Node.Id.ToNodeId());
+            events.Post(new LoopEvent.FoundAhead(seat.Node.Id.ToNodeId(), decided + 1));
     }
 
     private void Learn(HeightClaims claims)

@@ -1,54 +1,40 @@
-using System.Collections.Concurrent;
+using Walrus.Consensus;
 using Walrus.Core.Bcs;
-using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger;
+using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Consensus;
 
-/// <summary>The consensus routes of this process's nodes, apart from HTTP: who may send, and how much.</summary>
-internal sealed class ConsensusInbox(ConsensusLoop loop, TransactionPool pool, DecisionSync decisions, LedgerReplica replica)
+/// <summary>The consensus routes of this process's nodes, apart from HTTP.</summary>
+internal sealed class ConsensusInbox(
+    ConsensusLoop loop, LoopEvents events, LocalVoters voters, TransactionPool pool, DecisionArchive decisions, LedgerFounding founding,
+    LedgerReplica replica)
 {
-    // An honest peer has four requests in flight, and a few more that it has abandoned.
-    private const int MaxRequestsPerPeer = 8;
+    private readonly CertificateChecks _certificates = new(replica, founding.Certificates);
 
-    private readonly ConcurrentDictionary<(ObjectId From, string To), int> _requests = [];
+    public DecisionArchive Decisions => decisions;
 
-    public enum Outcome
-    {
-        Taken,
-        NotMember,
-        TooMany,
-    }
+    /// <summary>The member that signed a request to this node; null for a stranger.</summary>
+    public PeerCredential? FindMember(LocalNode node, string? header) =>
+        loop.IsRunning
+        && voters.OfNodes.FirstOrDefault(voter => voter.Node == node) is { } receiver
+        && PeerCredential.Verify(replica.Read(static machine => machine.Network), receiver.Id.ToObjectId(), header) is { } credential
+        && replica.Read(machine => IsMember(machine, credential))
+            ? credential
+            : null;
 
-    /// <summary>Takes a batch of messages, and returns when they are handled. That slows down a peer that floods.</summary>
+    /// <summary>Takes a batch of messages, and completes when they are handled.</summary>
     /// <exception cref="BcsException">The body is malformed, or not the one that was signed.</exception>
-    public async Task<Outcome> ReceiveAsync(LocalNode node, string? header, Func<Task<ReadOnlyMemory<byte>>> readBody)
+    public Task ReceiveMessagesAsync(PeerCredential member, ReadOnlySpan<byte> body)
     {
-        if (!loop.IsRunning
-            || loop.FindId(node) is not { } to
-            || PeerCredential.Verify(replica.Read(static machine => machine.Network), to.ToObjectId(), header) is not { } credential
-            || !replica.Read(machine => IsMember(machine, credential)))
-        {
-            return Outcome.NotMember;
-        }
-
-        (ObjectId, string) link = (credential.From, node.Name);
-        try
-        {
-            if (_requests.AddOrUpdate(link, 1, static (_, count) => count + 1) > MaxRequestsPerPeer)
-                return Outcome.TooMany;
-            ReadOnlyMemory<byte> body = await readBody();
-            if (!credential.Covers(body.Span))
-                throw new BcsException("The body is not the one that the sender signed.");
-            await loop.DeliverAsync(credential.From.ToNodeId(), to, MessageFormat.ReadAll(body.Span, ConsensusLimits.BatchItems));
-            return Outcome.Taken;
-        }
-        finally
-        {
-            _requests.AddOrUpdate(link, 0, static (_, count) => count - 1);
-        }
+        if (!member.Covers(body))
+            throw new BcsException("The body is not the one that the sender signed.");
+        // One event for each, because a decision must be appended before the next message is looked at.
+        foreach (Message message in MessageFormat.ReadAll(body, ConsensusLimits.BatchItems))
+            events.Post(new LoopEvent.Received(member.From.ToNodeId(), member.To.ToNodeId(), message));
+        return events.WhenHandledAsync();
     }
 
     /// <summary>Takes transactions that another process forwards, each with its length.</summary>
@@ -61,18 +47,19 @@ internal sealed class ConsensusInbox(ConsensusLoop loop, TransactionPool pool, D
         BcsReader reader = new(body);
         for (int count = 0; reader.Remaining > 0; count++)
         {
-            if (count == ConsensusLimits.BatchItems || !pool.TryAddForwarded(reader.Bytes().ToArray()))
+            byte[] bytes = reader.Bytes().ToArray();
+            if (count == ConsensusLimits.BatchItems || !SubmissionChecks.TryRead(bytes, out SignedTransaction? signed, out _))
                 throw new BcsException($"Expected at most {ConsensusLimits.BatchItems} transactions with valid signatures.");
+            if (!pool.AddForwarded(signed))
+                continue;
+            _certificates.CheckAhead(signed);
+            events.Wake();
         }
     }
-
-    public Task<ReadOnlyMemory<byte>> ServeDecisionsAsync(ulong from, bool wait, CancellationToken cancellationToken) =>
-        decisions.ServeAsync(from, wait, cancellationToken);
 
     /// <summary>Around an epoch change, the sender may be a block ahead or behind.</summary>
     private static bool IsMember(LedgerMachine machine, PeerCredential sender) =>
         machine.FindNode(sender.From)?.Account == sender.Account
-        && (machine.CurrentCommittee.Find(sender.From) ?? machine.NextCommittee?.Find(sender.From) ?? machine.PreviousCommittee?.Find(
-            sender.From))
-            is not null;
+        && new[] { machine.CurrentCommittee, machine.NextCommittee, machine.PreviousCommittee }
+            .Any(committee => committee?.Find(sender.From) is not null);
 }

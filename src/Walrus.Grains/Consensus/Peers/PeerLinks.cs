@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net.Http.Headers;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
@@ -7,7 +8,6 @@ using Walrus.Consensus;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Networks;
 
@@ -17,6 +17,10 @@ namespace Walrus.Grains.Consensus;
 internal static class ConsensusLimits
 {
     public const int BlockBytes = 2 << 20;
+
+    /// <summary>What a proposer fills a block with. The rest is for the header and the transactions' lengths.</summary>
+    public const int TransactionBytes = BlockBytes - (9 << 10);
+
     public const int BatchBytes = 4 << 20;
     public const int BatchItems = 256;
 }
@@ -32,8 +36,8 @@ internal sealed partial class PeerLinks(
     private readonly StorageNodeClients _clients =
         new(parts.Connector ?? shared, new RedStuffParameters(founding.Genesis.Shards), clock.Underlying);
 
-    // Only the consensus loop uses it. Transactions have no sender.
-    private readonly Dictionary<(NodeId? From, NodeId To), Outbox> _outboxes = [];
+    // Only the consensus loop uses it.
+    private readonly Dictionary<(NodeId? From, NodeId To, string Path), Outbox> _outboxes = [];
 
     private readonly ConcurrentDictionary<NodeId, bool> _unreachable = [];
 
@@ -42,21 +46,23 @@ internal sealed partial class PeerLinks(
 
     public void NoteHeard(NodeId peer) => _unreachable.TryRemove(peer, out _);
 
-    public void SendMessage(LocalNode sender, NodeId from, NodeId to, byte[] message) =>
-        OutboxOf(from, to, body => PostAsync(
-            to, "v1/consensus/messages", body, PeerCredential.Create(_network, from.ToObjectId(), to.ToObjectId(), sender.Account, body)))
-            .Add(message);
-
-    public void SendTransaction(NodeId to, byte[] framed) =>
-        OutboxOf(from: null, to, body => PostAsync(to, "v1/consensus/transactions", body, credential: null)).Add(framed);
+    /// <summary>Queues an item for a route of a peer. A sender that is a member shows that, and gets its own share there.</summary>
+    public void Send(Voter? sender, NodeId to, string path, byte[] item)
+    {
+        if (!_outboxes.TryGetValue((sender?.Id, to, path), out Outbox? outbox))
+            _outboxes[(sender?.Id, to, path)] = outbox = new Outbox(body => PostAsync(sender, to, path, body));
+        outbox.Add(item);
+    }
 
     /// <summary>Unverified decisions from a height on. The peer may wait for the first one. A failure gives none.</summary>
-    public async Task<List<Decision>> FetchDecisionsAsync(NodeId peer, ulong from, bool wait, CancellationToken cancellationToken)
+    public async Task<List<Decision>> FetchDecisionsAsync(
+        Voter? asker, NodeId peer, ulong from, bool wait, CancellationToken cancellationToken)
     {
         string path = string.Create(CultureInfo.InvariantCulture, $"v1/consensus/decisions/{from}{(wait ? "?wait=true" : "")}");
         try
         {
-            using PooledBytes body = await ChannelTo(peer).GetBytesAsync(path, ConsensusLimits.BatchBytes, Timeout, cancellationToken);
+            using PooledBytes body = await ChannelTo(peer).GetBytesAsync(
+                path, ConsensusLimits.BatchBytes, Timeout, cancellationToken, Identify(asker, peer, PeerCredential.BodyOfFetch(from)));
             NoteHeard(peer);
             return [.. MessageFormat.ReadAll(body.Memory.Span, ConsensusLimits.BatchItems).OfType<Decision>()];
         }
@@ -67,16 +73,18 @@ internal sealed partial class PeerLinks(
         }
     }
 
-    private Outbox OutboxOf(NodeId? from, NodeId to, Func<byte[], Task> post) =>
-        _outboxes.GetValueOrDefault((from, to)) ?? (_outboxes[(from, to)] = new Outbox(post));
+    private Action<HttpRequestHeaders>? Identify(Voter? sender, NodeId to, byte[] body) => sender?.Node is { } node
+        ? headers => headers.TryAddWithoutValidation(
+            PeerCredential.Header, PeerCredential.Create(_network, sender.Id.ToObjectId(), to.ToObjectId(), node.Account, body))
+        : null;
 
-    private async Task PostAsync(NodeId to, string path, byte[] body, string? credential)
+    private async Task PostAsync(Voter? sender, NodeId to, string path, byte[] body)
     {
         try
         {
             await ChannelTo(to).SendAsync(
                 HttpMethod.Post, path, new UploadContent(body), Timeout, static (_, _) => Task.FromResult(true), CancellationToken.None,
-                credential is null ? null : headers => headers.TryAddWithoutValidation(PeerCredential.Header, credential));
+                Identify(sender, to, body));
             NoteHeard(to);
         }
         // A peer chooses its URL and its answers, so any failure can be its doing. What matters is sent again.

@@ -21,11 +21,14 @@ internal sealed partial class LocalVoters(
     private readonly HashSet<string> _usedPermits = [];
     private volatile Voter[] _ofNodes = [];
 
-    public Voter Observer => field ??= new Voter(default, node: null, record: null, _network, founding.Signatures, _startedAtMs);
+    public Voter Observer => field ??= NewVoter(default, node: null);
 
     public IReadOnlyList<Voter> OfNodes => _ofNodes;
 
     public IEnumerable<Voter> All => _ofNodes.Append(Observer);
+
+    /// <summary>The running nodes that are in the committee.</summary>
+    public IEnumerable<Voter> Members => _ofNodes.Where(static voter => voter is { IsRunning: true, IsMember: true });
 
     public Voter? Find(NodeId id) => Array.Find(_ofNodes, voter => voter.Id == id);
 
@@ -55,7 +58,7 @@ internal sealed partial class LocalVoters(
             .. from node in nodes.All.Except(_ofNodes.Select(static voter => voter.Node!))
                let known = machine.Nodes().FirstOrDefault(other => other.Name == node.Name && other.Account == node.Account.Address)
                where known is not null
-               select new Voter(known.Id.ToNodeId(), node, _records[node.Name], _network, founding.Signatures, _startedAtMs),
+               select NewVoter(known.Id.ToNodeId(), node),
         ];
     }
 
@@ -73,6 +76,9 @@ internal sealed partial class LocalVoters(
                 voter.Handle(new Input.OverrideLostRecord(), clock.WallMilliseconds);
         }
     }
+
+    private Voter NewVoter(NodeId id, LocalNode? node) =>
+        new(id, node, node is null ? null : _records[node.Name], _network, parts.Signer, founding.Signatures, _startedAtMs);
 
     private void UseUp(string node, string permit)
     {

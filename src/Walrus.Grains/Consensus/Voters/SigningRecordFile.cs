@@ -9,7 +9,8 @@ namespace Walrus.Grains.Consensus;
 
 /// <summary>
 /// A node's signing record on disk (consensus 7). Two files are overwritten in turn, so a write costs one sync, and a torn write leaves
-/// the record before it. Nothing that a torn write covers has left the node.
+/// the record before it. Nothing that a torn write covers has left the node. The synced record is then copied over the older one, so that
+/// later damage to one file cannot bring back a record whose successor has been acted on.
 /// </summary>
 internal sealed class SigningRecordFile(IStorageDevice device, string node)
 {
@@ -43,16 +44,30 @@ internal sealed class SigningRecordFile(IStorageDevice device, string node)
         _writer.Clear();
         MessageFormat.WriteRecord(_writer, record);
         int slot = (int)((_writes + 1) % 2);
-        bool isNew = !_exists[slot];
-        using IStorageFile file = isNew && !device.List().Contains(NameOf(slot))
-            ? device.Create(NameOf(slot))
-            : device.Open(NameOf(slot), FileAccess.ReadWrite);
-        await file.WriteAsync(0, [Frame(_writes + 1, _writer.Written.Span)]);
-        await file.SyncAsync();
-        if (isNew)
-            device.SyncNames();
-        (_exists[slot], Synced) = (true, record);
+        byte[] frame = Frame(_writes + 1, _writer.Written.Span);
+        using (IStorageFile file = Open(slot))
+        {
+            await file.WriteAsync(0, [frame]);
+            await file.SyncAsync();
+        }
+
+        Synced = record;
         _writes++;
+        using IStorageFile copy = Open(1 - slot);
+        await copy.WriteAsync(0, [frame]);
+    }
+
+    private IStorageFile Open(int slot)
+    {
+        if (!_exists[slot])
+        {
+            if (!device.List().Contains(NameOf(slot)))
+                device.Create(NameOf(slot)).Dispose();
+            device.SyncNames();
+            _exists[slot] = true;
+        }
+
+        return device.Open(NameOf(slot), FileAccess.ReadWrite);
     }
 
     private static byte[] Frame(ulong number, ReadOnlySpan<byte> record)

@@ -10,8 +10,8 @@ namespace Walrus.Grains.Consensus;
 /// Without a node, it only verifies decisions.
 /// </summary>
 internal sealed class Voter(
-    NodeId id, LocalNode? node, SigningRecordFile? record, Digest network, IAggregateVerifier signatures, long startedAtMs)
-    : ISignatureScheme, IBlockValidator
+    NodeId id, LocalNode? node, SigningRecordFile? record, Digest network, VoteSigner signer, IAggregateVerifier signatures,
+    long startedAtMs) : ISignatureScheme, IBlockValidator
 {
     private readonly List<Output> _outputs = [];
     private readonly Dictionary<ValidatorSet, CertifyingCommittee> _keys = [];
@@ -84,12 +84,31 @@ internal sealed class Voter(
         }
     }
 
-    public byte[] Sign(ReadOnlySpan<byte> message) => node!.ProtocolKey.Sign(message).Bytes.ToArray();
+    public byte[] Sign(ReadOnlySpan<byte> message) => signer.Sign(node!.ProtocolKey, message);
 
     public bool Verify(ValidatorSet validators, ReadOnlySpan<int> signers, ReadOnlySpan<byte> message, byte[] signature) =>
         signatures.IsSignedBy(_keys[validators], [.. signers.ToArray().Select(static signer => (ushort)signer)], message, signature);
 
-    public byte[]? Aggregate(IReadOnlyList<byte[]> signatures)
+    public byte[]? Aggregate(IReadOnlyList<byte[]> signatures) => signer.Aggregate(signatures);
+
+    public bool IsExecuted(Candidate block) => _height.IsExecuted(block);
+
+    public bool IsValid(Candidate block)
+    {
+        bool isValid = _height.IsValid(block);
+        HasSeenBlock |= isValid;
+        return isValid;
+    }
+
+    public bool IsFair(Candidate block) => _height.IsFair(block);
+}
+
+/// <summary>Makes BLS signatures and adds them up. The simulator replaces it with cheaper ones.</summary>
+internal class VoteSigner
+{
+    public virtual byte[] Sign(BlsSecretKey key, ReadOnlySpan<byte> message) => key.Sign(message).Bytes.ToArray();
+
+    public virtual byte[]? Aggregate(IReadOnlyList<byte[]> signatures)
     {
         List<BlsSignature> parsed = new(signatures.Count);
         foreach (byte[] bytes in signatures)
@@ -101,13 +120,4 @@ internal sealed class Voter(
 
         return BlsSignature.Aggregate(parsed).Bytes.ToArray();
     }
-
-    public bool IsValid(Candidate block)
-    {
-        bool isValid = _height.IsValid(block);
-        HasSeenBlock |= isValid;
-        return isValid;
-    }
-
-    public bool IsFair(Candidate block) => _height.IsFair(block);
 }

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
@@ -10,9 +12,10 @@ namespace Walrus.Grains.Consensus;
 /// signature. It travels in a header, so a stranger is refused before its body is read.
 /// </summary>
 /// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
 /// <param name="Account">The account that signed. The receiver must check that it is the sender's.</param>
 /// <param name="BodyHash">SHA-256 of the batch.</param>
-internal sealed record PeerCredential(ObjectId From, Address Account, Bytes32 BodyHash)
+internal sealed record PeerCredential(ObjectId From, ObjectId To, Address Account, Bytes32 BodyHash)
 {
     public const string Header = "Walrus-Peer";
 
@@ -32,9 +35,12 @@ internal sealed record PeerCredential(ObjectId From, Address Account, Bytes32 Bo
             return null;
         ReadOnlySpan<byte> claim = bytes[..64], publicKey = bytes[64..96];
         return Ed25519Account.IsSigned(publicKey, SignedBytes(network, to, claim), bytes[96..])
-            ? new PeerCredential(new ObjectId(claim[..32]), Ed25519Account.AddressOf(publicKey), new Bytes32(claim[32..]))
+            ? new PeerCredential(new ObjectId(claim[..32]), to, Ed25519Account.AddressOf(publicKey), new Bytes32(claim[32..]))
             : null;
     }
+
+    /// <summary>A request for decisions has no body, so its sender signs the height.</summary>
+    public static byte[] BodyOfFetch(ulong from) => Encoding.ASCII.GetBytes(from.ToString(CultureInfo.InvariantCulture));
 
     public bool Covers(ReadOnlySpan<byte> body) => new Bytes32(SHA256.HashData(body)) == BodyHash;
 

@@ -21,7 +21,6 @@ internal sealed class LedgerCopier : BackgroundService
     // Longer than an idle orderer pauses between two blocks.
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(45);
 
-    private readonly ILedgerJournal _journal;
     private readonly LedgerFounding _founding;
     private readonly LedgerReplica _replica;
     private readonly LedgerArchive _archive;
@@ -31,10 +30,10 @@ internal sealed class LedgerCopier : BackgroundService
     private Task? _started;
 
     public LedgerCopier(
-        ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, LedgerArchive archive, LedgerSources sources,
+        LedgerFounding founding, LedgerReplica replica, LedgerArchive archive, LedgerSources sources,
         BlockDates dates, LedgerRetention retention, NetworkClock clock)
     {
-        (_journal, _founding, _replica, _archive, _sources) = (journal, founding, replica, archive, sources);
+        (_founding, _replica, _archive, _sources) = (founding, replica, archive, sources);
         (Dates, _time) = (dates, clock.Underlying);
         (replica.Copier, replica.Retention) = (this, retention);
     }
@@ -118,22 +117,21 @@ internal sealed class LedgerCopier : BackgroundService
     /// <summary>Copies until the journal fails, the process stops, or <see cref="Until"/> holds.</summary>
     private async Task CopyAsync(CancellationToken stopping)
     {
-        using LedgerLead lead = await _replica.LeadAsync(_founding, stopping);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, lead.Ending);
-        using BlockWriter writer = new(_journal, lead, Dates, Until);
+        await using JournalWriter writer = await _replica.LeadAsync(_founding, stopping);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, writer.Ending);
+        using FollowedBlocks blocks = new(writer, Dates);
         Task[] loops =
         [
-            .. _sources.Contacts.Select(contact => FollowContactAsync(contact, writer, ending.Token)),
-            FollowMembersAsync(writer, ending.Token),
+            .. _sources.Contacts.Select(contact => FollowContactAsync(contact, blocks, ending.Token)),
+            FollowMembersAsync(blocks, ending.Token),
         ];
         Task first = await Task.WhenAny(loops);
         await ending.CancelAsync();
         await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _journal.ReleaseWriterAsync();
         await first;
     }
 
-    private async Task FollowContactAsync(LedgerSources.Contact contact, BlockWriter writer, CancellationToken ending)
+    private async Task FollowContactAsync(LedgerSources.Contact contact, FollowedBlocks blocks, CancellationToken ending)
     {
         while (!_replica.Read(Until))
         {
@@ -147,7 +145,7 @@ internal sealed class LedgerCopier : BackgroundService
                 BlockRange range = await source.GetBlocksAsync(before + 1, BlockRange.MaxBlocks, wait, ending);
                 await RequireSameHistoryAsync(source.Url, range, before, ending);
                 Dates.Observe(range.Head);
-                await writer.WriteAsync(range.Blocks, ending);
+                await blocks.WriteAsync(range.Blocks, ending);
                 Report(contact, failure: null);
             }
             catch (LedgerForkedException forked)
@@ -188,13 +186,13 @@ internal sealed class LedgerCopier : BackgroundService
         }
     }
 
-    private async Task FollowMembersAsync(BlockWriter writer, CancellationToken ending)
+    private async Task FollowMembersAsync(FollowedBlocks blocks, CancellationToken ending)
     {
-        SignedBlocks signed = new(_replica, _founding, writer);
+        SignedBlocks signed = new(_replica, _founding, blocks);
         while (!_replica.Read(Until))
         {
             await Task.Delay(Pause, _time, ending);
-            if (_sources.Working.Any() && _time.GetElapsedTime(writer.LastWrite) < Silence)
+            if (_sources.Working.Any() && _time.GetElapsedTime(blocks.LastWrite) < Silence)
                 continue;
             // One member serves for as long as it has news.
             LedgerSource member = _sources.Members(1).Single();

@@ -7,7 +7,7 @@ using Walrus.Ledger.Checkpoints;
 namespace Walrus.Grains.Ledger;
 
 /// <summary>Copies blocks from an untrusted member: only those that lead to a checkpoint of the current committee.</summary>
-internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding founding, BlockWriter writer)
+internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding founding, FollowedBlocks writer)
 {
     /// <summary>Returns whether the ledger grew. If a member is down, behind or dishonest, the next one is asked.</summary>
     public async Task<bool> TryCopyAsync(LedgerSource member, TimeSpan wait, CancellationToken cancellationToken)

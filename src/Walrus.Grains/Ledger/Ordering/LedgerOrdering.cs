@@ -30,12 +30,12 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
     /// <summary>Begins to catch up, and to order then. With a probe, it makes way for other processes when it loses the journal.</summary>
     public static LedgerOrdering Start(
         ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options,
-        ILogger logger, JournalProbe? probe = null)
+        ILogger logger, JournalProbe? probe = null, TransactionPool? committeePool = null)
     {
         LedgerOrdering ordering = new(journal, replica, clock.Underlying, options) { Probe = probe, Logger = logger };
         // Executing blocks is computation: it has no place in an actor's turn.
         ordering.Completion = Task.Run(() => ordering.RunAsync(
-            () => LedgerSequencer.StartAsync(journal, founding, replica, clock, options, logger, ordering._stopping.Token)));
+            () => LedgerSequencer.StartAsync(founding, replica, clock, options, logger, ordering._stopping.Token, committeePool)));
         return ordering;
     }
 

@@ -16,7 +16,7 @@ namespace Walrus.Grains.Ledger;
 
 /// <summary>
 /// This process's copy of the ledger: it follows the journal, executes every block again, and answers all reads. Where the orderer runs in
-/// this process, its blocks are made on this copy, and taken up once they are durable (<see cref="LedgerLead"/>). Queries run under a lock,
+/// this process, its blocks are made on this copy, and taken up once they are durable (<see cref="JournalWriter"/>). Queries run under a lock,
 /// so they are short and copy what they return.
 /// </summary>
 public sealed partial class LedgerReplica : BackgroundService
@@ -33,6 +33,9 @@ public sealed partial class LedgerReplica : BackgroundService
     private readonly EventKeeper? _events;
     private readonly LedgerSnapshotOptions _options = new();
     private readonly Lock _state = new();
+
+    // Held while a block is executed or committed. It is taken before the state's lock.
+    private readonly Lock _executing = new();
 
     // Held by the machine's only writer: the loop that follows the journal, or the orderer.
     private readonly SemaphoreSlim _turn = new(1, 1);
@@ -139,6 +142,13 @@ public sealed partial class LedgerReplica : BackgroundService
             return query(_follower.Machine);
     }
 
+    /// <summary>Executes blocks on a layer above the present state. The state cannot change meanwhile, but queries go on.</summary>
+    internal T Execute<T>(Func<LedgerMachine, T> prepare)
+    {
+        lock (_executing)
+            return prepare(_follower.Machine);
+    }
+
     /// <summary>Completes when <paramref name="position"/> entries are applied.</summary>
     /// <exception cref="Exception">
     /// The replica has stopped: a corrupt journal, a block that does not follow, or another network.
@@ -184,7 +194,7 @@ public sealed partial class LedgerReplica : BackgroundService
     /// <exception cref="JournalLockedException">The orderer is in another process.</exception>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
     /// <exception cref="Exception">What keeps the replica from following the journal.</exception>
-    internal async Task<LedgerLead> LeadAsync(LedgerFounding founding, CancellationToken cancellationToken)
+    internal async Task<JournalWriter> LeadAsync(LedgerFounding founding, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
@@ -195,7 +205,7 @@ public sealed partial class LedgerReplica : BackgroundService
             if (!OrdersByCommittee)
                 _replay?.Begin();
             _isLed = true;
-            return new LedgerLead(this, _ending.Token);
+            return new JournalWriter(this, _journal, _time, _ending.Token);
         }
         catch
         {
@@ -214,7 +224,8 @@ public sealed partial class LedgerReplica : BackgroundService
     internal async ValueTask CommitAsync(PreparedBlock block, long position, long bytes)
     {
         _replay?.Expect(block.Produced.Block);
-        lock (_state)
+        using (_executing.EnterScope())
+        using (_state.EnterScope())
             _follower.Commit(block, position);
         Answering.Clear();
         Announce();
@@ -304,7 +315,8 @@ public sealed partial class LedgerReplica : BackgroundService
         }
     }
 
-    private async Task TakeTurnAsync(CancellationToken cancellationToken)
+    /// <summary>Applies everything that is durable now.</summary>
+    internal async Task TakeTurnAsync(CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
@@ -333,7 +345,8 @@ public sealed partial class LedgerReplica : BackgroundService
         await foreach (JournalRecord record in _journal.ReadAsync(Position, cancellationToken))
         {
             bool isBlock;
-            lock (_state)
+            using (_executing.EnterScope())
+            using (_state.EnterScope())
                 isBlock = _follower.Apply(record);
             Announce();
             if (isBlock)

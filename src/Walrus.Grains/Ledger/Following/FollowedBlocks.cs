@@ -1,9 +1,5 @@
-using Walrus.Core.Bcs;
-using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
-using Walrus.Ledger.Journals;
-using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;
 
@@ -11,7 +7,7 @@ namespace Walrus.Grains.Ledger;
 /// Takes another operator's blocks into the journal and the replica. Each is executed first, so that no source can leave a block in the
 /// journal that stops the next start. Several sources may deliver at once.
 /// </summary>
-internal sealed class BlockWriter(ILedgerJournal journal, LedgerLead lead, BlockDates dates, Func<LedgerMachine, bool> until) : IDisposable
+internal sealed class FollowedBlocks(JournalWriter writer, BlockDates dates) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private TimeSpan _journaledOffset;
@@ -19,17 +15,17 @@ internal sealed class BlockWriter(ILedgerJournal journal, LedgerLead lead, Block
     /// <summary>The timestamp of the steady clock at which the last block was taken.</summary>
     public long LastWrite { get; private set; } = dates.Time.GetTimestamp();
 
-    /// <summary>Takes the blocks that are new, up to the first that is dated ahead.</summary>
+    /// <summary>Takes the blocks that are new, up to the first that is dated ahead or that the committee has ordered.</summary>
     /// <exception cref="LedgerDivergedException">A block does not follow from the one before it. The earlier ones are taken.</exception>
     public async Task WriteAsync(IEnumerable<Block> blocks, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            foreach (Block block in blocks.Where(block => block.Header.Height > lead.Machine.Head.Height))
+            foreach (Block block in blocks.Where(block => block.Header.Height > writer.Machine.Head.Height))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (until(lead.Machine) || !dates.Admits(block.Header))
+                if (writer.Machine.OrdersByCommittee || !dates.Admits(block.Header))
                     return;
                 await AppendAsync(Execute(block));
             }
@@ -44,7 +40,7 @@ internal sealed class BlockWriter(ILedgerJournal journal, LedgerLead lead, Block
 
     private PreparedBlock Execute(Block block)
     {
-        PreparedBlock prepared = lead.Machine.Prepare(block.Transactions, block.Header.TimestampMs);
+        PreparedBlock prepared = writer.Machine.Prepare(block.Transactions, block.Header.TimestampMs);
         return prepared.Produced.Block.Header == block.Header
             ? prepared
             : throw new LedgerDivergedException(block.Header.Height, "its transactions give another header");
@@ -53,11 +49,8 @@ internal sealed class BlockWriter(ILedgerJournal journal, LedgerLead lead, Block
     private async Task AppendAsync(PreparedBlock block)
     {
         TimeSpan offset = dates.Offset;
-        byte[] entry = BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Appended(block.Produced.Block));
-        ReadOnlyMemory<byte>[] entries =
-            offset == _journaledOffset ? [entry] : [BcsFormat.ToBytes<JournalEntry>(new JournalEntry.ClockMoved(offset)), entry];
-        long position = await journal.AppendAsync(lead.Position, entries);
-        (_journaledOffset, LastWrite) = (offset, dates.Time.GetTimestamp());
-        await lead.CommitAsync(block, position, entry.Length);
+        await writer.WriteAsync(block, offset == _journaledOffset ? null : offset);
+        _journaledOffset = offset;
+        LastWrite = dates.Time.GetTimestamp();
     }
 }

@@ -1,0 +1,58 @@
+using Walrus.Core.Bcs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Journals;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>
+/// Serves the decisions that this process has (consensus 8). They prove themselves, so a process needs no node and no account to follow
+/// the ledger.
+/// </summary>
+internal sealed class DecisionArchive(ILedgerJournal journal, LedgerReplica replica, NetworkClock clock)
+{
+    public const int BatchSize = 64;
+
+    private static readonly TimeSpan LongPoll = TimeSpan.FromSeconds(2);
+
+    private ulong Head => replica.Read(static machine => machine.Head.Height);
+
+    /// <summary>Waits a moment for a decision, if it is the next one.</summary>
+    public async Task WaitAsync(ulong height, CancellationToken cancellationToken)
+    {
+        Task moved = replica.NextMove();
+        if (Head + 1 == height)
+            await moved.WaitAsync(LongPoll, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Encoded decisions from a height on; none if this process lacks the first, or one operator ordered it.</summary>
+    public async Task<ReadOnlyMemory<byte>> ServeAsync(ulong from, CancellationToken cancellationToken)
+    {
+        BcsWriter writer = new();
+        if (from == 0 || from > Head || await FindPositionAsync(from, cancellationToken) is not { } position)
+            return writer.Written;
+        int count = 0;
+        await foreach (JournalRecord record in journal.ReadAsync(position, cancellationToken))
+        {
+            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is not JournalEntry.Appended entry)
+                continue;
+            if (entry.Seal.IsEmpty || count++ == BatchSize || writer.Written.Length > ConsensusLimits.BatchBytes / 4)
+                break;
+            MessageFormat.Write(writer, BcsFormat.FromBytes<Seal>(entry.Seal.Span).ToDecision(entry.Block));
+        }
+
+        return writer.Written;
+    }
+
+    /// <summary>The seal of a block; null if it has none.</summary>
+    public async Task<Seal?> FindSealAsync(ulong height, CancellationToken cancellationToken) =>
+        height > 0 && await FindPositionAsync(height, cancellationToken) is { } position
+        && await journal.FindAsync(position, cancellationToken) is { } record
+        && BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Seal: { IsEmpty: false } seal }
+            ? BcsFormat.FromBytes<Seal>(seal.Span)
+            : null;
+
+    private async Task<long?> FindPositionAsync(ulong height, CancellationToken cancellationToken) =>
+        (await JournalBlocks.LocateAsync(journal, height, cancellationToken))?.Position;
+}

@@ -1,0 +1,116 @@
+using Walrus.Consensus;
+using Walrus.Grains.Time;
+
+namespace Walrus.Grains.Consensus;
+
+/// <summary>
+/// Fetches the decisions that this process lacks, from a few peers at a time (consensus 8). Peers that claim a later height go first. One
+/// that then fails to deliver goes last for a minute, and such peers never get all the slots. Only the consensus loop calls it.
+/// </summary>
+internal sealed class DecisionFetcher(IConsensusIo io, LocalVoters voters, NetworkClock clock)
+{
+    private const int Slots = 4, SlotsForDoubted = 2;
+    private static readonly TimeSpan Doubt = TimeSpan.FromMinutes(1);
+
+    private readonly TimeProvider _time = clock.Underlying;
+    private readonly List<NodeId> _waiting = [];
+    private readonly List<Fetch> _running = [];
+    private readonly Dictionary<NodeId, ulong> _claims = [];
+    private readonly Dictionary<NodeId, long> _failedAt = [];
+    private volatile bool _isBehind;
+
+    /// <summary>Whether a peer has just proved that this process is many blocks behind. Any thread may ask.</summary>
+    public bool IsBehind => _isBehind;
+
+    /// <summary>Notes that a peer says it is at this height, and so has the decisions before it.</summary>
+    public void NoteClaim(NodeId peer, ulong height) => _claims[peer] = height;
+
+    public void Ask(NodeId peer, ulong height)
+    {
+        if (!_waiting.Contains(peer) && !_running.Exists(fetch => fetch.Peer == peer))
+            _waiting.Add(peer);
+        StartWaiting(height);
+    }
+
+    public void Arrive(NodeId peer, List<Decision> decisions)
+    {
+        Fetch fetch = _running.Single(each => each.Peer == peer);
+        fetch.Decisions = decisions;
+        if (fetch.IsClaimed && !decisions.Exists(decision => decision.Height == fetch.From))
+            _failedAt[peer] = _time.GetTimestamp();
+    }
+
+    /// <summary>Offers what has arrived for this height until <paramref name="verify"/> accepts one, and ends the useless fetches.</summary>
+    public void Continue(ulong height, Func<NodeId, Decision, bool> verify)
+    {
+        foreach (Fetch fetch in _running.FindAll(static each => each.Decisions is not null))
+        {
+            Decision? next = fetch.Decisions!.Find(decision => decision.Height == height);
+            if (next is not null && verify(fetch.Peer, next))
+            {
+                fetch.Applied++;
+                fetch.ProvesLag |= fetch.Applied > 1 && fetch.Decisions.Count == DecisionArchive.BatchSize;
+                _failedAt.Remove(fetch.Peer);
+                break;
+            }
+
+            if (next is not null)
+                _failedAt[fetch.Peer] = _time.GetTimestamp();
+            End(fetch, height, isValid: next is null);
+        }
+
+        _isBehind = _running.Exists(static fetch => fetch.ProvesLag);
+        StartWaiting(height);
+    }
+
+    /// <summary>
+    /// Of several peers with the same blocks, only the fastest delivers anything new, so only that one is asked again. A process without
+    /// a member gets no votes, so it keeps waiting for blocks.
+    /// </summary>
+    private void End(Fetch fetch, ulong height, bool isValid)
+    {
+        _running.Remove(fetch);
+        if (isValid && fetch.Applied > 0 && (fetch.Decisions!.Count > 1 || !voters.Members.Any()))
+            Start(fetch.Peer, height).ProvesLag = fetch.ProvesLag && fetch.Decisions.Count == DecisionArchive.BatchSize;
+    }
+
+    private void StartWaiting(ulong height)
+    {
+        while (_waiting.Count > 0 && _running.Count < Slots)
+        {
+            NodeId peer = _waiting.MinBy(each => (IsDoubted(each), _claims.GetValueOrDefault(each) <= height));
+            if (IsDoubted(peer) && _running.Count(fetch => IsDoubted(fetch.Peer)) >= SlotsForDoubted)
+                return;
+            _waiting.Remove(peer);
+            Start(peer, height);
+        }
+    }
+
+    private Fetch Start(NodeId peer, ulong height)
+    {
+        _claims.Remove(peer, out ulong claim);
+        Fetch fetch = new(peer, height, isClaimed: claim > height);
+        _running.Add(fetch);
+        Voter? member = voters.Members.FirstOrDefault();
+        io.Fetch(member, peer, height, wait: member is null);
+        return fetch;
+    }
+
+    private bool IsDoubted(NodeId peer) => _failedAt.TryGetValue(peer, out long at) && _time.GetElapsedTime(at) < Doubt;
+
+    private sealed class Fetch(NodeId peer, ulong from, bool isClaimed)
+    {
+        public NodeId Peer => peer;
+
+        public ulong From => from;
+
+        public bool IsClaimed => isClaimed;
+
+        /// <summary>Null until the answer is there.</summary>
+        public List<Decision>? Decisions { get; set; }
+
+        public int Applied { get; set; }
+
+        public bool ProvesLag { get; set; }
+    }
+}

@@ -1,0 +1,49 @@
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Transactions;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// The blocks that the committee decides. The consensus loop takes this operator's transactions from the process's pool. Every process
+/// that has a node brings the blocks that it has seen decided, and each is appended once.
+/// </summary>
+internal sealed class CommitteeBlocks(
+    JournalWriter writer, LedgerReplica replica, CertificateChecks certificates, TransactionPool pool, NetworkClock clock) : IBlockSource
+{
+    public async Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
+    {
+        // The sender may have got its money, or seen the new epoch, at an operator that is a block ahead.
+        if (FindRefusal() is not null)
+            await replica.RequireCaughtUpAsync();
+        certificates.CheckAhead(signed);
+        return await pool.SubmitAsync(signed, fence, FindRefusal());
+
+        string? FindRefusal() => replica.Read(machine => machine.FindRefusal(signed.Transaction));
+    }
+
+    /// <summary>Records that this operator consents to the move. Its nodes then vote for it.</summary>
+    public Task<long> AdvanceClockAsync(TimeSpan by) => WatchAsync(writer.AppendOffsetAsync(clock.Offset + by));
+
+    public Task<long> AppendAsync(ulong height, byte[] entry) => WatchAsync(writer.AppendDecidedAsync(height, entry));
+
+    public Task RunAsync(CancellationToken stopping)
+    {
+        writer.StopLeading();
+        return writer.Failure.WaitAsync(stopping);
+    }
+
+    private async Task<long> WatchAsync(Task<long> append)
+    {
+        try
+        {
+            return await append;
+        }
+        catch (JournalFullException full)
+        {
+            replica.Ordering.Fail(full);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,152 @@
+using System.Threading.Channels;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Execution;
+using Walrus.Ledger.Transactions;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// The blocks of a sole orderer. One loop makes them of what its pool has, and one sync serves all waiting transactions. They are answered
+/// when their block is durable. The pool ends with this orderer: senders resend their transactions to its successor.
+/// </summary>
+internal sealed class OwnBlocks : IBlockSource
+{
+    private const double MinPauseMs = 20;
+
+    private readonly JournalWriter _writer;
+    private readonly LedgerReplica _replica;
+    private readonly CertificateChecks _certificates;
+    private readonly SubmissionChecks _checks;
+    private readonly NetworkClock _clock;
+    private readonly LedgerSequencerOptions _options;
+    private readonly TransactionPool _pool;
+    private readonly Channel<ClockMove> _moves = Channel.CreateUnbounded<ClockMove>();
+    private readonly Channel<bool> _news = Channel.CreateBounded<bool>(capacity: 1);
+
+    public OwnBlocks(
+        JournalWriter writer, LedgerReplica replica, CertificateChecks certificates, SubmissionChecks checks, NetworkClock clock,
+        LedgerSequencerOptions options)
+    {
+        (_writer, _replica, _certificates, _checks, _clock, _options) = (writer, replica, certificates, checks, clock, options);
+        _pool = new TransactionPool(replica, clock.Underlying, options) { Added = () => _news.Writer.TryWrite(true) };
+        _pool.Settle();
+    }
+
+    public Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence)
+    {
+        _certificates.CheckAhead(signed);
+        return _pool.SubmitAsync(signed, fence);
+    }
+
+    public Task<long> AdvanceClockAsync(TimeSpan by)
+    {
+        ClockMove move = new(by, new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously));
+        if (!_moves.Writer.TryWrite(move))
+            throw LedgerSequencer.Stopped();
+        _news.Writer.TryWrite(true);
+        return move.Done.Task;
+    }
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        try
+        {
+            while (!_writer.Machine.OrdersByCommittee)
+            {
+                await WaitAsync(stopping);
+                await WriteBlockAsync(stopping);
+            }
+        }
+        catch (Exception failure) when (!stopping.IsCancellationRequested)
+        {
+            Close(failure);
+            throw;
+        }
+        finally
+        {
+            Close(LedgerSequencer.Stopped());
+        }
+    }
+
+    /// <summary>Returns when there is work, when a block is due without it, or when an early nonce has waited too long.</summary>
+    private async Task WaitAsync(CancellationToken stopping)
+    {
+        if (!_news.Reader.TryPeek(out _) && !_pool.HasReady)
+        {
+            using CancellationTokenSource wake = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            Task news = _news.Reader.WaitToReadAsync(wake.Token).AsTask();
+            Task overdue = Task.Delay(_pool.Count > 0 ? _options.EarlyNonceWait : Timeout.InfiniteTimeSpan, _clock.Underlying, wake.Token);
+            await Task.WhenAny(news, overdue, Task.Delay(UntilNextBlock(), _clock, wake.Token));
+            await wake.CancelAsync();
+        }
+
+        stopping.ThrowIfCancellationRequested();
+        // A block costs a sync, however much is in it: what is about to be checked comes along.
+        if (_checks.Waiting > 0 && _pool.Count < _options.TransactionsToWaitFor)
+            await Task.Delay(_options.GatheringWait, _clock.Underlying, stopping);
+        _news.Reader.TryRead(out _);
+    }
+
+    /// <summary>How long there may be no block: less than usual before a storage challenge's pause and while a round runs.</summary>
+    private TimeSpan UntilNextBlock()
+    {
+        double idle = Math.Min(_options.IdleBlock.TotalMilliseconds, _writer.Machine.Genesis.EpochDurationMs / 50.0);
+        if (_writer.Machine.ChallengeBlockDueMs is not { } due)
+            return TimeSpan.FromMilliseconds(idle);
+        // A moment at least: a full journal takes none of the blocks that are due.
+        double wait = Math.Max((double)due - _clock.GetUnixMilliseconds(), MinPauseMs);
+        return TimeSpan.FromMilliseconds(Math.Min(idle, wait));
+    }
+
+    private async Task WriteBlockAsync(CancellationToken stopping)
+    {
+        long started = _clock.GetTimestamp();
+        List<ClockMove> moves = TakeMoves();
+        List<SignedTransaction> transactions = _pool.SelectBlock(_options.BytesPerBlock);
+        try
+        {
+            PreparedBlock block = _writer.Machine.Prepare(transactions, _clock.GetUnixMilliseconds());
+            await _writer.WriteAsync(block, moves.Count > 0 ? _clock.Offset : null, stopping);
+            _replica.Ordering.Clear();
+            _pool.Settle(block.Produced.Outcomes);
+            moves.ForEach(move => move.Done.SetResult(_writer.Head));
+            _replica.Blocks?.Made(_clock.GetElapsedTime(started));
+        }
+        catch (Exception failure)
+        {
+            moves.ForEach(move => move.Done.TrySetException(failure));
+            if (failure is not JournalFullException)
+                throw;
+            // None of it was written, and the next block finds out whether there is room again.
+            _replica.Ordering.Fail(failure);
+            _pool.Settle([.. transactions.Select(signed => TransactionOutcome.Refused(signed.Digest, SubmissionRefusals.JournalFull))]);
+        }
+    }
+
+    /// <summary>Moves the clock now, so that the block is made at the time after it.</summary>
+    private List<ClockMove> TakeMoves()
+    {
+        List<ClockMove> moves = [];
+        while (_moves.Reader.TryRead(out ClockMove? move))
+        {
+            _clock.RaiseOffset(_clock.Offset + move.By);
+            moves.Add(move);
+        }
+
+        return moves;
+    }
+
+    private void Close(Exception failure)
+    {
+        _pool.Close(failure);
+        _moves.Writer.TryComplete();
+        while (_moves.Reader.TryRead(out ClockMove? move))
+            move.Done.SetException(failure);
+    }
+
+    /// <summary>A move of the network's clock. Its task gets the journal's head once the move is durable.</summary>
+    private sealed record ClockMove(TimeSpan By, TaskCompletionSource<long> Done);
+}

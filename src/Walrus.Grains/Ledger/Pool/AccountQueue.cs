@@ -1,0 +1,109 @@
+using Walrus.Consensus;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Ledger.Fees;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>One account's transactions in the pool, one for each nonce.</summary>
+internal sealed class AccountQueue
+{
+    private readonly Dictionary<ulong, PoolEntry> _byNonce = [];
+    private ulong _balance;
+    private ulong _firstGap;
+
+    /// <summary>The nonce that the ledger takes next.</summary>
+    public ulong NextNonce { get; private set; }
+
+    public bool IsEmpty => _byNonce.Count == 0;
+
+    /// <summary>How many wait for an earlier nonce that has not arrived.</summary>
+    public int Early => _byNonce.Count - (int)(_firstGap - NextNonce);
+
+    public bool IsEarly(ulong nonce) => nonce > _firstGap;
+
+    public PoolEntry? Find(ulong nonce) => _byNonce.GetValueOrDefault(nonce);
+
+    public bool Holds(PoolEntry entry) => Find(entry.Nonce) == entry;
+
+    public void Follow(Walrus.Ledger.Accounts.Account? account)
+    {
+        _balance = account?.Balance ?? 0;
+        if (account is null || account.Nonce == NextNonce)
+            return;
+        NextNonce = account.Nonce;
+        foreach (ulong used in _byNonce.Keys.Where(nonce => nonce < NextNonce))
+            _byNonce.Remove(used);
+        _firstGap = Math.Max(_firstGap, NextNonce);
+        SkipToGap();
+    }
+
+    /// <summary>Gives the entry its nonce's place.</summary>
+    public void Put(PoolEntry entry)
+    {
+        _byNonce[entry.Nonce] = entry;
+        SkipToGap();
+    }
+
+    public void Remove(PoolEntry entry)
+    {
+        if (!Holds(entry))
+            return;
+        _byNonce.Remove(entry.Nonce);
+        _firstGap = Math.Min(_firstGap, entry.Nonce);
+    }
+
+    /// <summary>What the next block could take, in order: up to the first gap, or the first fee that is not covered.</summary>
+    public IEnumerable<PoolEntry> Ready()
+    {
+        ulong left = _balance;
+        for (ulong nonce = NextNonce; nonce < _firstGap; nonce++)
+        {
+            PoolEntry entry = _byNonce[nonce];
+            if (entry.Bid.Fee > Math.Min(entry.Bid.MaxFee, left))
+                yield break;
+            left -= entry.Bid.Fee;
+            yield return entry;
+        }
+    }
+
+    private void SkipToGap()
+    {
+        while (_byNonce.ContainsKey(_firstGap))
+            _firstGap++;
+    }
+}
+
+/// <summary>A transaction in the pool. Times are timestamps of the steady clock.</summary>
+internal sealed class PoolEntry(SignedTransaction signed, long arrived)
+{
+    public SignedTransaction Signed => signed;
+
+    public long Arrived => arrived;
+
+    public ulong Nonce => signed.Transaction.Nonce;
+
+    /// <summary>What it would use and pay in the next block.</summary>
+    public Bid Bid { get; set; }
+
+    /// <summary>The most that it pays for a unit.</summary>
+    public ulong Price => Bid.MaxFee / Math.Max(Bid.Units, 1);
+
+    /// <summary>Whether it is a member's nonce or answer in a storage challenge.</summary>
+    public bool IsChallengeStep { get; init; }
+
+    /// <summary>The answer that its senders wait for; null if another process forwarded it.</summary>
+    public TaskCompletionSource<SubmissionReply>? Reply { get; set; }
+
+    public PaymentFence? Fence { get; init; }
+
+    /// <summary>When it last arrived.</summary>
+    public long Renewed { get; set; }
+
+    /// <summary>When it first left the pool, for a block or a member. From then on, only the ledger can refuse it.</summary>
+    public long? LeftAt { get; set; }
+
+    public NodeId? SentTo { get; set; }
+
+    public long? BroadcastAt { get; set; }
+}

@@ -1,0 +1,335 @@
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Ledger;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Execution;
+using Walrus.Ledger.Fees;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Grains.Ledger;
+
+/// <summary>
+/// The transactions that wait for a block (consensus 12): this operator's own, whose senders wait for an answer, and those that others
+/// have forwarded. Each kind has its own room. A refusal promises that a transaction is in no block, now or later, so once one has left the
+/// pool, only the ledger can refuse it. Signatures are checked before. Thread-safe; its lock is taken after the replica's.
+/// </summary>
+internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, LedgerSequencerOptions options)
+{
+    private const int RoomBytes = 64 << 20;
+
+    // A member cannot fill the pool with transactions that are never evicted.
+    private const int ReservedPerAccount = 16;
+    private static readonly TimeSpan KeepForwarded = TimeSpan.FromSeconds(10), KeepOwn = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<TransactionDigest, PoolEntry> _entries = [];
+    private readonly Dictionary<Address, AccountQueue> _accounts = [];
+    private readonly PaymentFences _fences = new();
+    private readonly Room _own = new(), _forwarded = new();
+    private Exception? _closed;
+
+    /// <summary>Called when a transaction has come in.</summary>
+    public Action? Added { get; set; }
+
+    public int Count => Locked(() => _entries.Count);
+
+    /// <summary>How full the fuller room is, from 0 to 1.</summary>
+    public double Fullness => Locked(() => Math.Max(FullnessOf(_own), FullnessOf(_forwarded)));
+
+    /// <summary>Whether the next block could take a transaction.</summary>
+    public bool HasReady => Locked(() => _accounts.Values.Any(static account => account.Ready().Any()));
+
+    /// <summary>Takes one of this operator's transactions, and answers once this process has its block.</summary>
+    /// <param name="signed">The transaction.</param>
+    /// <param name="fence">Its condition.</param>
+    /// <param name="refusal">Why the ledger would refuse it, if the caller knows. It counts only if the transaction is new.</param>
+    /// <exception cref="TimeoutException">It is in no block yet, but it still may get into one.</exception>
+    public Task<SubmissionReply> SubmitAsync(SignedTransaction signed, PaymentFence? fence, string? refusal = null)
+    {
+        Task<SubmissionReply> reply = Change(machine => AddOwn(machine, signed, fence, refusal));
+        if (!reply.IsCompleted)
+            Added?.Invoke();
+        return reply;
+    }
+
+    /// <summary>Takes a transaction from another process, if there is room. Returns whether it is new and has no gap before it.</summary>
+    public bool AddForwarded(SignedTransaction signed) => Change(machine =>
+    {
+        if (_entries.TryGetValue(signed.Digest, out PoolEntry? known))
+        {
+            known.Renewed = time.GetTimestamp();
+            return false;
+        }
+
+        PoolEntry entry = NewEntry(machine, signed, fence: null);
+        return machine.FindRefusal(signed.Transaction) is null && Add(machine, entry) is null
+            && QueueOf(entry) is var account && account.Holds(entry) && !account.IsEarly(entry.Nonce);
+    });
+
+    /// <summary>Lets a transaction of a proposed block skip the check of its signature, if it has passed that here.</summary>
+    public void Recognize(SignedTransaction proposed)
+    {
+        if (Locked(() => _entries.GetValueOrDefault(proposed.Digest)) is { } known)
+            proposed.TakeSignatureCheck(known.Signed);
+    }
+
+    /// <summary>Looks at each account's entries that the next block could take, under the pool's lock.</summary>
+    public T Read<T>(Func<IEnumerable<IEnumerable<PoolEntry>>, T> look) =>
+        Locked(() => look(_accounts.Values.Select(static account => account.Ready())));
+
+    /// <summary>Fills a block. The accounts take turns: those with a duty first, then with a renewal, then the longest waiting.</summary>
+    public List<SignedTransaction> SelectBlock(long bytes) => Read(accounts =>
+    {
+        Queue<Queue<PoolEntry>> turns = new(accounts.Select(static ready => new Queue<PoolEntry>(ready))
+            .Where(static ready => ready.Count > 0)
+            .OrderBy(static ready => (ready.Take(ReservedPerAccount).Min(static entry => entry.Bid.Lane), ready.Peek().Arrived)));
+        List<SignedTransaction> block = [];
+        long now = time.GetTimestamp();
+        while (block.Count < options.TransactionsPerBlock && turns.TryDequeue(out Queue<PoolEntry>? ready))
+        {
+            if (!ready.TryDequeue(out PoolEntry? next) || next.Signed.Length > bytes)
+                continue;
+            block.Add(next.Signed);
+            bytes -= next.Signed.Length;
+            next.LeftAt ??= now;
+            turns.Enqueue(ready);
+        }
+
+        return block;
+    });
+
+    /// <summary>Answers and drops what the ledger has settled, and what has waited too long.</summary>
+    /// <param name="final">What a sole orderer made of the transactions that it took. No other block can have them.</param>
+    public void Settle(params IReadOnlyList<TransactionOutcome> final) => Change(machine =>
+    {
+        _fences.StartBlock(replica.Position);
+        foreach ((Address sender, AccountQueue account) in _accounts)
+            account.Follow(machine.FindAccount(sender));
+        foreach (TransactionOutcome outcome in final)
+            Answer(machine, outcome);
+        foreach (PoolEntry entry in _entries.Values)
+            DropIfOver(machine, entry);
+        foreach (PoolEntry entry in _entries.Values)
+            KeepWaiting(machine, entry);
+        foreach ((Address sender, _) in _accounts.Where(static account => account.Value.IsEmpty))
+            _accounts.Remove(sender);
+        return true;
+    });
+
+    /// <summary>Fails every sender, now and later.</summary>
+    public void Close(Exception failure)
+    {
+        lock (_lock)
+        {
+            _closed ??= failure;
+            foreach (PoolEntry entry in _entries.Values)
+                Fail(entry, failure);
+        }
+    }
+
+    private static bool IsChallengeStep(LedgerMachine machine, Transaction transaction)
+    {
+        ObjectId? node = transaction.Commands switch
+        {
+            [RevealNonce reveal] => reveal.Node,
+            [CommitAnswers answers] => answers.Node,
+            _ => null,
+        };
+        return node is { } id && machine.CurrentCommittee.Find(id) is not null && machine.FindNode(id)!.Account == transaction.Sender;
+    }
+
+    private static TimeoutException Undecided() => new("The transaction is in no block yet. Send it again.");
+
+    private PoolEntry NewEntry(LedgerMachine machine, SignedTransaction signed, PaymentFence? fence) => new(signed, time.GetTimestamp())
+    {
+        Bid = machine.BidOf(signed.Transaction),
+        IsChallengeStep = IsChallengeStep(machine, signed.Transaction),
+        Fence = fence,
+        Renewed = time.GetTimestamp(),
+    };
+
+    private Task<SubmissionReply> AddOwn(LedgerMachine machine, SignedTransaction signed, PaymentFence? fence, string? refusal)
+    {
+        if (_closed is not null)
+            return Task.FromException<SubmissionReply>(_closed);
+        if (FindEffects(machine, signed.Digest) is { } done)
+            return Task.FromResult(done);
+        if (_entries.TryGetValue(signed.Digest, out PoolEntry? known))
+            return Renew(known);
+
+        PoolEntry entry = NewEntry(machine, signed, fence);
+        entry.Reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        if ((refusal ?? Add(machine, entry)) is { } reason)
+            entry.Reply.SetResult(Refusal(reason));
+        return entry.Reply.Task;
+    }
+
+    private Task<SubmissionReply> Renew(PoolEntry known)
+    {
+        known.Renewed = time.GetTimestamp();
+        if (known.Reply is null)
+        {
+            _forwarded.Count(known, -1);
+            _own.Count(known, +1);
+            known.Reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            known.LeftAt = known.Renewed;
+        }
+
+        return known.Reply.Task;
+    }
+
+    /// <summary>
+    /// Returns the reason for a refusal, or null. A nonce goes to the higher bid. An own transaction that loses it still waits for the
+    /// ledger's answer, because another process may have it too.
+    /// </summary>
+    private string? Add(LedgerMachine machine, PoolEntry entry)
+    {
+        Address sender = entry.Signed.Transaction.Sender;
+        AccountQueue account = _accounts.GetValueOrDefault(sender) ?? new AccountQueue();
+        account.Follow(machine.FindAccount(sender));
+        PoolEntry? rival = account.Find(entry.Nonce);
+        bool wins = rival is null || entry.Price > rival.Price;
+        if (entry.Nonce < account.NextNonce || (!wins && entry.Reply is null))
+            return Reason.EWrongNonce;
+        if (rival is null && account.IsEarly(entry.Nonce) && account.Early >= options.EarlyPerAccount)
+            return SubmissionRefusals.ResourceExhausted;
+        if (entry.Fence is { } fence && !_fences.TryPass(sender, fence.Blob, fence.PlannedAt))
+            return SubmissionRefusals.StalePlan;
+
+        _accounts[sender] = account;
+        _entries[entry.Signed.Digest] = entry;
+        RoomOf(entry).Count(entry, +1);
+        if (wins)
+            account.Put(entry);
+        if (wins && rival is { Reply: null })
+            Remove(rival);
+        if (FullnessOf(RoomOf(entry)) > 1)
+            Evict(RoomOf(entry));
+        return null;
+    }
+
+    /// <summary>
+    /// Frees a sixteenth of a room, so that few arrivals pay for the sorting. What no block could take goes first, then the cheapest, and
+    /// at one price the ends of the longest queues. No entry ranks above an earlier one of its account, so evicting leaves no gaps.
+    /// </summary>
+    private void Evict(Room room)
+    {
+        Dictionary<PoolEntry, (Lane, ulong, int)> ranks = [];
+        foreach (AccountQueue account in _accounts.Values)
+        {
+            (Lane lane, ulong price) = (Lane.Duty, ulong.MaxValue);
+            foreach ((int depth, PoolEntry entry) in account.Ready().Index())
+            {
+                lane = depth < ReservedPerAccount ? (Lane)Math.Max((int)lane, (int)entry.Bid.Lane) : Lane.Paid;
+                price = entry.Bid.Lane == Lane.Paid ? Math.Min(price, entry.Price) : price;
+                ranks[entry] = (lane, ulong.MaxValue - price, depth);
+            }
+        }
+
+        IEnumerable<PoolEntry> worstFirst = _entries.Values.Where(entry => RoomOf(entry) == room)
+            .OrderByDescending(entry => (!ranks.ContainsKey(entry), ranks.GetValueOrDefault(entry), entry.Arrived));
+        foreach (PoolEntry entry in worstFirst.TakeWhile(_ => FullnessOf(room) > 15.0 / 16))
+            Drop(entry, SubmissionRefusals.ResourceExhausted);
+    }
+
+    private void Answer(LedgerMachine machine, TransactionOutcome outcome)
+    {
+        if (!_entries.TryGetValue(outcome.Digest, out PoolEntry? entry))
+            return;
+        // The ledger forgets a transaction at once if its block also began the epoch in which it expires.
+        Finish(entry, outcome.Effects is { } effects
+            ? FindEffects(machine, outcome.Digest) ?? new SubmissionReply(null, BcsFormat.ToBytes(effects), replica.Position)
+            : Refusal(outcome.RefusalReason!));
+    }
+
+    private void DropIfOver(LedgerMachine machine, PoolEntry entry)
+    {
+        AccountQueue account = QueueOf(entry);
+        bool isUsed = entry.Nonce < account.NextNonce;
+        string? refusal = isUsed ? Reason.EWrongNonce : machine.FindRefusal(entry.Signed.Transaction);
+        bool isOverdue = entry.Reply is not null && entry.LeftAt is null && time.GetElapsedTime(entry.Arrived) >= options.EarlyNonceWait;
+        if (isUsed || refusal == Reason.EExpiredTransaction)
+            Finish(entry, FindEffects(machine, entry.Signed.Digest) ?? Refusal(refusal!));
+        else if (refusal is not null)
+            Drop(entry, refusal);
+        else if (isOverdue && account.IsEarly(entry.Nonce))
+            Drop(entry, Reason.EWrongNonce);
+        else if (time.GetElapsedTime(entry.Renewed) > (entry.Reply is null ? KeepForwarded : KeepOwn))
+            Fail(entry, Undecided());
+    }
+
+    private void KeepWaiting(LedgerMachine machine, PoolEntry entry)
+    {
+        entry.Bid = machine.BidOf(entry.Signed.Transaction);
+        if (QueueOf(entry).Find(entry.Nonce) is null)
+            QueueOf(entry).Put(entry);
+        if (entry.Fence is { } fence)
+            _fences.KeepOpen(entry.Signed.Transaction.Sender, fence.Blob);
+    }
+
+    /// <summary>Gives up on an entry. That is a refusal only if it has never left the pool.</summary>
+    private void Drop(PoolEntry entry, string reason)
+    {
+        if (entry.LeftAt is null)
+            Finish(entry, Refusal(reason));
+        else
+            Fail(entry, Undecided());
+    }
+
+    private void Finish(PoolEntry entry, SubmissionReply reply)
+    {
+        entry.Reply?.SetResult(reply);
+        Remove(entry);
+    }
+
+    private void Fail(PoolEntry entry, Exception failure)
+    {
+        entry.Reply?.SetException(failure);
+        Remove(entry);
+    }
+
+    private void Remove(PoolEntry entry)
+    {
+        _entries.Remove(entry.Signed.Digest);
+        QueueOf(entry).Remove(entry);
+        RoomOf(entry).Count(entry, -1);
+    }
+
+    private SubmissionReply? FindEffects(LedgerMachine machine, TransactionDigest digest) =>
+        machine.FindEffectsBytes(digest) is { IsEmpty: false } effects ? new(null, effects.ToArray(), replica.Position) : null;
+
+    private SubmissionReply Refusal(string reason) => new(reason, null, replica.Position);
+
+    private AccountQueue QueueOf(PoolEntry entry) => _accounts[entry.Signed.Transaction.Sender];
+
+    private Room RoomOf(PoolEntry entry) => entry.Reply is null ? _forwarded : _own;
+
+    private double FullnessOf(Room room) => Math.Max((double)room.Entries / options.QueueLength, (double)room.Bytes / RoomBytes);
+
+    private T Change<T>(Func<LedgerMachine, T> change) => replica.Read(machine =>
+    {
+        lock (_lock)
+            return change(machine);
+    });
+
+    private T Locked<T>(Func<T> read)
+    {
+        lock (_lock)
+            return read();
+    }
+
+    private sealed class Room
+    {
+        public int Entries { get; private set; }
+
+        public long Bytes { get; private set; }
+
+        public void Count(PoolEntry entry, int sign)
+        {
+            Entries += sign;
+            Bytes += sign * entry.Signed.Length;
+        }
+    }
+}

@@ -1,0 +1,158 @@
+using Microsoft.Extensions.Time.Testing;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Messages;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Tests.Simulation;
+using Walrus.Grains.Time;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Transactions;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Grains.Tests.Ledger;
+
+/// <summary>A small pool on a ledger whose blocks the test writes.</summary>
+public sealed class TransactionPoolTests : IAsyncLifetime
+{
+    private static readonly Ed25519Account Ann = Cast.Stranger(0), Bob = Cast.Stranger(1), Eve = Cast.Stranger(2);
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly MemoryLedgerJournal _journal = new();
+    private readonly LedgerFounding _founding = new(Cast.GenesisWith(TimeSpan.FromHours(1)), new BlsAggregateVerifier());
+    private readonly LedgerReplica _replica;
+    private readonly TransactionPool _pool;
+    private JournalWriter _writer = null!;
+
+    public TransactionPoolTests()
+    {
+        _replica = new LedgerReplica(_journal, _founding, new NetworkClock(_time));
+        _pool = new TransactionPool(_replica, _time, new() { TransactionsPerBlock = 4, QueueLength = 16, EarlyPerAccount = 8 });
+    }
+
+    public async ValueTask InitializeAsync() => _writer = await _replica.LeadAsync(_founding, TestContext.Current.CancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _writer.DisposeAsync();
+        _replica.Dispose();
+        await _journal.DisposeAsync();
+    }
+
+    [Fact]
+    public void Accounts_take_turns_in_a_block_and_a_gap_holds_the_rest_back()
+    {
+        Forward(Ann, 0, 1, 2, 3, 4, 5);
+        Forward(Bob, 0, 2);
+
+        Assert.Equal([(Ann.Address, 0ul), (Bob.Address, 0ul), (Ann.Address, 1ul), (Ann.Address, 2ul)], Selected());
+    }
+
+    [Fact]
+    public async Task Of_two_own_transactions_with_one_nonce_only_the_ledger_refuses_one()
+    {
+        Task<SubmissionReply> first = Submit(Sign(Ann, 0)), rival = Submit(Sign(Ann, 0, amount: 2));
+        Assert.Equal([Sign(Ann, 0).Digest], _pool.SelectBlock(1 << 20).Select(static signed => signed.Digest));
+        _pool.Settle();
+        Assert.False(first.IsCompleted || rival.IsCompleted);
+
+        await DecideAsync(Sign(Ann, 0, amount: 2));
+
+        Assert.NotNull((await rival).Effects);
+        Assert.Equal(Reason.EWrongNonce, (await first).Refusal);
+        Assert.Equal(0, _pool.Count);
+    }
+
+    [Fact]
+    public void A_nonce_holds_one_forwarded_transaction()
+    {
+        Assert.True(_pool.AddForwarded(Sign(Ann, 0)));
+        Assert.False(_pool.AddForwarded(Sign(Ann, 0, amount: 2)));
+        Assert.Equal(1, _pool.Count);
+    }
+
+    [Fact]
+    public async Task An_account_has_few_early_transactions_and_they_are_refused_when_the_gap_stays()
+    {
+        Task<SubmissionReply>[] early = [.. Enumerable.Range(1, 9).Select(nonce => Submit(Sign(Ann, (ulong)nonce)))];
+        Assert.Equal(SubmissionRefusals.ResourceExhausted, (await early[^1]).Refusal);
+        Assert.DoesNotContain(early[..^1], static reply => reply.IsCompleted);
+
+        _time.Advance(TimeSpan.FromSeconds(10));
+        _pool.Settle();
+
+        Assert.All(await Task.WhenAll(early[..^1]), static reply => Assert.Equal(Reason.EWrongNonce, reply.Refusal));
+    }
+
+    [Fact]
+    public async Task Decided_transactions_do_not_count_as_early_before_the_pool_has_settled()
+    {
+        Forward(Ann, 0, 1, 2, 3, 4, 5, 6, 7, 8);
+        await WriteAsync([.. Enumerable.Range(0, 9).Select(nonce => Sign(Ann, (ulong)nonce))]);
+
+        Assert.False(Submit(Sign(Ann, 10)).IsCompleted);
+    }
+
+    [Fact]
+    public void A_full_room_evicts_what_waits_behind_a_gap_and_then_the_end_of_the_longest_queue()
+    {
+        Forward(Eve, 1, 2);
+        Forward(Ann, [.. Enumerable.Range(0, 14).Select(static nonce => (ulong)nonce)]);
+        Forward(Bob, 0);
+        Assert.Equal((15, 15), (_pool.Count, Ready().Count));
+
+        Forward(Bob, 1, 2);
+
+        Assert.Equal((12, 3), (Ready().Count(Ann.Address.Equals), Ready().Count(Bob.Address.Equals)));
+    }
+
+    [Fact]
+    public void Forwarded_transactions_never_take_the_room_of_own_ones()
+    {
+        Task<SubmissionReply>[] own = [.. Enumerable.Range(0, 16).Select(nonce => Submit(Sign(Ann, (ulong)nonce)))];
+        Forward(Eve, [.. Enumerable.Range(0, 40).Select(static nonce => (ulong)nonce)]);
+
+        Assert.DoesNotContain(own, static reply => reply.IsCompleted);
+    }
+
+    [Fact]
+    public async Task What_has_left_the_pool_is_never_refused_for_want_of_room()
+    {
+        Task<SubmissionReply>[] own = [.. Enumerable.Range(0, 16).Select(nonce => Submit(Sign(Ann, (ulong)nonce)))];
+        _pool.Read(static accounts => accounts.Single().Last().LeftAt = 1);
+
+        Task<SubmissionReply> newcomer = Submit(Sign(Bob, 0));
+
+        await Assert.ThrowsAsync<TimeoutException>(() => own[15]);
+        Assert.Equal(SubmissionRefusals.ResourceExhausted, (await own[14]).Refusal);
+        Assert.False(newcomer.IsCompleted);
+    }
+
+    private SignedTransaction Sign(Ed25519Account account, ulong nonce, ulong amount = 1) =>
+        new TransactionBuilder().Add(new BurnWal(amount)).Sign(_writer.Machine.Network, account, nonce, new Epoch(2));
+
+    private Task<SubmissionReply> Submit(SignedTransaction signed) => _pool.SubmitAsync(signed, fence: null);
+
+    private void Forward(Ed25519Account account, params ulong[] nonces)
+    {
+        foreach (ulong nonce in nonces)
+            _pool.AddForwarded(Sign(account, nonce));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+    }
+
+    private IEnumerable<(Address, ulong)> Selected() =>
+        _pool.SelectBlock(1 << 20).Select(static signed => (signed.Transaction.Sender, signed.Transaction.Nonce));
+
+    private List<Address> Ready() =>
+        _pool.Read(static accounts => accounts.SelectMany(static ready => ready).Select(static it => it.Signed.Transaction.Sender).ToList());
+
+    private Task WriteAsync(SignedTransaction[] transactions) =>
+        _writer.WriteAsync(_writer.Machine.Prepare(transactions, (ulong)_time.GetUtcNow().ToUnixTimeMilliseconds()), movedTo: null);
+
+    private async Task DecideAsync(params SignedTransaction[] transactions)
+    {
+        await WriteAsync(transactions);
+        _pool.Settle();
+    }
+}

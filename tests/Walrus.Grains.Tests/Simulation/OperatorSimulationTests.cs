@@ -1,0 +1,166 @@
+using System.Globalization;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Grains.Tests.Simulation;
+
+/// <summary>Each seed plays one of the stories. In all of them, no ledger forks, and every honest payment is made exactly once.</summary>
+public sealed class OperatorSimulationTests
+{
+    private const int GateSeeds = 100;
+
+    // A round that a silent member should have led, and a second for the payment itself.
+    private const int PaymentMs = 4000;
+
+    private static readonly Story[] Stories =
+    [
+        new(Operators_crash_and_are_cut_off),
+        new(A_stranger_fills_the_pools_behind_nonce_gaps),
+        new(A_stranger_sends_forged_registrations),
+        new(Small_members_claim_high_heights),
+        new(A_member_wakes_all_but_the_proposer),
+    ];
+
+    public static TheoryData<string> Names => [.. Stories.Select(static story => story.Name)];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_hundred_seeds_keep_the_promises(string story)
+    {
+        foreach (int seed in Enumerable.Range(0, GateSeeds).Where(seed => StoryOf(seed).Name == story))
+            Play(seed);
+    }
+
+    /// <summary>WALRUS_SEEDS=FIRST+COUNT runs another range, for example the one seed that failed.</summary>
+    [Fact]
+    [Suite(Suite.Simulations)]
+    public void Five_thousand_seeds_keep_the_promises()
+    {
+        int[] range = [.. (Environment.GetEnvironmentVariable("WALRUS_SEEDS") ?? $"{GateSeeds}+5000").Split('+')
+            .Select(static number => int.Parse(number, CultureInfo.InvariantCulture))];
+        Parallel.For(range[0], range[0] + range[1], seed => Play(seed));
+    }
+
+    [Fact]
+    public void A_seed_always_gives_the_same_run() => Assert.Equal(Play(0), Play(0));
+
+    private static Story StoryOf(int seed) => Stories[seed % Stories.Length];
+
+    private static List<Bytes32> Play(int seed)
+    {
+        Story story = StoryOf(seed);
+        try
+        {
+            using Simulator world = new(seed, Cast.GenesisWith(story.Epoch));
+            story.Play(world);
+            Finish(world);
+            return world.Chain;
+        }
+        catch (Exception failure)
+        {
+            throw new InvalidOperationException($"Seed {seed} of {story.Name} failed: {failure.Message}", failure);
+        }
+    }
+
+    private static void Operators_crash_and_are_cut_off(Simulator world)
+    {
+        StartPaying(world);
+        world.Loss = world.Random.NextDouble() / 5;
+        for (int fault = 0; fault < 8; fault++)
+        {
+            world.Run(world.Random.Next(2000));
+            SimulatedOperator victim = world.Operators[world.Random.Next(Cast.Operators)];
+            if (victim.Process is null)
+                victim.Start();
+            else if (world.Random.Next(2) == 0)
+                victim.Crash();
+            else
+                victim.IsCutOff = !victim.IsCutOff;
+        }
+    }
+
+    private static void A_stranger_fills_the_pools_behind_nonce_gaps(Simulator world)
+    {
+        new Stranger(world).FloodBehindGaps();
+        Assert.All(world.Running, static process => Assert.Equal(2 * Simulator.Options.QueueLength, process.Pool.Count));
+        PayPromptly(world, durationMs: 3000);
+    }
+
+    private static void A_stranger_sends_forged_registrations(Simulator world)
+    {
+        new Stranger(world).FloodWithPairings(count: 100);
+        PayPromptly(world, durationMs: 3000);
+        Assert.All(world.Running, static process => Assert.InRange(process.LongestTurnMs, 0, 100));
+    }
+
+    private static void Small_members_claim_high_heights(Simulator world)
+    {
+        SimulatedOperator late = world.Operators[world.Random.Next(Cast.Operators)];
+        late.Crash();
+        StartPaying(world);
+        world.RunUntil("some blocks are decided", limitMs: 20_000, () => world.Chain.Count >= 5);
+        late.Start();
+        new Stranger(world).ClaimHighHeights(late);
+        ulong missed = (ulong)world.Chain.Count;
+        world.RunUntil("it has caught up", limitMs: 7000, () => late.Process!.Read(static machine => machine.Head.Height) >= missed);
+    }
+
+    private static void A_member_wakes_all_but_the_proposer(Simulator world)
+    {
+        world.RunUntil("the network is idle", limitMs: 20_000, () => world.Running.All(static each => each.Pool.Count == 0) && world.Chain.Count > 0);
+        world.Run(2000);
+        string proposer = Status(world).Proposer;
+        int decided = world.Chain.Count;
+        new Stranger(world).WakeAllButProposer();
+        world.RunUntil("a block is decided", limitMs: 10_000, () => world.Chain.Count > decided);
+        world.Run(200);
+        if (world.Operators.Any(each => each.Node.Name == proposer))
+            Assert.DoesNotContain(proposer, Status(world).RecentBlocks.SelectMany(static block => block.FailedProposers));
+    }
+
+    private static ConsensusBody Status(Simulator world) => world.Running.First().Watch.Describe()!;
+
+    private static void StartPaying(Simulator world) => Array.ForEach(world.Operators, static each => each.Pays = true);
+
+    private static void PayPromptly(Simulator world, long durationMs)
+    {
+        StartPaying(world);
+        world.Run(durationMs);
+        StopPaying(world, PaymentMs);
+        Assert.All(world.Operators.SelectMany(static each => each.Payments), static it => Assert.InRange(it.DoneMs - it.SentMs, 0, PaymentMs));
+        Assert.All(world.Operators, static each => Assert.NotEmpty(each.Payments));
+    }
+
+    private static void StopPaying(Simulator world, long limitMs)
+    {
+        Array.ForEach(world.Operators, static each => each.Pays = false);
+        world.RunUntil("all payments are answered", limitMs, () => !world.Operators.Any(static each => each.IsWaiting));
+    }
+
+    /// <summary>Ends all faults but the stranger's, and checks what holds in every story.</summary>
+    private static void Finish(Simulator world)
+    {
+        world.Loss = 0;
+        foreach (SimulatedOperator each in world.Operators)
+        {
+            each.IsCutOff = false;
+            if (each.Process is null)
+                each.Start();
+        }
+
+        StopPaying(world, limitMs: 30_000);
+        ulong height = (ulong)world.Chain.Count;
+        world.RunUntil("all have caught up", limitMs: 15_000, () =>
+            world.Running.All(each => each.Read(static machine => machine.Head.Height) >= height));
+        Assert.All(world.Operators, each =>
+            Assert.Equal((ulong)each.Payments.Count, world.Read(machine => machine.FindAccount(each.Payee)?.Balance ?? 0)));
+        Assert.All(world.Running, static each => Assert.Empty(each.Watch.Describe()?.DoubleVotes ?? []));
+    }
+
+    private sealed record Story(Action<Simulator> Play)
+    {
+        public string Name => Play.Method.Name;
+
+        public TimeSpan Epoch { get; init; } = TimeSpan.FromHours(1);
+    }
+}

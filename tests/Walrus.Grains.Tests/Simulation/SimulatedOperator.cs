@@ -1,0 +1,131 @@
+using Walrus.Client.Founding;
+using Walrus.Consensus;
+using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Consensus;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Epochs;
+using Walrus.Grains.Nodes;
+using Walrus.Ledger;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Transactions;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Grains.Tests.Simulation;
+
+/// <summary>An honest operator with one node. Its disks outlive its processes. Its gateway pays for a user, and drives the epochs.</summary>
+internal sealed class SimulatedOperator
+{
+    private const int PollMs = 50, PauseMs = 1000;
+
+    private readonly Simulator _world;
+    private readonly Sender _gateway, _node;
+    private long _nextPaymentMs;
+    private Epoch _attested;
+
+    public SimulatedOperator(Simulator world, int index)
+    {
+        _world = world;
+        Node = Cast.NodeOf(index);
+        Id = world.IdOf(index);
+        Payee = Address.Parse($"0x500{index}");
+        _gateway = new Sender(Cast.AccountOf(NetworkFounder.GatewayName(index)), world.Time);
+        _node = new Sender(Node.Account, world.Time);
+        SimulatedProcess.Done(new SigningRecordFile(Records, Node.Name).SaveAsync(SigningRecord.New));
+        world.Time.Every(PollMs, Act);
+    }
+
+    public LocalNode Node { get; }
+
+    public NodeId Id { get; }
+
+    public MemoryLedgerJournal Journal { get; } = new();
+
+    public MemoryDevice Records { get; } = new();
+
+    /// <summary>Null while it is down.</summary>
+    public SimulatedProcess? Process { get; private set; }
+
+    public bool IsCutOff { get; set; }
+
+    /// <summary>Whether its user keeps paying one FROST to <see cref="Payee"/>.</summary>
+    public bool Pays { get; set; }
+
+    public Address Payee { get; }
+
+    /// <summary>When each payment was sent and answered.</summary>
+    public List<(long SentMs, long DoneMs)> Payments { get; } = [];
+
+    public bool IsWaiting => _gateway.Waiting is TransferWal;
+
+    public void Start() => Process = new SimulatedProcess(this, _world);
+
+    public void Crash()
+    {
+        Process?.Dispose();
+        Process = null;
+    }
+
+    private void Act()
+    {
+        if (Process is not { } process)
+            return;
+        if (_gateway.Poll(process) is (TransferWal, long sentMs, var failure))
+        {
+            Assert.True(failure is null, $"A payment of {Node.Name} failed with {failure}.");
+            Payments.Add((sentMs, _world.Time.NowMs));
+            _nextPaymentMs = _world.Time.NowMs + _world.Random.Next(PauseMs);
+        }
+
+        if (_node.Poll(process) is (EpochSyncDone done, _, null))
+            _attested = done.Epoch;
+        EpochStatus status = process.Read(static machine => machine.EpochStatus);
+        if (_node.Waiting is null && _attested < status.Epoch)
+            _node.Send(new EpochSyncDone(Id.ToObjectId(), status.Epoch));
+        if (_gateway.Waiting is not null)
+            return;
+        if (status.NextDeadline() <= _world.Time.GetUtcNow())
+            _gateway.Send(status.Phase.Kind == EpochPhaseKind.ChangeDone ? new VotingEnd() : new InitiateEpochChange());
+        else if (Pays && _world.Time.NowMs >= _nextPaymentMs)
+            _gateway.Send(new TransferWal(Payee, 1));
+    }
+
+    /// <summary>
+    /// Sends one transaction at a time, as <see cref="Grains.Ledger.AccountSubmitter"/> does: the same bytes again while the outcome is
+    /// unknown, and a new signature after a refusal that may pass.
+    /// </summary>
+    private sealed class Sender(Ed25519Account account, VirtualTime time)
+    {
+        private SignedTransaction? _signed;
+        private (SimulatedProcess At, Task<SubmissionReply> Reply)? _sent;
+        private long _sinceMs;
+
+        public Command? Waiting { get; private set; }
+
+        public void Send(Command command) => (Waiting, _signed, _sent, _sinceMs) = (command, null, null, time.NowMs);
+
+        /// <summary>Returns a command once it is done, with the reason if it failed.</summary>
+        public (Command Command, long SentMs, string? Failure)? Poll(SimulatedProcess process)
+        {
+            if (Waiting is not { } command)
+                return null;
+            _signed ??= process.Read(machine => Sign(machine, command));
+            if (_sent is not { } sent || sent.At != process || sent.Reply.Exception is not null)
+                _sent = sent = (process, process.Submit(_signed));
+            if (!sent.Reply.IsCompletedSuccessfully)
+                return null;
+            SubmissionReply reply = sent.Reply.Result;
+            (_signed, _sent) = (null, null);
+            if (reply.Refusal is Walrus.Ledger.Errors.Reason.EWrongNonce or Walrus.Ledger.Errors.Reason.EExpiredTransaction)
+                return null;
+            Waiting = null;
+            return (command, _sinceMs, reply.Refusal ?? BcsFormat.FromBytes<TransactionEffects>(reply.Effects).Status.AbortReason);
+        }
+
+        private SignedTransaction Sign(LedgerMachine machine, Command command) => new TransactionBuilder().Add(command)
+            .Sign(machine.Network, account, machine.FindAccount(account.Address)!.Nonce, machine.Epoch.Plus(2));
+    }
+}

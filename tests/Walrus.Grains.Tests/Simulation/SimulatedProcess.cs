@@ -1,0 +1,194 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Consensus;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Consensus;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Grains.Tests.Simulation;
+
+/// <summary>
+/// One run of an operator's process: the product's loop, pool, inbox, fetcher, voters, writer and replica, on the operator's disks.
+/// It has one thread for the loop and one for blocks, and both take virtual time.
+/// </summary>
+internal sealed class SimulatedProcess : IConsensusIo, IDisposable
+{
+    private const int TurnMs = 1;
+
+    private readonly SimulatedOperator _owner;
+    private readonly Simulator _world;
+    private readonly FakeBls _bls = new();
+    private readonly Meters _meters = new();
+    private readonly LoopEvents _events = new();
+    private readonly Queue<Func<LoopEvent>> _work = new();
+    private readonly JournalWriter _writer;
+    private readonly ConsensusLoop _loop;
+    private readonly ConsensusInbox _inbox;
+    private readonly CommitteeBlocks _blocks;
+    private readonly HealthBoard _board;
+    private long _turnBeganAt, _loopFreeAtMs, _nextTurnAtMs = long.MaxValue;
+    private bool _isComputing, _isOver;
+
+    public SimulatedProcess(SimulatedOperator owner, Simulator world)
+    {
+        (_owner, _world) = (owner, world);
+        NetworkClock clock = new(world.Time);
+        LedgerFounding founding = new(world.Genesis, new RememberingAggregateVerifier(_bls)) { Options = new() { Possession = _bls } };
+        ConsensusParts parts = new() { Device = new(() => owner.Records), Signer = _bls };
+        Replica = new LedgerReplica(owner.Journal, founding, clock);
+        _writer = Done(Replica.LeadAsync(founding, default));
+        _writer.StopLeading();
+        Pool = new TransactionPool(Replica, clock.Underlying, Simulator.Options);
+        _blocks = new CommitteeBlocks(_writer, Replica, new CertificateChecks(Replica, founding.Certificates), Pool, clock);
+        _board = new HealthBoard(world.Time, _meters, NullLogger<HealthBoard>.Instance);
+        Watch = new(Replica, new(parts, NullLogger<EvidenceLog>.Instance), _board, clock, _meters, NullLogger<ConsensusWatch>.Instance);
+        LocalVoters voters = new(parts, new LocalNodes([owner.Node]), founding, Replica, clock, NullLogger<LocalVoters>.Instance);
+        DecisionArchive archive = new(owner.Journal, Replica, clock);
+        HeightKeeper heights = new(Replica, Pool, archive, Watch, this, clock, Simulator.Options);
+        _loop = new(_events, this, voters, heights, Pool, new(Pool, voters, this, clock), new(this, voters, clock), Watch, Replica, clock);
+        _inbox = new ConsensusInbox(_loop, _events, voters, Pool, archive, founding, Replica);
+        Done(_loop.StartAsync(default));
+        PlanTurn(0);
+    }
+
+    public LedgerReplica Replica { get; }
+
+    public TransactionPool Pool { get; }
+
+    public ConsensusWatch Watch { get; }
+
+    /// <summary>The longest time for which a turn has kept the loop from votes and timers, apart from taking up a decided block.</summary>
+    public long LongestTurnMs { get; private set; }
+
+    /// <summary>What the running turn has taken so far. Its messages leave after that.</summary>
+    private long TurnSoFarMs => _bls.SpentMs - _turnBeganAt;
+
+    public static void Done(Task task)
+    {
+        Assert.True(task.IsCompleted, "The simulated code must not wait.");
+        task.GetAwaiter().GetResult();
+    }
+
+    public static T Done<T>(Task<T> task)
+    {
+        Done((Task)task);
+        return task.Result;
+    }
+
+    public T Read<T>(Func<LedgerMachine, T> query) => Replica.Read(query);
+
+    public Task<SubmissionReply> Submit(SignedTransaction signed)
+    {
+        Task<SubmissionReply> reply = Pool.SubmitAsync(signed, fence: null, Read(machine => machine.FindRefusal(signed.Transaction)));
+        PlanTurn(0);
+        return reply;
+    }
+
+    public void ReceiveMessages(NodeId from, byte[] body)
+    {
+        PeerCredential sender = new(from.ToObjectId(), _owner.Id.ToObjectId(), default, new Bytes32(SHA256.HashData(body)));
+        _inbox.ReceiveMessagesAsync(sender, body);
+        PlanTurn(0);
+    }
+
+    public void ReceiveTransactions(byte[] body)
+    {
+        _inbox.ReceiveTransactions(body);
+        PlanTurn(0);
+    }
+
+    public byte[] Serve(ulong from) => Done(_inbox.Decisions.ServeAsync(from, default)).ToArray();
+
+    public bool IsUnreachable(NodeId peer) => _world.IsRefusing(peer);
+
+    public void NoteHeard(NodeId peer)
+    {
+        // The world knows who is down.
+    }
+
+    public void SendMessage(Voter sender, NodeId to, byte[] message) =>
+        _world.Send(_owner, to, TurnSoFarMs, process => process.ReceiveMessages(sender.Id, message));
+
+    public void SendTransaction(Voter? sender, NodeId to, byte[] framed) =>
+        _world.Send(_owner, to, TurnSoFarMs, process => process.ReceiveTransactions(framed));
+
+    public void Fetch(Voter? asker, NodeId peer, ulong from, bool wait) => _world.Fetch(_owner, peer, from, body =>
+        Post(new LoopEvent.Fetched(peer, [.. MessageFormat.ReadAll(body, ConsensusLimits.BatchItems).OfType<Decision>()])));
+
+    public void Schedule(LoopEvent due, TimeSpan delay) => _world.Time.After((long)delay.TotalMilliseconds + TurnSoFarMs, () => Post(due));
+
+    public void Compute(Func<LoopEvent> work)
+    {
+        _work.Enqueue(work);
+        _world.Time.After(TurnSoFarMs, ComputeNext);
+    }
+
+    public Task<long> AppendDecidedAsync(ulong height, byte[] entry)
+    {
+        long head = Done(_blocks.AppendAsync(height, entry));
+        Done(Replica.TakeTurnAsync(default));
+        _world.NoteBlock(Read(static machine => machine.Head));
+        return Task.FromResult(head);
+    }
+
+    public void Dispose()
+    {
+        _isOver = true;
+        Done(_writer.DisposeAsync().AsTask());
+        Replica.Dispose();
+        _board.Dispose();
+        _meters.Dispose();
+    }
+
+    private void Post(LoopEvent next)
+    {
+        _events.Post(next);
+        PlanTurn(0);
+    }
+
+    private void ComputeNext()
+    {
+        if (_isOver || _isComputing || !_work.TryDequeue(out Func<LoopEvent>? work))
+            return;
+        long before = _bls.SpentMs;
+        LoopEvent result = work();
+        _isComputing = true;
+        _world.Time.After(_bls.SpentMs - before + TurnMs, () =>
+        {
+            _isComputing = false;
+            Post(result);
+            ComputeNext();
+        });
+    }
+
+    private void PlanTurn(long delayMs)
+    {
+        long atMs = Math.Max(_world.Time.NowMs + delayMs, _loopFreeAtMs);
+        if (atMs >= _nextTurnAtMs)
+            return;
+        _nextTurnAtMs = atMs;
+        _world.Time.After(atMs - _world.Time.NowMs, () =>
+        {
+            if (!_isOver && _nextTurnAtMs == atMs)
+                TakeTurn();
+        });
+    }
+
+    private void TakeTurn()
+    {
+        ulong height = _loop.Height.Context.Height;
+        _turnBeganAt = _bls.SpentMs;
+        Done(_loop.TakeTurnAsync(default));
+        if (_loop.Height.Context.Height == height)
+            LongestTurnMs = Math.Max(LongestTurnMs, TurnSoFarMs);
+        _loopFreeAtMs = _world.Time.NowMs + TurnSoFarMs + TurnMs;
+        _nextTurnAtMs = long.MaxValue;
+        PlanTurn(_events.IsEmpty ? (long)_loop.Rest.TotalMilliseconds : 0);
+    }
+}

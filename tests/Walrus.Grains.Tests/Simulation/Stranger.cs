@@ -1,0 +1,107 @@
+using Walrus.Consensus;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Signatures;
+using Walrus.Grains.Consensus;
+using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Grains.Tests.Simulation;
+
+/// <summary>What somebody with 1,000 WAL, or with the four small members, can send to every operator.</summary>
+internal sealed class Stranger(Simulator world)
+{
+    private static readonly NodeVotes Votes = new(StoragePrice: 100, WritePrice: 2000, ReadPrice: 0, NodeCapacity: 1L << 40);
+
+    /// <summary>Keeps the pools full of transactions behind nonce gaps, both forwarded ones and through the gateways.</summary>
+    public void FloodBehindGaps()
+    {
+        List<SignedTransaction> forwarded = Early(firstAccount: 0), submitted = Early(firstAccount: 8);
+        Repeat(periodMs: 9000, () =>
+        {
+            foreach (SimulatedProcess process in world.Running)
+            {
+                forwarded.ForEach(signed => process.Pool.AddForwarded(signed));
+                submitted.ForEach(signed => process.Submit(signed));
+            }
+        });
+
+        List<SignedTransaction> Early(int firstAccount) =>
+            [.. from account in Enumerable.Range(firstAccount, 8)
+                from nonce in Enumerable.Range(1000, Simulator.Options.EarlyPerAccount)
+                select Sign(Cast.Stranger(account), nonce, new BurnWal(1))];
+    }
+
+    /// <summary>Sends registrations with a wrong proof of possession. Each costs every operator a pairing.</summary>
+    public void FloodWithPairings(int count) => Repeat(periodMs: 2000, () =>
+    {
+        RegisterNode forged = Register("forged", FakeBls.WrongProof);
+        Forward([.. Enumerable.Range(0, count).Select(ahead => Sign(Cast.Stranger(0), ahead, forged))]);
+    });
+
+    /// <summary>Sends aborting transactions of almost the largest size.</summary>
+    public void FloodWithBytes() => Repeat(periodMs: 500, () =>
+    {
+        RegisterNode large = Register("large", proof: 0, description: new string('x', 120_000));
+        Forward([.. Enumerable.Range(0, 2).Select(ahead => Sign(Cast.Stranger(1), ahead, large))]);
+    });
+
+    /// <summary>Registers nine nodes that never run, and stakes 1 WAL with each.</summary>
+    public void RegisterDust() => Forward([.. Enumerable.Range(0, 9).Select(index =>
+    {
+        TransactionBuilder commands = new TransactionBuilder().Add(Register($"dust-{index}", proof: 0), out ObjectArgument node);
+        return Sign(Cast.Stranger(index + 2), ahead: 0, commands.Add(new StakeWal(node, Cast.Wal)));
+    })]);
+
+    public void StakeWith(NodeId node) => Forward([Sign(Cast.Stranger(Cast.Strangers - 1), 0, new StakeWal(node.ToObjectId(), Cast.Wal))]);
+
+    /// <summary>The small members claim a high height all the time, and never deliver.</summary>
+    public void ClaimHighHeights(SimulatedOperator victim)
+    {
+        world.SmallMembersStall = true;
+        byte[] claim = MessageFormat.ToBytes(new Request(Height: 1_000_000, Request.DecisionsOnly));
+        Repeat(periodMs: 20, () =>
+        {
+            for (int member = Cast.Operators; member < Cast.Members; member++)
+                victim.Process?.ReceiveMessages(world.IdOf(member), claim);
+        });
+    }
+
+    /// <summary>A small member sends a vote with no valid signature to everyone but the proposer.</summary>
+    public void WakeAllButProposer()
+    {
+        NodeId member = world.IdOf(Cast.Members - 1);
+        int position = world.Read(machine => machine.CurrentCommittee.Members.Index().Single(m => m.Item.Node == member.ToObjectId()).Index);
+        string proposer = world.Running.First().Watch.Describe()!.Proposer;
+        Vote vote = new((ulong)world.Chain.Count + 1, Round: 0, Step.Prevote, Value: null, position, new byte[BlsSignature.Length]);
+        foreach (SimulatedOperator each in world.Operators.Where(each => each.Node.Name != proposer))
+            each.Process!.ReceiveMessages(member, MessageFormat.ToBytes(vote));
+    }
+
+    private static RegisterNode Register(string name, byte proof, string description = "") => new(
+        new NodeProfile(name, $"http://{name}.test", default, new NodeMetadata("", "", description, [])),
+        Cast.KeyOf(name).PublicKey,
+        Enumerable.Repeat(proof, BlsSignature.Length).ToArray(),
+        CommissionBp: 0,
+        Votes);
+
+    private void Repeat(long periodMs, Action action)
+    {
+        action();
+        world.Time.Every(periodMs, action);
+    }
+
+    private void Forward(List<SignedTransaction> transactions)
+    {
+        byte[] body = [.. transactions.SelectMany(TransactionForwarder.Frame)];
+        foreach (SimulatedProcess process in world.Running)
+            process.ReceiveTransactions(body);
+    }
+
+    private SignedTransaction Sign(Ed25519Account account, int ahead, Command command) =>
+        Sign(account, ahead, new TransactionBuilder().Add(command));
+
+    private SignedTransaction Sign(Ed25519Account account, int ahead, TransactionBuilder commands) => world.Read(machine =>
+        commands.Sign(machine.Network, account, machine.FindAccount(account.Address)!.Nonce + (ulong)ahead, machine.Epoch.Plus(2)));
+}
