@@ -16,13 +16,19 @@ public enum Feature : ushort
 
     /// <summary>Storage challenges fit epochs of about a minute: nodes get less time to answer, and samples may be smaller.</summary>
     ShortChallenges = 2,
+
+    /// <summary>
+    /// The rules for a network that strangers may use: shards follow stake, absent nodes leave the committee, and where the committee
+    /// orders, blocks have a budget and transactions pay fees.
+    /// </summary>
+    OpenNetwork = 3,
 }
 
 /// <summary>The one list of features.</summary>
 public static class Features
 {
     /// <summary>Every feature, by number.</summary>
-    public static readonly ImmutableArray<Feature> All = [Feature.DeniedBlobsEnd, Feature.ShortChallenges];
+    public static readonly ImmutableArray<Feature> All = [Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork];
 
     /// <summary>Whether there is a feature with this number.</summary>
     public static bool IsKnown(Feature feature) => All.Contains(feature);
