@@ -100,7 +100,7 @@ public sealed partial class LedgerMachine
     {
         ArgumentNullException.ThrowIfNull(signed);
         Committee committee = CurrentCommittee;
-        if (TransactionGate.RefuseUnsigned(_state, Network, signed.Transaction) is not null || !signed.HasValidSignature)
+        if (!IsWorthChecking(signed))
             return [];
         return [.. signed.Transaction.Commands.OfType<RevealNonce>()
             .Where(nonce => committee.Find(nonce.Node) is not null).Select(nonce => new NonceCheck(

@@ -87,6 +87,7 @@ public sealed partial class LedgerMachine
         ArgumentNullException.ThrowIfNull(transactions);
         BlockDraft draft = Draft(TakeLayer(), Math.Max(Head.Header.TimestampMs, nowMs), transactions.Count);
         ImmutableArray<TransactionOutcome> outcomes = [.. transactions.Select(signed => Run(draft, signed))];
+        draft.Close();
         SparseMerkleMap availability = draft.Update(_availability);
         ImmutableArray<LedgerEvent> events = draft.Events();
         Block block = new(draft.Header(availability.Root, events, _roots), [.. draft.Transactions]);
@@ -118,6 +119,7 @@ public sealed partial class LedgerMachine
                 throw new LedgerDivergedException(draft.Height, $"transaction {signed.Digest} is {outcome.Kind} ({outcome.RefusalReason})");
         }
 
+        draft.Close();
         SparseMerkleMap availability = draft.Update(_availability);
         ImmutableArray<LedgerEvent> events = draft.Events();
         HeaderComparison.RequireEqual(draft.Header(availability.Root, events, _roots), block.Header);
@@ -140,7 +142,7 @@ public sealed partial class LedgerMachine
     public IReadOnlyList<CertificateCheck> CertificatesToCheck(SignedTransaction signed)
     {
         ArgumentNullException.ThrowIfNull(signed);
-        if (TransactionGate.RefuseUnsigned(_state, Network, signed.Transaction) is not null || !signed.HasValidSignature)
+        if (!IsWorthChecking(signed))
             return [];
         return CertificatesOf(signed.Transaction);
     }
@@ -153,9 +155,6 @@ public sealed partial class LedgerMachine
         return [.. transaction.Commands.Select(static command => command.Evidence).OfType<(Certificate Certificate, IntentType Type)>()
             .Select(evidence => new CertificateCheck(evidence.Certificate, committee, evidence.Type))];
     }
-
-    /// <summary>Why the next block would refuse a transaction, whatever its signature and nonce; null if it would not.</summary>
-    internal string? FindRefusal(Transaction transaction) => TransactionGate.RefuseUnsigned(_state, Network, transaction);
 
     /// <summary>Hash of the whole state. Costs time in proportion to it.</summary>
     public Bytes32 StateHash() => StateHasher.Hash(_state);
@@ -209,6 +208,7 @@ public sealed partial class LedgerMachine
         for (int i = 0; i < draft.Transactions.Count; i++)
             _recent.Add(draft.Transactions[i].Transaction.Expiry, draft.Effects[i]);
         _events.Add(events);
+        _recentUse.Add(draft.PaidUnits);
         Head = HeadOf(header);
         if (!epochChanged)
             return;

@@ -22,6 +22,7 @@ internal static class NodeRules
         StorageNode node = new(context.NewObjectId(), context.Sender, command.Profile, command.BlsKey, command.Votes);
         context.Touch(node.Id);
         context.State.Nodes.Set(node.Id, node);
+        context.State.Names.Follow(before: null, node);
         context.State.Pools.Set(node.Id, pool);
         context.Emit(new NodeRegistered(context.Now, node.Id, node.Account, node.Name, command.CommissionBp));
     }
@@ -31,6 +32,7 @@ internal static class NodeRules
         StorageNode node = Owned(context, command.Node);
         RequireProfile(context.State, command.Profile, node.Id);
         Put(context, node with { Profile = command.Profile });
+        context.State.Names.Follow(node, node with { Profile = command.Profile });
         context.Emit(new NodeProfileChanged(context.Now, node.Id, command.Profile.Name, command.Profile.Url));
     }
 
@@ -121,7 +123,7 @@ internal static class NodeRules
     private static void RequireProfile(LedgerState state, NodeProfile profile, ObjectId? self)
     {
         LedgerException.Require(profile.IsWithinBounds, Reason.EInvalidNodeProfile);
-        bool taken = state.Nodes.Sorted().Any(entry => entry.Value.Name == profile.Name && entry.Key != self);
+        bool taken = state.Names.Find(profile.Name) is { } holder && holder != self;
         LedgerException.Require(!taken, Reason.ENameTaken);
     }
 }

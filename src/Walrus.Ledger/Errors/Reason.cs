@@ -20,6 +20,13 @@ public static class Reason
     public const string EInvalidGenesis = nameof(EInvalidGenesis);
     public const string EInvalidAmount = nameof(EInvalidAmount);
 
+    // Fees and the budget of a block (fees 6).
+    public const string EFeeTooLow = nameof(EFeeTooLow);
+    public const string EFeeBelowFloor = nameof(EFeeBelowFloor);
+    public const string EBlockFull = nameof(EBlockFull);
+    public const string EDutyFailed = nameof(EDutyFailed);
+    public const string EFeesNotActive = nameof(EFeesNotActive);
+
     // Storage reservations (1.3) and the ring (2.5).
     public const string EInvalidEpochsAhead = nameof(EInvalidEpochsAhead);
     public const string EInvalidResourceSize = nameof(EInvalidResourceSize);

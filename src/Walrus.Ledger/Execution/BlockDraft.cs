@@ -5,6 +5,7 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Pools;
 using Walrus.Ledger.State;
@@ -19,6 +20,7 @@ internal sealed class BlockDraft
     private readonly LedgerHead? _parent;
     private readonly Committee _signingCommittee;
     private readonly TransactionExecutor _executor;
+    private readonly BlockFees? _fees;
     private readonly Dictionary<TransactionDigest, TransactionEffects> _effectsByDigest;
     private readonly List<SignedTransaction> _transactions;
     private readonly List<TransactionEffects> _effects;
@@ -42,6 +44,8 @@ internal sealed class BlockDraft
         Height = parent is null ? 0 : parent.Height + 1;
         TimestampMs = timestampMs;
         _executor = new TransactionExecutor(State, Height, timestampMs, verifiers, parent?.Header.TimestampMs ?? 0);
+        if (parent is not null && Tariff.Applies(State))
+            _fees = new BlockFees(State, _executor, parent.Header.TimestampMs, timestampMs);
     }
 
     public LedgerState State { get; }
@@ -54,27 +58,36 @@ internal sealed class BlockDraft
 
     public IReadOnlyList<TransactionEffects> Effects => _effects;
 
+    /// <summary>Units that paying transactions have used.</summary>
+    public ulong PaidUnits => _fees?.PaidUnits ?? 0;
+
     /// <summary>Runs a transaction, unless it is refused or was run in this block.</summary>
     public TransactionOutcome Add(SignedTransaction signed)
     {
         if (_effectsByDigest.TryGetValue(signed.Digest, out TransactionEffects? before))
             return TransactionOutcome.Repeated(before);
-        if (TransactionGate.Refuse(State, _network, signed) is { } reason)
+        if (TransactionGate.Refuse(State, _network, signed, needsBalance: _fees is null) is { } reason)
             return TransactionOutcome.Refused(signed.Digest, reason);
-        TransactionEffects effects = _executor.Run(signed.Transaction, (uint)_transactions.Count);
+        TransactionOutcome outcome = Run(signed.Transaction);
+        if (outcome.Effects is not { } effects)
+            return outcome;
         _transactions.Add(signed);
         _effects.Add(effects);
         _effectsByDigest.Add(signed.Digest, effects);
-        return TransactionOutcome.Included(effects);
+        return outcome;
     }
 
     /// <summary>Runs a transaction without checking its signature or nonce.</summary>
     public TransactionEffects Simulate(Transaction transaction)
     {
-        if (TransactionGate.RefuseUnsigned(State, _network, transaction) is { } reason)
+        if (TransactionGate.RefuseUnsigned(State, _network, transaction, needsBalance: _fees is null) is { } reason)
             throw new LedgerException(reason);
-        return _executor.Run(transaction, (uint)_transactions.Count);
+        TransactionOutcome outcome = Run(transaction);
+        return outcome.Effects ?? throw new LedgerException(outcome.RefusalReason!);
     }
+
+    /// <summary>Ends the block, after its last transaction.</summary>
+    public void Close() => _fees?.Close();
 
     /// <summary>The availability map after the block.</summary>
     public SparseMerkleMap Update(SparseMerkleMap availability)
@@ -82,6 +95,10 @@ internal sealed class BlockDraft
         List<SparseMerkleChange> changes = [.. PoolAvailability.Touched(State).Select(Change)];
         return availability.With(changes);
     }
+
+    private TransactionOutcome Run(Transaction transaction) =>
+        _fees?.Run(transaction, (uint)_transactions.Count)
+        ?? TransactionOutcome.Included(_executor.Run(transaction, (uint)_transactions.Count));
 
     private SparseMerkleChange Change(BlobId blob) => new(blob.Bytes, AvailabilityValue.Of(State, State.Blobs.Find(blob))?.ComputeHash());
 

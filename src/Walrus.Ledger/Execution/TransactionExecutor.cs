@@ -32,17 +32,46 @@ internal sealed class TransactionExecutor
         _context = new TransactionContext(_layer, timestampMs, verifiers) { PreviousTimestampMs = previousTimestampMs };
     }
 
+    /// <summary>The state with the changes of the transaction that was tried, until they are kept or undone.</summary>
+    public LedgerState Pending => _layer;
+
     public TransactionEffects Run(Transaction transaction, uint transactionIndex)
+    {
+        TransactionStatus status = Try(transaction);
+        return status.IsOk ? Keep(transactionIndex) : Abort(transaction, status);
+    }
+
+    /// <summary>Executes the commands. <see cref="Keep"/>, <see cref="Abort"/> or <see cref="Undo"/> must follow.</summary>
+    public TransactionStatus Try(Transaction transaction)
     {
         _context.Begin(transaction);
         UseNonce(_layer, transaction);
         for (int i = 0; i < transaction.Commands.Length; i++)
         {
             if (TryExecute(transaction.Commands[i], _context) is { } reason)
-                return Abort(transaction, reason, (ushort)i);
+                return TransactionStatus.Abort(reason, (ushort)i);
         }
 
-        return Keep(transactionIndex);
+        return TransactionStatus.Ok;
+    }
+
+    /// <summary>Leaves no trace of the transaction that was tried.</summary>
+    public void Undo() => _layer.Clear();
+
+    public TransactionEffects Abort(Transaction transaction, TransactionStatus status)
+    {
+        Undo();
+        UseNonce(_block, transaction);
+        return new TransactionEffects(transaction.Digest, _height, status, TransactionCost.None, [], [], [], []);
+    }
+
+    public TransactionEffects Keep(uint transactionIndex)
+    {
+        SortChanges();
+        ImmutableArray<LedgerEvent> events = Place(transactionIndex);
+        _layer.Commit();
+        return new TransactionEffects(
+            _context.Digest, _height, TransactionStatus.Ok, _context.Cost, [.. _created], [.. _mutated], [.. _deleted], events);
     }
 
     private static string? TryExecute(Command command, TransactionContext context)
@@ -64,23 +93,6 @@ internal sealed class TransactionExecutor
         {
             return Reason.EOverflow;
         }
-    }
-
-    private TransactionEffects Abort(Transaction transaction, string reason, ushort command)
-    {
-        _layer.Clear();
-        UseNonce(_block, transaction);
-        return new TransactionEffects(
-            transaction.Digest, _height, TransactionStatus.Abort(reason, command), TransactionCost.None, [], [], [], []);
-    }
-
-    private TransactionEffects Keep(uint transactionIndex)
-    {
-        SortChanges();
-        ImmutableArray<LedgerEvent> events = Place(transactionIndex);
-        _layer.Commit();
-        return new TransactionEffects(
-            _context.Digest, _height, TransactionStatus.Ok, _context.Cost, [.. _created], [.. _mutated], [.. _deleted], events);
     }
 
     private ImmutableArray<LedgerEvent> Place(uint transactionIndex)

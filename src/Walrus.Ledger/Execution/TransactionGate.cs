@@ -9,27 +9,29 @@ namespace Walrus.Ledger.Execution;
 internal static class TransactionGate
 {
     /// <summary>The reason to refuse a signed transaction, or null.</summary>
-    public static string? Refuse(LedgerState state, NetworkId network, SignedTransaction signed)
+    public static string? Refuse(LedgerState state, NetworkId network, SignedTransaction signed, bool needsBalance)
     {
         Transaction transaction = signed.Transaction;
-        if (RefuseUnsigned(state, network, transaction) is { } reason)
+        if (RefuseUnsigned(state, network, transaction, needsBalance) is { } reason)
             return reason;
         if (!signed.HasValidSignature)
             return Reason.EInvalidSignature;
-        return state.Accounts.Find(transaction.Sender)!.Nonce == transaction.Nonce ? null : Reason.EWrongNonce;
+        return (state.Accounts.Find(transaction.Sender)?.Nonce ?? 0) == transaction.Nonce ? null : Reason.EWrongNonce;
     }
 
-    /// <summary>The reason to refuse it, signature and nonce aside, or null.</summary>
-    public static string? RefuseUnsigned(LedgerState state, NetworkId network, Transaction transaction)
+    /// <summary>The reason to refuse it, signature and nonce aside, or null. Where fees are charged, they decide on the balance.</summary>
+    public static string? RefuseUnsigned(LedgerState state, NetworkId network, Transaction transaction, bool needsBalance = true)
     {
         if (transaction.Bytes.Length > TransactionLimits.MaxBytes || transaction.Commands.Length > TransactionLimits.MaxCommands)
             return Reason.ETransactionTooLarge;
         if (transaction.Network != network)
             return Reason.EWrongNetwork;
+        if (transaction.MaxFee is not null && !state.IsActive(Feature.OpenNetwork))
+            return Reason.EFeesNotActive;
         if (transaction.Expiry < state.Now)
             return Reason.EExpiredTransaction;
         if (transaction.Expiry > state.Now.Plus(TransactionLimits.MaxExpiryAhead))
             return Reason.EInvalidExpiry;
-        return state.Accounts.Find(transaction.Sender) is { Balance: > 0 } ? null : Reason.EInsufficientBalance;
+        return !needsBalance || state.Accounts.Find(transaction.Sender) is { Balance: > 0 } ? null : Reason.EInsufficientBalance;
     }
 }

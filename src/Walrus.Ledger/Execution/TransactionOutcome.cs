@@ -22,6 +22,9 @@ public enum OutcomeKind
 /// <param name="RefusalReason">Reason name when it was refused.</param>
 public sealed record TransactionOutcome(TransactionDigest Digest, OutcomeKind Kind, TransactionEffects? Effects, string? RefusalReason)
 {
+    /// <summary>The reason with which a duty that was left out would have aborted, if it was tried.</summary>
+    internal string? Cause { get; init; }
+
     internal static TransactionOutcome Included(TransactionEffects effects) => new(effects.Digest, OutcomeKind.Included, effects, null);
 
     internal static TransactionOutcome Repeated(TransactionEffects effects) => new(effects.Digest, OutcomeKind.Repeated, effects, null);

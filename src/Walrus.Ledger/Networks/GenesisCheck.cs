@@ -58,6 +58,7 @@ internal static class GenesisCheck
             Require(i == 0 || genesis.Parameters[i - 1].Parameter < parameter, "governed parameters are not in ascending order");
             GovernedParameterBounds bounds = GovernedParameters.Find(parameter)
                 ?? throw Invalid($"there is no governed parameter {(ushort)parameter}");
+            Require(parameter < GovernedParameter.FeeFloorPrice, $"only a vote can set {parameter}, which clients of 1.0 do not know");
             Require(value >= bounds.Min && value <= bounds.Max, $"{parameter} = {value} is not between {bounds.Min} and {bounds.Max}");
         }
     }

@@ -51,6 +51,7 @@ internal static class GenesisState
         ObjectId id = Genesis.NodeId(network, index);
         NodeProfile profile = new(node.Name, node.Url, node.NetworkKey, NodeMetadata.Empty);
         state.Nodes.Set(id, new StorageNode(id, node.Account, profile, node.BlsKey, node.Votes));
+        state.Names.Follow(before: null, state.Nodes.Find(id)!);
         StakingPool pool = StakingPool.Create(state.Now, selected: false, node.CommissionBp);
         if (node.Stake > 0)
         {

@@ -46,6 +46,18 @@ public enum GovernedParameter : ushort
     /// takes effect as soon as it passes.
     /// </summary>
     ClockOffsetMillis = 21,
+
+    /// <summary>FROST for a million units, and for a million bytes of state, on a quiet network.</summary>
+    FeeFloorPrice = 30,
+
+    /// <summary>The highest fee of a transaction that names none, in FROST.</summary>
+    DefaultMaxFeeFrost = 31,
+
+    /// <summary>Units a day above which their price rises. Each byte of journal is a unit.</summary>
+    TargetUnitsPerDay = 32,
+
+    /// <summary>Bytes of new state a day above which their price rises.</summary>
+    TargetStateBytesPerDay = 33,
 }
 
 /// <summary>A governed parameter with its bounds, both included.</summary>
@@ -76,6 +88,10 @@ public static class GovernedParameters
         new(GovernedParameter.ChallengeRounds, 0, 3, 0),
         new(GovernedParameter.CommitteeOrdering, 0, 1, 0),
         new(GovernedParameter.ClockOffsetMillis, 0, 10_000_000_000_000, 0),
+        new(GovernedParameter.FeeFloorPrice, 1, 1_000_000_000_000_000, 40_000),
+        new(GovernedParameter.DefaultMaxFeeFrost, 1_000_000, WholeSupply, 10_000_000_000),
+        new(GovernedParameter.TargetUnitsPerDay, 100_000_000, 1_000_000_000_000_000, 2_000_000_000),
+        new(GovernedParameter.TargetStateBytesPerDay, 10_000_000, 1_000_000_000_000_000, 256_000_000),
     ];
 
     /// <summary>The bounds of a parameter, or null if there is none with this number.</summary>

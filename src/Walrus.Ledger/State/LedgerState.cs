@@ -5,6 +5,7 @@ using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Staking;
@@ -36,6 +37,8 @@ internal sealed class LedgerState
         Markets = Own(markets ?? new MarketState());
         Challenge = Own(new Cell<EpochChallenge>(EpochChallenge.None));
         Certified = Own(new Cell<CertifiedBlobs>(CertifiedBlobs.None));
+        Names = Own(new NodeNames());
+        Fees = Own(new FeeState());
     }
 
     private LedgerState(LedgerState parent)
@@ -55,6 +58,8 @@ internal sealed class LedgerState
         Markets = Own(new MarketState(parent.Markets));
         Challenge = Own(new Cell<EpochChallenge>(parent.Challenge));
         Certified = Own(new Cell<CertifiedBlobs>(parent.Certified));
+        Names = Own(new NodeNames(parent.Names));
+        Fees = Own(new FeeState(parent.Fees));
     }
 
     /// <summary>The layer below; null for the bottom.</summary>
@@ -90,6 +95,10 @@ internal sealed class LedgerState
     public Cell<EpochChallenge> Challenge { get; }
 
     public Cell<CertifiedBlobs> Certified { get; }
+
+    public NodeNames Names { get; }
+
+    public FeeState Fees { get; }
 
     /// <summary>The current epoch (control plane 1.2).</summary>
     public Epoch Now => Epochs.Value.Current.Epoch;

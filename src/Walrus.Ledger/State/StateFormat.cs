@@ -6,6 +6,7 @@ using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Staking;
@@ -49,7 +50,11 @@ internal static class StateFormat
         foreach (LedgerObject item in source.Table(LedgerObject.Read))
             state.Objects.Set(item.Id, item);
         foreach (StorageNode node in source.Table(StorageNode.Read))
+        {
             state.Nodes.Set(node.Id, node);
+            state.Names.Follow(before: null, node);
+        }
+
         foreach ((ObjectId node, StakingPool pool) in source.Table(ReadPool))
             state.Pools.Set(node, pool);
         foreach (SlashingProposal proposal in source.Table(SlashingProposal.Read))
@@ -63,6 +68,8 @@ internal static class StateFormat
 
         if (hasChallenge)
             state.Challenge.Value = source.Next(EpochChallenge.Read);
+        if (Tariff.Applies(state))
+            state.Fees.Read(source);
         state.Certified.Value = CertifiedBlobs.Of(state);
         return state;
     }
@@ -88,7 +95,8 @@ internal static class StateFormat
             }))
             .Concat(WriteTable(state.Slashings, writer, static (w, _, proposal) => proposal.Write(w)))
             .Concat(WriteTable(state.Blobs, writer, static (w, _, info) => info.Write(w)))
-            .Concat(WriteChallenge(state.Challenge.Value, writer));
+            .Concat(WriteChallenge(state.Challenge.Value, writer))
+            .Concat(Tariff.Applies(state) ? state.Fees.Write(writer) : []);
     }
 
     // Networks without challenges keep the bytes that they had before there were any.

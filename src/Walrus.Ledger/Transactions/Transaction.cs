@@ -13,28 +13,37 @@ public sealed class Transaction : IBcs<Transaction>
     /// <summary>Version of the layout.</summary>
     public const byte FormatVersion = 1;
 
+    // The same layout, with the highest fee after the commands.
+    private const byte VersionWithMaxFee = 2;
+
     private readonly byte[] _bytes;
 
     /// <summary>A transaction of <paramref name="sender"/>.</summary>
     public Transaction(NetworkId network, Address sender, ulong nonce, Epoch expiry, IEnumerable<Command> commands)
+        : this(network, sender, nonce, expiry, commands, maxFee: null) { }
+
+    /// <summary>A transaction of <paramref name="sender"/> that pays a fee of at most <paramref name="maxFee"/> FROST.</summary>
+    public Transaction(NetworkId network, Address sender, ulong nonce, Epoch expiry, IEnumerable<Command> commands, ulong? maxFee)
     {
         Network = network;
         Sender = sender;
         Nonce = nonce;
         Expiry = expiry;
         Commands = [.. commands];
+        MaxFee = maxFee;
         _bytes = BcsFormat.ToBytes(this);
         Digest = TransactionDigest.Of(_bytes);
     }
 
     // What was read is the canonical form: it need not be written again.
-    private Transaction(ref BcsReader reader, int start)
+    private Transaction(ref BcsReader reader, int start, bool hasMaxFee)
     {
         Network = NetworkId.Read(ref reader);
         Sender = Address.Read(ref reader);
         Nonce = reader.U64();
         Expiry = new Epoch(reader.U32());
         Commands = ImmutableCollectionsMarshal.AsImmutableArray(reader.Vector<Command>());
+        MaxFee = hasMaxFee ? reader.U64() : null;
         _bytes = reader.Since(start).ToArray();
         Digest = TransactionDigest.Of(_bytes);
     }
@@ -54,6 +63,12 @@ public sealed class Transaction : IBcs<Transaction>
     /// <summary>The commands to execute, in order.</summary>
     public ImmutableArray<Command> Commands { get; }
 
+    /// <summary>
+    /// The highest fee that it pays, in FROST; null for the network's <see cref="GovernedParameter.DefaultMaxFeeFrost"/>. A network
+    /// without <see cref="Feature.OpenNetwork"/> refuses a transaction that names one.
+    /// </summary>
+    public ulong? MaxFee { get; }
+
     /// <summary>Whether a command rests on a certificate, which takes milliseconds to check.</summary>
     public bool HasCertificates => Commands.Any(static command => command.Evidence is not null);
 
@@ -66,12 +81,14 @@ public sealed class Transaction : IBcs<Transaction>
     /// <inheritdoc/>
     public void Write(BcsWriter writer)
     {
-        writer.U8(FormatVersion);
+        writer.U8(MaxFee is null ? FormatVersion : VersionWithMaxFee);
         writer.Value(Network);
         writer.Value(Sender);
         writer.U64(Nonce);
         writer.U32(Expiry.Value);
         writer.Vector(Commands);
+        if (MaxFee is { } maxFee)
+            writer.U64(maxFee);
     }
 
     /// <inheritdoc/>
@@ -79,8 +96,8 @@ public sealed class Transaction : IBcs<Transaction>
     {
         int start = reader.Position;
         byte version = reader.U8();
-        if (version != FormatVersion)
-            throw new BcsException($"Transactions of version {version} are not supported; this program reads version {FormatVersion}.");
-        return new Transaction(ref reader, start);
+        if (version is not (FormatVersion or VersionWithMaxFee))
+            throw new BcsException($"Transactions of version {version} are not supported; this program reads versions 1 and 2.");
+        return new Transaction(ref reader, start, hasMaxFee: version == VersionWithMaxFee);
     }
 }

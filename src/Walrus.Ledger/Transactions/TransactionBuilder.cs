@@ -11,6 +11,9 @@ public sealed class TransactionBuilder
     private readonly List<Command> _commands = [];
     private ushort _created;
 
+    /// <inheritdoc cref="Transaction.MaxFee"/>
+    public ulong? MaxFee { get; set; }
+
     /// <summary>Adds a command that creates no object, or whose objects nothing refers to.</summary>
     public TransactionBuilder Add(Command command)
     {
@@ -33,7 +36,7 @@ public sealed class TransactionBuilder
 
     /// <summary>The transaction, unsigned.</summary>
     public Transaction Build(NetworkId network, Address sender, ulong nonce, Epoch expiry) =>
-        new(network, sender, nonce, expiry, _commands);
+        new(network, sender, nonce, expiry, _commands, MaxFee);
 
     /// <summary>The transaction, signed.</summary>
     public SignedTransaction Sign(NetworkId network, Ed25519Account account, ulong nonce, Epoch expiry)

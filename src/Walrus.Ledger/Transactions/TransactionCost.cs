@@ -5,7 +5,7 @@ namespace Walrus.Ledger.Transactions;
 /// <summary>The cost of a transaction to its sender, in FROST.</summary>
 /// <param name="Storage">For space.</param>
 /// <param name="Write">Write fees.</param>
-/// <param name="Other">Given away, burned, or put in funds.</param>
+/// <param name="Other">Given away, burned, or put in funds; and the transaction's fee, which it also pays when it aborts.</param>
 public sealed record TransactionCost(ulong Storage, ulong Write, ulong Other) : IBcs<TransactionCost>
 {
     /// <summary>Nothing.</summary>

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Transactions;
 /// <summary>The effects of an executed transaction.</summary>
 /// <param name="Digest">The transaction.</param>
 /// <param name="Height">The block that holds it.</param>
-/// <param name="Status">Whether it took effect; if not, the rest is empty.</param>
+/// <param name="Status">Whether it took effect; if not, the rest is empty but for its fee.</param>
 /// <param name="Cost">What it took from its sender.</param>
 /// <param name="Created">Objects that are there since, in order of creation; among them what was unwrapped.</param>
 /// <param name="Mutated">Objects that changed, in the order in which they were used.</param>

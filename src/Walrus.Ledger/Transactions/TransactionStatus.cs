@@ -13,7 +13,7 @@ public sealed record TransactionStatus(string? AbortReason, ushort CommandIndex)
     /// <summary>Whether it took effect.</summary>
     public bool IsOk => AbortReason is null;
 
-    /// <summary>It had no effect but to use up its nonce.</summary>
+    /// <summary>It had no effect but to use up its nonce, and to pay its fee.</summary>
     public static TransactionStatus Abort(string reason, ushort commandIndex) => new(reason, commandIndex);
 
     /// <inheritdoc/>

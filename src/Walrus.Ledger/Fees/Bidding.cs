@@ -1,0 +1,45 @@
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.State;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Ledger.Fees;
+
+/// <summary>Finds the lane and the fee of a transaction. It reads the state, and checks no signature.</summary>
+internal static class Bidding
+{
+    public static Bid Of(LedgerState state, Tariff tariff, Transaction transaction)
+    {
+        ulong units = WorkUnits.Of(state, transaction);
+        if (Duties.IsMembers(state, transaction) || Duties.IsCommonStep(state, transaction))
+            return new Bid(Lane.Duty, units, MaxFee: 0, Fee: 0);
+
+        ulong renewalFee = tariff.FloorFee(units, stateBytes: 0);
+        if (Renewals.FindSpareFunds(state, transaction) is { } spare && renewalFee <= spare)
+            return new Bid(Lane.Renewal, units, Math.Min(transaction.MaxFee ?? renewalFee, spare), renewalFee);
+
+        ulong bytes = StateGrowth.Of(state, transaction);
+        ulong maxFee = Math.Min(transaction.MaxFee ?? tariff.DefaultMaxFee, BalanceOf(state, transaction));
+        return new Bid(Lane.Paid, units, maxFee, tariff.Fee(units, bytes)) { StateBytes = bytes };
+    }
+
+    /// <summary>Why not even an empty block at the floor price would take the transaction; null if it would.</summary>
+    public static string? FindRefusal(LedgerState state, Tariff tariff, Transaction transaction, Bid bid)
+    {
+        if (bid.Lane == Lane.Duty)
+            return null;
+        ulong balance = BalanceOf(state, transaction);
+        if (balance == 0)
+            return Reason.EInsufficientBalance;
+        if (bid.Lane == Lane.Renewal)
+            return bid.IsUnderpriced ? Reason.EFeeBelowFloor : null;
+        if (bid.Units > BlockBudget.PaidUnits || bid.StateBytes > BlockBudget.StateBytes)
+            return Reason.ETransactionTooLarge;
+
+        ulong least = tariff.FloorFee(bid.Units, bid.StateBytes);
+        if (balance < least)
+            return Reason.EInsufficientBalance;
+        return bid.MaxFee < least ? Reason.EFeeBelowFloor : null;
+    }
+
+    public static ulong BalanceOf(LedgerState state, Transaction transaction) => state.Accounts.Find(transaction.Sender)?.Balance ?? 0;
+}

@@ -1,0 +1,167 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Execution;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Pools;
+using Walrus.Ledger.State;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Ledger.Fees;
+
+/// <summary>
+/// Runs the transactions of one block within its budget, and burns their fees. A candidate that is left out changes nothing that an
+/// included one depends on, so whoever executes only the included ones comes to the same block.
+/// </summary>
+internal sealed class BlockFees(LedgerState block, TransactionExecutor executor, ulong previousMs, ulong nowMs)
+{
+    private readonly Tariff _tariff = new(block);
+    private readonly Epoch _epoch = block.Now;
+    private readonly HashSet<Address> _failedDuty = [];
+    private readonly HashSet<BlobId> _countedCopies = [];
+    private ulong _dutyUnits;
+    private ulong _renewalUnits;
+    private ulong _renewalBytes;
+    private ulong _stateBytes;
+
+    public ulong PaidUnits { get; private set; }
+
+    /// <summary>Runs a transaction that has passed the gate, or leaves it out.</summary>
+    public TransactionOutcome Run(Transaction transaction, uint index)
+    {
+        Bid bid = Bidding.Of(block, _tariff, transaction);
+        if ((Bidding.FindRefusal(block, _tariff, transaction, bid) ?? FindDelay(bid)) is { } reason)
+            return TransactionOutcome.Refused(transaction.Digest, reason);
+        return bid.Lane switch
+        {
+            Lane.Duty => RunDuty(transaction, bid, index),
+            Lane.Renewal => TransactionOutcome.Included(RunRenewal(transaction, bid, index)),
+            _ => TransactionOutcome.Included(RunPaid(transaction, bid, index)),
+        };
+    }
+
+    /// <summary>Sets the meters, and with them the prices of the next block.</summary>
+    public void Close()
+    {
+        block.Fees.Excess.Value = new Excesses(
+            _tariff.Units.ExcessAfter(previousMs, nowMs, WithOverhead(PaidUnits)),
+            _tariff.State.ExcessAfter(previousMs, nowMs, _stateBytes),
+            _tariff.Renewals.ExcessAfter(previousMs, nowMs, WithOverhead(_renewalBytes)));
+        if (block.Now > _epoch)
+            Renewals.ForgetPastMarks(block);
+    }
+
+    // Otherwise a sender with one small transaction in each block would fill the journal with headers.
+    private static ulong WithOverhead(ulong used) => used == 0 ? 0 : used + BlockBudget.OverheadBytes;
+
+    private static TransactionEffects WithFee(TransactionEffects effects, ulong fee) =>
+        effects with { Cost = effects.Cost with { Other = effects.Cost.Other + fee } };
+
+    private static void Burn(LedgerState state, Address payer, ulong fee)
+    {
+        WalRules.Debit(state, payer, fee);
+        WalRules.Destroy(state, fee);
+    }
+
+    private string? FindDelay(Bid bid)
+    {
+        if (bid.IsUnderpriced)
+            return Reason.EFeeTooLow;
+
+        // A reserved lane takes transactions until it is full, so that none is too large for it.
+        bool fits = bid.Lane switch
+        {
+            Lane.Duty => _dutyUnits < BlockBudget.DutyUnits,
+            Lane.Renewal => _renewalUnits < BlockBudget.RenewalUnits && _tariff.Renewals.Excess < _tariff.Renewals.Allowance,
+            _ => PaidUnits + bid.Units <= BlockBudget.PaidUnits && _stateBytes + bid.StateBytes <= BlockBudget.StateBytes,
+        };
+        return fits ? null : Reason.EBlockFull;
+    }
+
+    /// <summary>A sender whose duty fails gets no second try in this block, so a wrong signature costs the proposer one pairing.</summary>
+    private TransactionOutcome RunDuty(Transaction transaction, Bid bid, uint index)
+    {
+        if (Duties.IsCommonStep(block, transaction) && !Duties.IsDue(block, transaction, nowMs))
+            return TransactionOutcome.Refused(transaction.Digest, Reason.EDutyFailed);
+        if (_failedDuty.Contains(transaction.Sender))
+            return TransactionOutcome.Refused(transaction.Digest, Reason.EBlockFull);
+
+        if (executor.Try(transaction).AbortReason is { } cause)
+        {
+            executor.Undo();
+            _failedDuty.Add(transaction.Sender);
+            return TransactionOutcome.Refused(transaction.Digest, Reason.EDutyFailed) with { Cause = cause };
+        }
+
+        _dutyUnits += bid.Units;
+        return TransactionOutcome.Included(executor.Keep(index));
+    }
+
+    /// <summary>The copies of a blob take room in the lane, but the owner does not pay for them: strangers may have made them.</summary>
+    private TransactionEffects RunRenewal(Transaction transaction, Bid bid, uint index)
+    {
+        SharedBlob? shared = Renewals.FindSharedPayer(block, transaction);
+        if (shared is null)
+            WalRules.Debit(block, transaction.Sender, bid.Fee);
+        else
+            block.Objects.Set(shared.Id, shared with { Funds = shared.Funds - bid.Fee });
+        WalRules.Destroy(block, bid.Fee);
+        Renewals.Mark(block, transaction);
+
+        TransactionStatus status = executor.Try(transaction);
+        Dictionary<BlobId, ulong> copies = FindUncountedCopies();
+        _countedCopies.UnionWith(copies.Keys);
+        _renewalUnits += bid.Units + Sum(copies);
+        _renewalBytes += WorkUnits.BytesOf(transaction);
+        TransactionEffects effects = status.IsOk ? executor.Keep(index) : executor.Abort(transaction, status);
+        return WithFee(effects, shared is null ? bid.Fee : 0);
+    }
+
+    private TransactionEffects RunPaid(Transaction transaction, Bid bid, uint index)
+    {
+        Burn(block, transaction.Sender, bid.Fee);
+        PaidUnits += bid.Units;
+        _stateBytes += bid.StateBytes;
+
+        TransactionStatus status = executor.Try(transaction);
+        if (!status.IsOk)
+            return WithFee(executor.Abort(transaction, status), bid.Fee);
+        if (ChargeForCopies(transaction, bid) is { } surcharge)
+            return WithFee(executor.Keep(index), bid.Fee + surcharge);
+        ushort last = (ushort)(transaction.Commands.Length - 1);
+        return WithFee(executor.Abort(transaction, TransactionStatus.Abort(Reason.EFeeTooLow, last)), bid.Fee);
+    }
+
+    /// <summary>Only execution shows which blobs a transaction changes. Returns null if the sender does not cover their copies.</summary>
+    private ulong? ChargeForCopies(Transaction transaction, Bid bid)
+    {
+        Dictionary<BlobId, ulong> copies = FindUncountedCopies();
+        if (copies.Count == 0)
+            return 0;
+        ulong units = Sum(copies);
+        ulong surcharge = _tariff.Fee(units, stateBytes: 0);
+        if (surcharge > Math.Min(bid.MaxFee - bid.Fee, Bidding.BalanceOf(executor.Pending, transaction)))
+            return null;
+
+        Burn(executor.Pending, transaction.Sender, surcharge);
+        PaidUnits += units;
+        _countedCopies.UnionWith(copies.Keys);
+        return surcharge;
+    }
+
+    /// <summary>The units for the copies of each blob that the pending transaction is the first in this block to change.</summary>
+    private Dictionary<BlobId, ulong> FindUncountedCopies()
+    {
+        Dictionary<BlobId, ulong> found = [];
+        foreach (BlobId blob in PoolAvailability.Touched(executor.Pending))
+        {
+            ulong units = WorkUnits.OfCopies(executor.Pending.Blobs.Find(blob));
+            if (units > 0 && !_countedCopies.Contains(blob))
+                found.Add(blob, units);
+        }
+
+        return found;
+    }
+
+    private static ulong Sum(Dictionary<BlobId, ulong> copies) => copies.Values.Aggregate(0UL, static (sum, units) => sum + units);
+}

@@ -1,0 +1,112 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Pools;
+using Walrus.Ledger.State;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Ledger.Fees;
+
+/// <summary>
+/// Which transactions are renewals (fees 5). One that would abort is none, so that a mistake does not use up the renewal, and a
+/// stranger cannot repeat it at the floor price.
+/// </summary>
+internal static class Renewals
+{
+    private const uint Quarters = 4;
+
+    /// <summary>What one command extends.</summary>
+    private readonly record struct Extension(ObjectId Id, Epoch Start, StorageReservation Storage, uint Epochs);
+
+    /// <summary>The FROST that the payer has left for a fee after a renewal's storage; null if the transaction is no renewal.</summary>
+    public static ulong? FindSpareFunds(LedgerState state, Transaction transaction)
+    {
+        if (transaction.Commands.IsEmpty)
+            return null;
+        HashSet<ObjectId>? seen = null;
+        (UInt128 bytes, UInt128 cost) = (0, 0);
+        foreach (Command command in transaction.Commands)
+        {
+            if (Find(state, transaction, command) is not { } extension)
+                return null;
+            if (!IsDue(state, extension.Id, extension.Start, extension.Storage.End))
+                return null;
+            bytes += extension.Storage.Size;
+            if (!(seen ??= []).Add(extension.Id) || !CanBeSold(state, extension, bytes))
+                return null;
+            cost += (UInt128)state.System.Value.Prices.Storage * Pricing.Units(extension.Storage.Size) * extension.Epochs;
+        }
+
+        ulong funds = FindSharedPayer(state, transaction)?.Funds ?? state.Accounts.Find(transaction.Sender)?.Balance ?? 0;
+        return cost <= funds ? funds - (ulong)cost : null;
+    }
+
+    /// <summary>The shared blob whose funds pay for this renewal; null if the sender pays.</summary>
+    public static SharedBlob? FindSharedPayer(LedgerState state, Transaction renewal) =>
+        renewal.Commands is [ExtendSharedBlob shared] ? state.Objects.Find(shared.SharedBlob.Resolve(renewal.Digest)) as SharedBlob : null;
+
+    /// <summary>Whether something that lives from <paramref name="start"/> to <paramref name="end"/> may be renewed now.</summary>
+    public static bool IsDue(LedgerState state, ObjectId id, Epoch start, Epoch end)
+    {
+        if (state.Now >= end || state.Now < state.Fees.Renewed.Find(id)?.Until)
+            return false;
+        uint lastQuarter = (end.Value - start.Value + Quarters - 1) / Quarters;
+        return end.Value - state.Now.Value <= lastQuarter;
+    }
+
+    /// <summary>Uses up the renewal of everything that the transaction is about to extend.</summary>
+    public static void Mark(LedgerState state, Transaction renewal)
+    {
+        foreach (Command command in renewal.Commands)
+        {
+            Extension extension = Find(state, renewal, command)!.Value;
+            state.Fees.Renewed.Set(extension.Id, new RenewalMark(extension.Storage.End));
+        }
+    }
+
+    public static void ForgetPastMarks(LedgerState state)
+    {
+        foreach ((ObjectId id, _) in state.Fees.Renewed.Unordered().Where(entry => entry.Value.Until <= state.Now).ToList())
+            state.Fees.Renewed.Remove(id);
+    }
+
+    private static Extension? Find(LedgerState state, Transaction transaction, Command command)
+    {
+        return command switch
+        {
+            ExtendBlob own when Resolve(own.Blob) is BlobObject { CertifiedEpoch: not null } blob && blob.Owner == transaction.Sender =>
+                new Extension(blob.Id, blob.RegisteredEpoch, blob.Storage, own.Epochs),
+            ExtendSharedBlob any when FindSharedPayer(state, transaction) is { Blob.CertifiedEpoch: not null } shared =>
+                new Extension(shared.Id, shared.Blob.RegisteredEpoch, shared.Blob.Storage, any.Epochs),
+            ExtendPool own when WorkUnits.FindPool(state, transaction.Digest, own.Pool) is { } pool && Controls(own.Pool, pool) =>
+                new Extension(pool.Id, pool.Storage.Start, pool.Storage, own.Epochs),
+            _ => null,
+        };
+
+        LedgerObject? Resolve(ObjectArgument argument) => state.Objects.Find(argument.Resolve(transaction.Digest));
+
+        bool Controls(PoolArgument argument, StoragePool pool) => argument.IsBucket
+            ? argument.Capability is { } held
+                && Resolve(held) is BlobBucketCapability capability
+                && capability.Owner == transaction.Sender
+                && capability.Bucket == argument.Target.Resolve(transaction.Digest)
+            : pool.Owner == transaction.Sender;
+    }
+
+    /// <summary>Whether each new epoch is for sale, and has room for the <paramref name="bytes"/> of all extensions so far.</summary>
+    private static bool CanBeSold(LedgerState state, Extension extension, UInt128 bytes)
+    {
+        uint first = extension.Storage.End.Value - state.Now.Value;
+        if (extension.Epochs == 0 || (ulong)first + extension.Epochs > state.Rules.MaxEpochsAhead)
+            return false;
+        SystemState system = state.System.Value;
+        for (uint ahead = first; ahead < first + extension.Epochs; ahead++)
+        {
+            if (system.Ring.Lookup(ahead).UsedCapacity + bytes > system.TotalCapacity)
+                return false;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,60 @@
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Fees;
+
+/// <summary>The prices of one block, which follow from the state before it (fees 2). Prices are FROST for a million.</summary>
+internal sealed class Tariff
+{
+    /// <summary>A unit costs less than one FROST, so prices are for this many.</summary>
+    public const ulong PricedQuantity = 1_000_000;
+
+    // Parts of a day's target. Each allowance holds about 3000 small stores.
+    private const ulong UnitAllowanceParts = 200;
+    private const ulong StateAllowanceParts = 64;
+    private const ulong UnitDoublingParts = 4096;
+    private const ulong StateDoublingParts = 1024;
+
+    // Renewals add at most three quarters of the target to the journal in a day, so all lanes together stay below twice the target.
+    private const ulong RenewalTargetParts = 2;
+    private const ulong RenewalAllowanceParts = 4;
+
+    public Tariff(LedgerState state)
+    {
+        Excesses excess = state.Fees.Excess.Value;
+        ulong units = state.Parameter(GovernedParameter.TargetUnitsPerDay);
+        ulong bytes = state.Parameter(GovernedParameter.TargetStateBytesPerDay);
+        Units = new Meter(units, units / UnitAllowanceParts, excess.Units);
+        State = new Meter(bytes, bytes / StateAllowanceParts, excess.StateBytes);
+        Renewals = new Meter(units / RenewalTargetParts, units / RenewalAllowanceParts, excess.RenewalBytes);
+        Floor = state.Parameter(GovernedParameter.FeeFloorPrice);
+        DefaultMaxFee = state.Parameter(GovernedParameter.DefaultMaxFeeFrost);
+        UnitPrice = Units.Price(Floor, units / UnitDoublingParts);
+        StatePrice = State.Price(Floor, bytes / StateDoublingParts);
+    }
+
+    public Meter Units { get; }
+
+    public Meter State { get; }
+
+    /// <summary>Bytes of renewals. They have no price of their own: beyond the allowance they wait.</summary>
+    public Meter Renewals { get; }
+
+    public ulong Floor { get; }
+
+    /// <summary>The highest fee of a transaction that names none, in FROST.</summary>
+    public ulong DefaultMaxFee { get; }
+
+    public ulong UnitPrice { get; }
+
+    public ulong StatePrice { get; }
+
+    /// <summary>Whether the block after this state has a budget and charges fees.</summary>
+    public static bool Applies(LedgerState state) => state.IsActive(Feature.OpenNetwork) && state.OrdersByCommittee;
+
+    public ulong Fee(ulong units, ulong stateBytes) => Frost((UInt128)units * UnitPrice + (UInt128)stateBytes * StatePrice);
+
+    public ulong FloorFee(ulong units, ulong stateBytes) => Frost((UInt128)(units + stateBytes) * Floor);
+
+    private static ulong Frost(UInt128 millionths) => ulong.CreateSaturating((millionths + PricedQuantity - 1) / PricedQuantity);
+}

@@ -1,0 +1,110 @@
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blobs;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Pools;
+using Walrus.Ledger.State;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Ledger.Fees;
+
+/// <summary>
+/// The units of a transaction (fees 1). A unit is one byte of journal, or about two microseconds of one core. Counting takes a few
+/// lookups for each command, and executes nothing.
+/// </summary>
+internal static class WorkUnits
+{
+    private const ulong Signature = 40;
+    private const ulong AnyCommand = 40;
+    private const ulong Pairing = 2000;
+    private const ulong KeyWithProof = 3000;
+    private const ulong PerSigner = 4;
+    private const ulong PerPooledBlob = 8;
+    private const ulong PerServingNode = 4;
+    private const ulong PerRingEntry = 2;
+    private const ulong RingEntriesPerUnit = 32;
+    private const ulong AttributesPerUnit = 32;
+    private const ulong CopiesPerUnit = 8;
+    private const ulong PooledCopiesPerUnit = 2;
+
+    public static ulong Of(LedgerState state, Transaction transaction)
+    {
+        ulong units = BytesOf(transaction) + Signature;
+        ulong anyCommand = AnyCommand + state.Rules.MaxEpochsAhead / RingEntriesPerUnit;
+        ulong addedAttributes = 0;
+        foreach (Command command in transaction.Commands)
+        {
+            units += anyCommand + OfChecks(state, command) + OfScans(state, transaction.Digest, command);
+            addedAttributes += (ulong)(StateGrowth.AttributesOf(command)?.Pairs.Length ?? 0);
+            if (CountAttributes(state, transaction.Digest, command) is { } present)
+                units += (present + addedAttributes) / AttributesPerUnit;
+        }
+
+        return units;
+    }
+
+    /// <summary>What a transaction adds to the journal.</summary>
+    public static ulong BytesOf(Transaction transaction) => (ulong)transaction.Bytes.Length + SignedTransaction.SignatureOverhead;
+
+    /// <summary>A block that changes a blob's entry in the availability map goes through all copies of the blob, once.</summary>
+    public static ulong OfCopies(BlobInfo? blob) =>
+        blob is null ? 0 : (ulong)blob.Objects.Count / CopiesPerUnit + (ulong)blob.Pooled.Count / PooledCopiesPerUnit;
+
+    /// <summary>The pool that an argument means, whoever owns it.</summary>
+    public static StoragePool? FindPool(LedgerState state, TransactionDigest digest, PoolArgument argument)
+    {
+        LedgerObject? target = state.Objects.Find(argument.Target.Resolve(digest));
+        if (argument.IsBucket)
+            target = target is BlobBucket bucket ? state.Objects.Find(bucket.Pool) : null;
+        return target as StoragePool;
+    }
+
+    private static ulong OfChecks(LedgerState state, Command command) => command switch
+    {
+        CertifyBlob or CertifyPooledBlob or InvalidateBlobId or CertifyDenyList or DeleteDeniedBlob or UpdateProtocolVersion =>
+            Pairing + PerSigner * Members(state),
+        RevealNonce => Pairing,
+        RegisterNode or SetNextBlsKey => KeyWithProof,
+        SettleReads reads => Signature * (ulong)reads.Vouchers.Length + PerServingNode * (ulong)reads.Served.Length,
+        _ => 0,
+    };
+
+    private static ulong OfScans(LedgerState state, TransactionDigest digest, Command command) => command switch
+    {
+        ExtendPool extension => PerPooledBlob * (ulong)(FindPool(state, digest, extension.Pool)?.Blobs.Count ?? 0),
+        AddSubsidy or AddPerEpochSubsidies or ProcessSubsidies => PerRingEntry * state.Rules.MaxEpochsAhead + Members(state),
+        UpdatePrices or OpenChallenge => Members(state),
+        ProposeChange => Members(state) * ProposalRules.MaxOpenPerNode,
+        DisputeAnswers => Members(state) * (ulong)state.Rules.Shards / RingEntriesPerUnit,
+        VoteOnChange vote => OfTally(state, vote.Proposal),
+        VoteWithStake vote => OfTally(state, vote.Proposal),
+        _ => 0,
+    };
+
+    /// <summary>Each vote on the clock counts all votes before it.</summary>
+    private static ulong OfTally(LedgerState state, ObjectId id) =>
+        state.Markets.Proposals.Find(id) is { } proposal && ProposalRules.ClockOffsetOf(proposal) is not null
+            ? (ulong)(proposal.HolderVotes.Count + proposal.NodeVotes.Count + state.Markets.Governance.Value.Electorate.Count)
+            : 0;
+
+    /// <summary>How many attributes a command that changes one of them has to copy; null for other commands.</summary>
+    private static ulong? CountAttributes(LedgerState state, TransactionDigest digest, Command command)
+    {
+        return command switch
+        {
+            SetAttribute set => OfBlob(set.Blob),
+            RemoveAttribute remove => OfBlob(remove.Blob),
+            RemoveAttributeIfPresent remove => OfBlob(remove.Blob),
+            PooledAttributeCommand pooled =>
+                Count(FindPool(state, digest, PoolArgument.Pool(pooled.Pool))?.Blobs.GetValueOrDefault(pooled.BlobId)?.Attributes),
+            _ => null,
+        };
+
+        ulong OfBlob(ObjectArgument blob) => Count((state.Objects.Find(blob.Resolve(digest)) as BlobObject)?.Attributes);
+
+        static ulong Count(BlobAttributes? attributes) => (ulong)(attributes?.Pairs.Length ?? 0);
+    }
+
+    private static ulong Members(LedgerState state) => (ulong)state.Epochs.Value.Current.Members.Count;
+}
