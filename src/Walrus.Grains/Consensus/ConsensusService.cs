@@ -91,7 +91,7 @@ internal sealed class ConsensusIo(PeerLinks links, LoopEvents events, IGrainFact
     public void Compute(Func<LoopEvent> work)
     {
         Task before = _lastWork;
-        _lastWork = Run(async () =>
+        _lastWork = RunAsync(async () =>
         {
             await before;
             events.Post(work());
@@ -101,8 +101,10 @@ internal sealed class ConsensusIo(PeerLinks links, LoopEvents events, IGrainFact
     public Task<long> AppendDecidedAsync(ulong height, byte[] entry) =>
         grains.GetGrain<IDecidedBlocks>(0).AppendDecidedAsync(height, entry);
 
-    /// <summary>Runs work beside the loop. The task never fails: the loop gets the failure.</summary>
-    public Task Run(Func<Task> work) => Task.Run(async () =>
+    /// <summary>Runs work beside the loop, which gets any failure.</summary>
+    public void Run(Func<Task> work) => _ = RunAsync(work);
+
+    private Task RunAsync(Func<Task> work) => Task.Run(async () =>
     {
         try
         {

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.StorageNodes;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Grains.Consensus;
@@ -18,10 +17,23 @@ internal sealed record ConsensusParts
     /// <summary>Connections for votes, so that they never queue behind slivers. Null shares those of the process.</summary>
     public IStorageNodeConnector? Connector { get; init; }
 
+    public PeerAddresses Peers { get; init; } = new(null);
+
     public VoteSigner Signer { get; init; } = new();
 
     /// <summary>Nodes vote without a record, and for any move of the clock.</summary>
     public bool IsDevelopment { get; init; }
+}
+
+/// <summary>
+/// The addresses that the operator has given for members that moved. A node records its new one on the ledger, but a halted ledger cannot
+/// take that, and a new operator has only the genesis. Keys still come from the ledger, so a wrong address can forge nothing.
+/// </summary>
+internal sealed class PeerAddresses(IReadOnlyDictionary<string, Uri>? given)
+{
+    public IEnumerable<KeyValuePair<string, Uri>> Given => given ?? Enumerable.Empty<KeyValuePair<string, Uri>>();
+
+    public Uri UrlOf(string node, string recorded) => given?.GetValueOrDefault(node) ?? new Uri(recorded);
 }
 
 internal static class ConsensusServices
@@ -29,8 +41,7 @@ internal static class ConsensusServices
     public static void AddConsensus(this IServiceCollection services, ConsensusParts parts)
     {
         services.AddSingleton(parts);
-        services.AddSingleton(static provider =>
-            ActivatorUtilities.CreateInstance<TransactionPool>(provider, provider.GetRequiredService<NetworkClock>().Underlying));
+        services.AddSingleton<TransactionPool>();
         services.AddSingleton<LoopEvents>();
         services.AddSingleton<ConsensusIo>();
         services.AddSingleton<IConsensusIo>(static provider => provider.GetRequiredService<ConsensusIo>());

@@ -29,7 +29,7 @@ internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string?
 }
 
 /// <summary>Asks storage nodes for their health over HTTP, at the address and with the keys that the ledger has for them.</summary>
-internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients clients, NetworkClock clock)
+internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients clients, ConsensusParts parts, NetworkClock clock)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -53,7 +53,8 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
     {
         try
         {
-            NodeHealth health = await clients.For(new Uri(node.Url), node.NetworkKey).GetHealthAsync(detailed: false, cancellationToken);
+            Uri url = parts.Peers.UrlOf(node.Name, node.Url);
+            NodeHealth health = await clients.For(url, node.NetworkKey).GetHealthAsync(detailed: false, cancellationToken);
             return HasKeyOf(node, health)
                 ? new ProbeResult(node, health, Failure: null, IsReachable: true)
                 : new ProbeResult(node, Health: null, "another node answers at its URL", IsReachable: false);

@@ -53,6 +53,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             Ledger = Get(OptionTable.Ledger)?[0],
             MoreLedgerUrls = Get(OptionTable.Ledger)?[1..] ?? [],
             FollowsAnyClock = Get(OptionTable.Dev) == true,
+            Peers = Get(OptionTable.Peers),
             JoinsFromSnapshot = Get(OptionTable.JoinFromSnapshot) ?? (roles == ServerRoles.Node || Get(OptionTable.Ledger) is null),
             ClockCatchUp = Get(OptionTable.ClockCatchUp),
             PublicUrl = Get(OptionTable.PublicUrl),

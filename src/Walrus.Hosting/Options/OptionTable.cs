@@ -81,6 +81,8 @@ internal static class OptionTable
         "genesis", FilePath, "made from these options", "genesis file, the same for every process of a network");
     public static readonly TypedOption<Uri[]?> Ledger = Optional(
         "ledger", Urls, "none", "gateways or nodes of the operator that orders the ledger, if that is another one");
+    public static readonly TypedOption<IReadOnlyDictionary<string, Uri>?> Peers = Optional(
+        "peers", NamedUrls, "as on the ledger", "where to reach members that have moved, while the committee orders the ledger");
     public static readonly TypedOption<bool?> JoinFromSnapshot = Optional(
         "join-from-snapshot", Flag, "on, except for a follower with more roles than node",
         "begin a ledger that others order at a signed snapshot, without the blocks before it");

@@ -141,6 +141,9 @@ public sealed record ServerOptions
 
     internal IReadOnlyList<Uri> MoreLedgerUrls { get; init; } = [];
 
+    /// <summary>The URLs of <c>--peers</c>, by node name.</summary>
+    internal IReadOnlyDictionary<string, Uri>? Peers { get; init; }
+
     /// <summary>Whether <c>--dev true</c> was given. Its default does not accept another operator's clock.</summary>
     internal bool FollowsAnyClock { get; init; }
 

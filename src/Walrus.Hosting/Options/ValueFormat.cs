@@ -56,6 +56,21 @@ internal static class ValueFormats
             ? [.. urls.OfType<Uri>().Distinct()]
             : null);
 
+    public static ValueFormat<IReadOnlyDictionary<string, Uri>?> NamedUrls { get; } = new(
+        "a comma list of NAME=URL, with each name once",
+        static text =>
+        {
+            Dictionary<string, Uri> urls = [];
+            foreach (string item in text.Split(','))
+            {
+                string[] parts = item.Split('=', 2, StringSplitOptions.TrimEntries);
+                if (parts is not [{ Length: > 0 } name, string address] || Url.TryParse(address) is not { } url || !urls.TryAdd(name, url))
+                    return null;
+            }
+
+            return urls;
+        });
+
     public static ValueFormat<IReadOnlyList<string>?> CommaList { get; } = new(
         "a comma list",
         static text => text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),

@@ -212,6 +212,7 @@ public sealed class ServerProcess : IAsyncDisposable
         {
             FollowsAnyClock = _options.FollowsAnyClock || _options.ClockCatchUp,
             Warn = Console.Error.WriteLine,
+            Peers = new PeerAddresses(_options.Peers),
         };
         IEnumerable<LedgerSource> contacts =
             _follower?.Reach(genesis, _transport) ?? await join.FindFoundersAsync(_transport, cancellationToken);
@@ -223,6 +224,7 @@ public sealed class ServerProcess : IAsyncDisposable
         Device = new(() => _options.DataFolder is { } data ? new LocalDevice(Path.Combine(data, "consensus")) : new MemoryDevice()),
         KeysFolder = _options.KeysFolder ?? _options.DataFolder,
         Connector = _votes,
+        Peers = new PeerAddresses(_options.Peers),
         IsDevelopment = _options.Dev || _options.FollowsAnyClock,
     };
 

@@ -70,16 +70,33 @@ public sealed class WireTests
         SigningRecordFile file = await OpenAsync(disk);
         Assert.Null(file.Synced);
         await file.SaveAsync(new SigningRecord(7, new RoundState(2, Step.Precommit, new(Repeated, Prevotes), null), Precommit: Nil));
+        byte[] before = [.. disk.Read("a.record-1")];
         await file.SaveAsync(new SigningRecord(8));
         Assert.Equal(8ul, (await OpenAsync(disk)).Synced!.Height);
 
-        disk.Replace("a.record-0", disk.Read("a.record-0").AsSpan(..^3));
+        disk.Replace("a.record-0", disk.Read("a.record-0").AsSpan(..40));
+        disk.Replace("a.record-1", before);
         file = await OpenAsync(disk);
 
         SigningRecord kept = file.Synced!;
         Assert.Equal((7ul, 2, Block.Id, 3), (kept.Height, kept.State.Round, kept.State.Locked!.Block.Id, kept.Precommit!.Voter));
         await file.SaveAsync(new SigningRecord(9));
         Assert.Equal(9ul, (await OpenAsync(disk)).Synced!.Height);
+    }
+
+    [Theory]
+    [InlineData("a.record-0")]
+    [InlineData("a.record-1")]
+    public async Task Later_damage_to_one_file_brings_back_no_older_record(string damaged)
+    {
+        MemoryDevice disk = new();
+        SigningRecordFile file = await OpenAsync(disk);
+        await file.SaveAsync(new SigningRecord(7));
+        await file.SaveAsync(new SigningRecord(8));
+
+        disk.Replace(damaged, new byte[100]);
+
+        Assert.Equal(8ul, (await OpenAsync(disk)).Synced!.Height);
     }
 
     private static ObjectId Id(byte fill) => new(Enumerable.Repeat(fill, 32).ToArray());

@@ -27,8 +27,9 @@ public sealed class TransactionPoolTests : IAsyncLifetime
 
     public TransactionPoolTests()
     {
-        _replica = new LedgerReplica(_journal, _founding, new NetworkClock(_time));
-        _pool = new TransactionPool(_replica, _time, new() { TransactionsPerBlock = 4, QueueLength = 16, EarlyPerAccount = 8 });
+        NetworkClock clock = new(_time);
+        _replica = new LedgerReplica(_journal, _founding, clock);
+        _pool = new TransactionPool(_replica, clock, new() { TransactionsPerBlock = 4, QueueLength = 16, EarlyPerAccount = 8 });
     }
 
     public async ValueTask InitializeAsync() => _writer = await _replica.LeadAsync(_founding, TestContext.Current.CancellationToken);

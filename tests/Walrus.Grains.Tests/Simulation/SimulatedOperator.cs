@@ -126,6 +126,6 @@ internal sealed class SimulatedOperator
         }
 
         private SignedTransaction Sign(LedgerMachine machine, Command command) => new TransactionBuilder().Add(command)
-            .Sign(machine.Network, account, machine.FindAccount(account.Address)!.Nonce, machine.Epoch.Plus(2));
+            .Sign(machine.Network, account, machine.FindAccount(account.Address)!.Nonce, machine.Epoch.Plus(1));
     }
 }

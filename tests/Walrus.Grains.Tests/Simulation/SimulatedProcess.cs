@@ -44,7 +44,7 @@ internal sealed class SimulatedProcess : IConsensusIo, IDisposable
         Replica = new LedgerReplica(owner.Journal, founding, clock);
         _writer = Done(Replica.LeadAsync(founding, default));
         _writer.StopLeading();
-        Pool = new TransactionPool(Replica, clock.Underlying, Simulator.Options);
+        Pool = new TransactionPool(Replica, clock, Simulator.Options);
         _blocks = new CommitteeBlocks(_writer, Replica, new CertificateChecks(Replica, founding.Certificates), Pool, clock);
         _board = new HealthBoard(world.Time, _meters, NullLogger<HealthBoard>.Instance);
         Watch = new(Replica, new(parts, NullLogger<EvidenceLog>.Instance), _board, clock, _meters, NullLogger<ConsensusWatch>.Instance);

@@ -3,9 +3,11 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Consensus;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
+using Request = Walrus.Consensus.Request;
 
 namespace Walrus.Grains.Tests.Simulation;
 
@@ -80,7 +82,7 @@ internal sealed class Stranger(Simulator world)
     }
 
     private static RegisterNode Register(string name, byte proof, string description = "") => new(
-        new NodeProfile(name, $"http://{name}.test", default, new NodeMetadata("", "", description, [])),
+        new NodeProfile(name, $"http://{name}.test", default, new NodeMetadata("", "", description, BlobAttributes.Empty)),
         Cast.KeyOf(name).PublicKey,
         Enumerable.Repeat(proof, BlsSignature.Length).ToArray(),
         CommissionBp: 0,
@@ -103,5 +105,5 @@ internal sealed class Stranger(Simulator world)
         Sign(account, ahead, new TransactionBuilder().Add(command));
 
     private SignedTransaction Sign(Ed25519Account account, int ahead, TransactionBuilder commands) => world.Read(machine =>
-        commands.Sign(machine.Network, account, machine.FindAccount(account.Address)!.Nonce + (ulong)ahead, machine.Epoch.Plus(2)));
+        commands.Sign(machine.Network, account, machine.FindAccount(account.Address)!.Nonce + (ulong)ahead, machine.Epoch.Plus(1)));
 }

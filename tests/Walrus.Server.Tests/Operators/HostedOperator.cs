@@ -21,7 +21,7 @@ internal sealed class HostedOperator(HostedOperators network, string name)
 
     public string Name => name;
 
-    public Uri NodeUrl { get; } = new($"https://127.0.0.1:{FreePorts.Take()}");
+    public Uri NodeUrl { get; set; } = new($"https://127.0.0.1:{FreePorts.Take()}");
 
     public string GatewayUrl => $"http://127.0.0.1:{_gatewayPort}";
 
@@ -50,12 +50,12 @@ internal sealed class HostedOperator(HostedOperators network, string name)
     public Task<JsonElement> InitAsync() => HostedOperators.RunAsync(
         "operator", "init", "--keys", Keys, "--name", name, "--url", $"{NodeUrl}", "--capacity", "10GB", "--out", PublicFile);
 
-    public async Task StartAsync()
+    public async Task StartAsync(params string[] more)
     {
         string[] roles = HasS3 ? ["--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"] : ["--roles", "node,gateway"];
         string[] files = ["--genesis", network.Genesis, "--keys", Keys, "--data", Data];
         _server = await HostedServer.StartAsync(
-            [.. files, .. roles, "--gateway-port", $"{_gatewayPort}", "--dev", "false"], environment: null, AddFaults);
+            [.. files, .. roles, "--gateway-port", $"{_gatewayPort}", "--dev", "false", .. more], environment: null, AddFaults);
     }
 
     public Task StopAsync() => Interlocked.Exchange(ref _server, null)?.StopAsync() ?? Task.CompletedTask;

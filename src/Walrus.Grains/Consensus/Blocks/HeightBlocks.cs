@@ -36,7 +36,7 @@ internal sealed class HeightBlocks(
     /// <summary>Returns null if the height is over.</summary>
     public Input.BlockBuilt? Build(Output.BuildBlock request)
     {
-        List<SignedTransaction> transactions = pool.SelectBlock(ConsensusLimits.TransactionBytes);
+        List<SignedTransaction> transactions = pool.SelectBlock(ConsensusLimits.TransactionBytes, keepsBudget: true);
         if (Execute(transactions, (ulong)request.TimestampMs)?.Block is not { } block)
             return null;
         Digest header = block.Header.ComputeHash().ToDigest();

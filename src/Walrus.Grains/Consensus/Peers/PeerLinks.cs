@@ -9,6 +9,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Grains.Consensus;
@@ -102,10 +103,9 @@ internal sealed partial class PeerLinks(
 
     private NodeChannel ChannelTo(NodeId peer)
     {
-        (string url, ReadOnlyMemory<byte> key) = replica.Read(machine => machine.FindNode(peer.ToObjectId()) is { } node
-            ? (node.Url, node.NetworkKey)
-            : throw new InvalidOperationException("The node is not on the ledger."));
-        return _clients.For(new Uri(url), key).Channel;
+        StorageNode node = replica.Read(machine => machine.FindNode(peer.ToObjectId()))
+            ?? throw new InvalidOperationException("The node is not on the ledger.");
+        return _clients.For(parts.Peers.UrlOf(node.Name, node.Url), node.NetworkKey).Channel;
     }
 
     /// <summary>Posts at once, with a few requests in flight, so that nothing waits for a round trip. The rest goes in batches.</summary>

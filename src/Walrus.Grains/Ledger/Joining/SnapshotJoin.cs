@@ -5,6 +5,7 @@ using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Hashing;
 using Walrus.Core.Messages;
+using Walrus.Grains.Consensus;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
@@ -32,14 +33,19 @@ internal sealed class SnapshotJoin(
     /// <summary>Receives the reason why an offered snapshot was rejected.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
 
-    /// <summary>The first of the genesis's nodes that answers, as the only contact. While a network is being founded, none may.</summary>
+    public PeerAddresses Peers { get; init; } = new(null);
+
+    /// <summary>The first founder or given peer that answers, as the only contact. While a network is being founded, none may.</summary>
     public async Task<IEnumerable<LedgerSource>> FindFoundersAsync(IStorageNodeConnector nodes, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(FounderWait, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        Task<LedgerSource?>[] asked =
-            [.. founding.Genesis.Nodes.Select(node => AskAsync(LedgerSource.OfNode(nodes, new Uri(node.Url), node.NetworkKey)))];
-        LedgerSource?[] answers = await Task.WhenAll(asked);
+        IEnumerable<LedgerSource> founders =
+            founding.Genesis.Nodes.Select(node => LedgerSource.OfNode(nodes, Peers.UrlOf(node.Name, node.Url), node.NetworkKey));
+        IEnumerable<LedgerSource> others = from peer in Peers.Given
+                                           where !founding.Genesis.Nodes.Any(node => node.Name == peer.Key)
+                                           select LedgerSource.OfNode(nodes, peer.Value, default);
+        LedgerSource?[] answers = await Task.WhenAll(founders.Concat(others).Select(AskAsync));
         cancellationToken.ThrowIfCancellationRequested();
         return answers.OfType<LedgerSource>().Take(1);
 

@@ -53,7 +53,7 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         CertificateChecks certificates = new(replica, founding.Certificates);
         SubmissionChecks checks = new(options.QueueLength);
         OwnBlocks own = new(writer, replica, certificates, checks, clock, options);
-        CommitteeBlocks committee = new(writer, replica, certificates, committeePool ?? new(replica, clock.Underlying, options), clock);
+        CommitteeBlocks committee = new(writer, replica, certificates, committeePool ?? new(replica, clock, options), clock);
         return new LedgerSequencer(writer, checks, own, committee, logger);
     }
 

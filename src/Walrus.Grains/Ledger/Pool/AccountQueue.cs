@@ -53,16 +53,17 @@ internal sealed class AccountQueue
         _firstGap = Math.Min(_firstGap, entry.Nonce);
     }
 
-    /// <summary>What the next block could take, in order: up to the first gap, or the first fee that is not covered.</summary>
+    /// <summary>What the next block could take, in order: up to the first that is missing, stuck or not covered.</summary>
     public IEnumerable<PoolEntry> Ready()
     {
         ulong left = _balance;
         for (ulong nonce = NextNonce; nonce < _firstGap; nonce++)
         {
             PoolEntry entry = _byNonce[nonce];
-            if (entry.Bid.Fee > Math.Min(entry.Bid.MaxFee, left))
+            ulong fee = entry.Bid.Lane == Lane.Paid ? entry.Bid.Fee : 0;
+            if (entry.IsStuck || fee > left)
                 yield break;
-            left -= entry.Bid.Fee;
+            left -= fee;
             yield return entry;
         }
     }
@@ -89,6 +90,12 @@ internal sealed class PoolEntry(SignedTransaction signed, long arrived)
     /// <summary>The most that it pays for a unit.</summary>
     public ulong Price => Bid.MaxFee / Math.Max(Bid.Units, 1);
 
+    /// <summary>Whether it is a duty that would fail now. It may succeed after a block that this process lacks.</summary>
+    public bool IsFailingDuty { get; set; }
+
+    /// <summary>Whether the next block would leave it out, even if its turn has come.</summary>
+    public bool IsStuck => Bid.IsUnderpriced || IsFailingDuty;
+
     /// <summary>Whether it is a member's nonce or answer in a storage challenge.</summary>
     public bool IsChallengeStep { get; init; }
 
@@ -106,4 +113,7 @@ internal sealed class PoolEntry(SignedTransaction signed, long arrived)
     public NodeId? SentTo { get; set; }
 
     public long? BroadcastAt { get; set; }
+
+    /// <summary>Whether it takes the nonce from a rival: by a higher bid, or because only the rival is stuck.</summary>
+    public bool Beats(PoolEntry rival) => IsStuck == rival.IsStuck ? Price > rival.Price : rival.IsStuck;
 }

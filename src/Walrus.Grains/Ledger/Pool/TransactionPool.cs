@@ -1,6 +1,7 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
@@ -15,7 +16,7 @@ namespace Walrus.Grains.Ledger;
 /// have forwarded. Each kind has its own room. A refusal promises that a transaction is in no block, now or later, so once one has left the
 /// pool, only the ledger can refuse it. Signatures are checked before. Thread-safe; its lock is taken after the replica's.
 /// </summary>
-internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, LedgerSequencerOptions options)
+internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options)
 {
     private const int RoomBytes = 64 << 20;
 
@@ -23,6 +24,7 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
     private const int ReservedPerAccount = 16;
     private static readonly TimeSpan KeepForwarded = TimeSpan.FromSeconds(10), KeepOwn = TimeSpan.FromSeconds(30);
 
+    private readonly TimeProvider _time = clock.Underlying;
     private readonly Lock _lock = new();
     private readonly Dictionary<TransactionDigest, PoolEntry> _entries = [];
     private readonly Dictionary<Address, AccountQueue> _accounts = [];
@@ -59,7 +61,7 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
     {
         if (_entries.TryGetValue(signed.Digest, out PoolEntry? known))
         {
-            known.Renewed = time.GetTimestamp();
+            known.Renewed = _time.GetTimestamp();
             return false;
         }
 
@@ -80,17 +82,24 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
         Locked(() => look(_accounts.Values.Select(static account => account.Ready())));
 
     /// <summary>Fills a block. The accounts take turns: those with a duty first, then with a renewal, then the longest waiting.</summary>
-    public List<SignedTransaction> SelectBlock(long bytes) => Read(accounts =>
+    /// <param name="bytes">The most bytes of transactions.</param>
+    /// <param name="keepsBudget">Whether to keep to a block's budget of work, also on a network whose rules do not ask for that.</param>
+    public List<SignedTransaction> SelectBlock(long bytes, bool keepsBudget = false) => Read(accounts =>
     {
         Queue<Queue<PoolEntry>> turns = new(accounts.Select(static ready => new Queue<PoolEntry>(ready))
             .Where(static ready => ready.Count > 0)
             .OrderBy(static ready => (ready.Take(ReservedPerAccount).Min(static entry => entry.Bid.Lane), ready.Peek().Arrived)));
         List<SignedTransaction> block = [];
-        long now = time.GetTimestamp();
+        Dictionary<Lane, ulong> used = [];
+        long now = _time.GetTimestamp();
         while (block.Count < options.TransactionsPerBlock && turns.TryDequeue(out Queue<PoolEntry>? ready))
         {
             if (!ready.TryDequeue(out PoolEntry? next) || next.Signed.Length > bytes)
                 continue;
+            ulong units = used.GetValueOrDefault(next.Bid.Lane);
+            if (keepsBudget && units >= BlockBudget.Of(next.Bid.Lane))
+                continue;
+            used[next.Bid.Lane] = units + next.Bid.Units;
             block.Add(next.Signed);
             bytes -= next.Signed.Length;
             next.LeftAt ??= now;
@@ -112,7 +121,7 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
         foreach (PoolEntry entry in _entries.Values)
             DropIfOver(machine, entry);
         foreach (PoolEntry entry in _entries.Values)
-            KeepWaiting(machine, entry);
+            KeepWaiting(entry);
         foreach ((Address sender, _) in _accounts.Where(static account => account.Value.IsEmpty))
             _accounts.Remove(sender);
         return true;
@@ -142,12 +151,11 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
 
     private static TimeoutException Undecided() => new("The transaction is in no block yet. Send it again.");
 
-    private PoolEntry NewEntry(LedgerMachine machine, SignedTransaction signed, PaymentFence? fence) => new(signed, time.GetTimestamp())
+    private PoolEntry NewEntry(LedgerMachine machine, SignedTransaction signed, PaymentFence? fence) => new(signed, _time.GetTimestamp())
     {
-        Bid = machine.BidOf(signed.Transaction),
         IsChallengeStep = IsChallengeStep(machine, signed.Transaction),
         Fence = fence,
-        Renewed = time.GetTimestamp(),
+        Renewed = _time.GetTimestamp(),
     };
 
     private Task<SubmissionReply> AddOwn(LedgerMachine machine, SignedTransaction signed, PaymentFence? fence, string? refusal)
@@ -168,7 +176,7 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
 
     private Task<SubmissionReply> Renew(PoolEntry known)
     {
-        known.Renewed = time.GetTimestamp();
+        known.Renewed = _time.GetTimestamp();
         if (known.Reply is null)
         {
             _forwarded.Count(known, -1);
@@ -181,16 +189,19 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
     }
 
     /// <summary>
-    /// Returns the reason for a refusal, or null. A nonce goes to the higher bid. An own transaction that loses it still waits for the
-    /// ledger's answer, because another process may have it too.
+    /// Returns the reason for a refusal, or null. An own transaction that loses its nonce to a rival still waits for the ledger's answer,
+    /// because another process may have it too.
     /// </summary>
     private string? Add(LedgerMachine machine, PoolEntry entry)
     {
         Address sender = entry.Signed.Transaction.Sender;
         AccountQueue account = _accounts.GetValueOrDefault(sender) ?? new AccountQueue();
         account.Follow(machine.FindAccount(sender));
+        Assess(machine, account, entry);
+        if (entry is { IsFailingDuty: true, Reply: not null })
+            return machine.ExplainFailingDuty(entry.Signed.Transaction, NowMs(machine));
         PoolEntry? rival = account.Find(entry.Nonce);
-        bool wins = rival is null || entry.Price > rival.Price;
+        bool wins = rival is null || entry.Beats(rival);
         if (entry.Nonce < account.NextNonce || (!wins && entry.Reply is null))
             return Reason.EWrongNonce;
         if (rival is null && account.IsEarly(entry.Nonce) && account.Early >= options.EarlyPerAccount)
@@ -247,24 +258,36 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
     private void DropIfOver(LedgerMachine machine, PoolEntry entry)
     {
         AccountQueue account = QueueOf(entry);
+        Assess(machine, account, entry);
         bool isUsed = entry.Nonce < account.NextNonce;
         string? refusal = isUsed ? Reason.EWrongNonce : machine.FindRefusal(entry.Signed.Transaction);
-        bool isOverdue = entry.Reply is not null && entry.LeftAt is null && time.GetElapsedTime(entry.Arrived) >= options.EarlyNonceWait;
+        bool isOverdue = entry.Reply is not null && entry.LeftAt is null && _time.GetElapsedTime(entry.Arrived) >= options.EarlyNonceWait;
         if (isUsed || refusal == Reason.EExpiredTransaction)
             Finish(entry, FindEffects(machine, entry.Signed.Digest) ?? Refusal(refusal!));
         else if (refusal is not null)
             Drop(entry, refusal);
-        else if (isOverdue && account.IsEarly(entry.Nonce))
-            Drop(entry, Reason.EWrongNonce);
-        else if (time.GetElapsedTime(entry.Renewed) > (entry.Reply is null ? KeepForwarded : KeepOwn))
+        else if (entry is { IsFailingDuty: true, Reply: not null })
+            Finish(entry, Refusal(machine.ExplainFailingDuty(entry.Signed.Transaction, NowMs(machine))));
+        else if (isOverdue && (entry.Bid.IsUnderpriced || account.IsEarly(entry.Nonce)))
+            Drop(entry, entry.Bid.IsUnderpriced ? Reason.EFeeTooLow : Reason.EWrongNonce);
+        else if (_time.GetElapsedTime(entry.Renewed) > (entry.Reply is null ? KeepForwarded : KeepOwn))
             Fail(entry, Undecided());
     }
 
-    private void KeepWaiting(LedgerMachine machine, PoolEntry entry)
+    /// <summary>Only an account's next transaction is tried, because a later duty may depend on it.</summary>
+    private void Assess(LedgerMachine machine, AccountQueue account, PoolEntry entry)
     {
+        if (entry.Nonce < account.NextNonce)
+            return;
         entry.Bid = machine.BidOf(entry.Signed.Transaction);
-        if (QueueOf(entry).Find(entry.Nonce) is null)
-            QueueOf(entry).Put(entry);
+        entry.IsFailingDuty = entry.Nonce == account.NextNonce && machine.IsFailingDuty(entry.Signed.Transaction, NowMs(machine));
+    }
+
+    private void KeepWaiting(PoolEntry entry)
+    {
+        AccountQueue account = QueueOf(entry);
+        if (account.Find(entry.Nonce) is not { } rival || entry.Beats(rival))
+            account.Put(entry);
         if (entry.Fence is { } fence)
             _fences.KeepOpen(entry.Signed.Transaction.Sender, fence.Blob);
     }
@@ -299,6 +322,8 @@ internal sealed class TransactionPool(LedgerReplica replica, TimeProvider time, 
 
     private SubmissionReply? FindEffects(LedgerMachine machine, TransactionDigest digest) =>
         machine.FindEffectsBytes(digest) is { IsEmpty: false } effects ? new(null, effects.ToArray(), replica.Position) : null;
+
+    private ulong NowMs(LedgerMachine machine) => (ulong)(clock.WallMilliseconds + machine.ClockOffsetMs);
 
     private SubmissionReply Refusal(string reason) => new(reason, null, replica.Position);
 

@@ -1,0 +1,29 @@
+namespace Walrus.Server.Tests.Operators;
+
+[Suite(Suite.Operators)]
+public sealed class MoveCampaign
+{
+    [Fact]
+    public async Task A_halted_ledger_and_a_new_operator_find_founders_that_have_all_moved()
+    {
+        await using HostedOperators network = new();
+        await network.FoundAsync(operators: 4, epoch: "1h");
+        HostedOperator[] founders = network.All;
+        var (blob, bytes) = await founders[0].StoreAsync();
+        await Task.WhenAll(founders.Select(static each => each.StopAsync()));
+
+        Array.ForEach(founders, static each => each.NodeUrl = new Uri($"https://127.0.0.1:{FreePorts.Take()}"));
+        string peers = string.Join(',', founders.Select(static each => $"{each.Name}={each.NodeUrl}"));
+        await Task.WhenAll(founders.Select(each =>
+            each.StartAsync("--peers", peers, "--public-url", $"{each.NodeUrl}", "--node-port", $"{each.NodeUrl.Port}")));
+        await Until("the ledger has the new addresses", () => founders[0].Ledger.Read(machine =>
+            machine.Nodes().Select(static node => new Uri(node.Url)).ToHashSet().SetEquals(founders.Select(static each => each.NodeUrl))));
+
+        HostedOperator newcomer = network.Add();
+        await newcomer.InitAsync();
+        await newcomer.StartAsync("--peers", $"{founders[2].Name}={founders[2].NodeUrl}");
+        ulong height = founders[0].Height;
+        await Until("the new operator has caught up", () => newcomer.Height >= height && !newcomer.Ledger.MayBeOutdated);
+        Assert.Equal(bytes, await newcomer.ReadAsync(blob));
+    }
+}
