@@ -97,7 +97,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         return TransactionOutcome.Included(executor.Keep(index));
     }
 
-    /// <summary>The copies of a blob take room in the lane, but the owner does not pay for them: strangers may have made them.</summary>
+    /// <summary>The copies of a blob cost a renewal neither a fee nor room: strangers may have made them.</summary>
     private TransactionEffects RunRenewal(Transaction transaction, Bid bid, uint index)
     {
         SharedBlob? shared = Renewals.FindSharedPayer(block, transaction);
@@ -107,14 +107,9 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
             block.Objects.Set(shared.Id, shared with { Funds = shared.Funds - bid.Fee });
         WalRules.Destroy(block, bid.Fee);
         Renewals.Mark(block, transaction);
-
-        TransactionStatus status = executor.Try(transaction);
-        Dictionary<BlobId, ulong> copies = FindUncountedCopies();
-        _countedCopies.UnionWith(copies.Keys);
-        _renewalUnits += bid.Units + Sum(copies);
+        _renewalUnits += bid.Units;
         _renewalBytes += WorkUnits.BytesOf(transaction);
-        TransactionEffects effects = status.IsOk ? executor.Keep(index) : executor.Abort(transaction, status);
-        return WithFee(effects, shared is null ? bid.Fee : 0);
+        return WithFee(executor.Run(transaction, index), shared is null ? bid.Fee : 0);
     }
 
     private TransactionEffects RunPaid(Transaction transaction, Bid bid, uint index)
@@ -138,7 +133,7 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
         Dictionary<BlobId, ulong> copies = FindUncountedCopies();
         if (copies.Count == 0)
             return 0;
-        ulong units = Sum(copies);
+        ulong units = copies.Values.Aggregate(0UL, static (sum, each) => sum + each);
         ulong surcharge = _tariff.Fee(units, stateBytes: 0);
         if (surcharge > Math.Min(bid.MaxFee - bid.Fee, Bidding.BalanceOf(executor.Pending, transaction)))
             return null;
@@ -162,6 +157,4 @@ internal sealed class BlockFees(LedgerState block, TransactionExecutor executor,
 
         return found;
     }
-
-    private static ulong Sum(Dictionary<BlobId, ulong> copies) => copies.Values.Aggregate(0UL, static (sum, units) => sum + units);
 }

@@ -22,4 +22,11 @@ internal sealed record FeeStatus(
     ulong RecentUnits)
 {
     public static readonly FeeStatus Free = new(IsCharged: false, 0, 0, 0, 0, default, default, 0, 0);
+
+    // Both transactions of a store without attributes, rounded up.
+    private const ulong StoreUnits = 3000;
+    private const ulong StoreStateBytes = 1400;
+
+    /// <summary>About what a store pays in fees now, whatever its size, in FROST.</summary>
+    public ulong StoreFee => Tariff.Frost((UInt128)StoreUnits * UnitPrice + (UInt128)StoreStateBytes * StatePrice);
 }

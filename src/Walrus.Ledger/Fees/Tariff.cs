@@ -56,5 +56,5 @@ internal sealed class Tariff
 
     public ulong FloorFee(ulong units, ulong stateBytes) => Frost((UInt128)(units + stateBytes) * Floor);
 
-    private static ulong Frost(UInt128 millionths) => ulong.CreateSaturating((millionths + PricedQuantity - 1) / PricedQuantity);
+    public static ulong Frost(UInt128 millionths) => ulong.CreateSaturating((millionths + PricedQuantity - 1) / PricedQuantity);
 }

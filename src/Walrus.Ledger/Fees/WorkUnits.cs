@@ -25,8 +25,9 @@ internal static class WorkUnits
     private const ulong PerRingEntry = 2;
     private const ulong RingEntriesPerUnit = 32;
     private const ulong AttributesPerUnit = 32;
+    private const int CoveredCopies = 8;
     private const ulong CopiesPerUnit = 8;
-    private const ulong PooledCopiesPerUnit = 2;
+    private const ulong PerPooledCopy = 1;
 
     public static ulong Of(LedgerState state, Transaction transaction)
     {
@@ -49,7 +50,9 @@ internal static class WorkUnits
 
     /// <summary>A block that changes a blob's entry in the availability map goes through all copies of the blob, once.</summary>
     public static ulong OfCopies(BlobInfo? blob) =>
-        blob is null ? 0 : (ulong)blob.Objects.Count / CopiesPerUnit + (ulong)blob.Pooled.Count / PooledCopiesPerUnit;
+        blob is null || blob.Objects.Count + blob.Pooled.Count <= CoveredCopies
+            ? 0
+            : (ulong)blob.Objects.Count / CopiesPerUnit + PerPooledCopy * (ulong)blob.Pooled.Count;
 
     /// <summary>The pool that an argument means, whoever owns it.</summary>
     public static StoragePool? FindPool(LedgerState state, TransactionDigest digest, PoolArgument argument)

@@ -52,6 +52,9 @@ public sealed class FormatTests
     public void Transactions_and_what_comes_of_them_have_their_bytes()
     {
         CheckBytes(Example("Transaction"), new Transaction(Network, Samples.Account, 4, Samples.Now, [new BurnWal(1_000_000_000)]));
+        Transaction bidding = new(Network, Samples.Account, 4, Samples.Now, [new BurnWal(1_000_000_000)], maxFee: 500);
+        CheckBytes(Example("TransactionWithMaxFee"), bidding);
+        Assert.Equal(500UL, BcsFormat.FromBytes<Transaction>(bidding.Bytes.Span).MaxFee);
         CheckBytes(Example("TransactionStatus"), TransactionStatus.Abort(Reason.EWrongNonce, 2));
         LedgerEvent item = new(100, 9, 1, 2, new EpochChangeStart(Samples.Next));
         CheckBytes(Example("LedgerEvent"), item);
