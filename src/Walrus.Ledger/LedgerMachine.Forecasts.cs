@@ -24,17 +24,7 @@ public sealed partial class LedgerMachine
     }
 
     /// <summary>The committee that the present stakes would select; the current one if they select none.</summary>
-    public Committee ForecastCommittee()
-    {
-        try
-        {
-            return CommitteeSelection.Next(_state);
-        }
-        catch (LedgerException)
-        {
-            return CurrentCommittee;
-        }
-    }
+    public Committee ForecastCommittee() => CommitteeSelection.Forecast(_state);
 
     private static int ShardsOf(LedgerState state, ObjectId node) => CommitteeSelection.Next(state).Find(node)?.Weight ?? 0;
 }

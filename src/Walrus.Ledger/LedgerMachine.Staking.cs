@@ -15,6 +15,15 @@ public sealed partial class LedgerMachine
     /// <summary>The candidates for selection and their stakes, in the order that breaks ties.</summary>
     public ImmutableArray<ActiveSetEntry> ActiveSet => _state.ActiveSet.Value.Entries;
 
+    /// <summary>Whether a node is left out of selections until its own account brings it back (control plane 4.9).</summary>
+    internal bool IsAbsent(ObjectId node) => _state.Attendance.Value.Absent.Contains(node);
+
+    /// <summary>The absent nodes that still have stake, by id.</summary>
+    internal IEnumerable<StorageNode> AbsentNodes() =>
+        from node in _state.Attendance.Value.Absent
+        where ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0
+        select FindNode(node)!;
+
     /// <summary>When a sync that takes too long may be forced, in milliseconds; null if this epoch's has ended.</summary>
     public ulong? SyncTimeoutMs => _state.Epochs.Value.Phase.Kind == EpochPhaseKind.ChangeSync
         ? EpochChange.SyncTimeoutMs(_state)

@@ -85,6 +85,7 @@ public sealed partial class LedgerMachine
     public PreparedBlock Prepare(IReadOnlyList<SignedTransaction> transactions, ulong nowMs)
     {
         ArgumentNullException.ThrowIfNull(transactions);
+        RequireKnownRules();
         BlockDraft draft = Draft(TakeLayer(), Math.Max(Head.Header.TimestampMs, nowMs), transactions.Count);
         ImmutableArray<TransactionOutcome> outcomes = [.. transactions.Select(signed => Run(draft, signed))];
         SparseMerkleMap availability = draft.Update(_availability);
@@ -106,9 +107,11 @@ public sealed partial class LedgerMachine
     /// <summary>Executes a block made elsewhere and appends it, if everything its header commits to comes out the same.</summary>
     /// <returns>Effects of its transactions.</returns>
     /// <exception cref="LedgerDivergedException">It does not follow from this ledger; nothing has changed.</exception>
+    /// <exception cref="NotSupportedException">Only a later release can execute it; nothing has changed.</exception>
     public ImmutableArray<TransactionEffects> Apply(Block block)
     {
         ArgumentNullException.ThrowIfNull(block);
+        RequireKnownRules();
         RequireSuccessor(block.Header);
         BlockDraft draft = Draft(TakeLayer(), block.Header.TimestampMs, block.Transactions.Length);
         foreach (SignedTransaction signed in block.Transactions)
@@ -120,7 +123,10 @@ public sealed partial class LedgerMachine
 
         SparseMerkleMap availability = draft.Update(_availability);
         ImmutableArray<LedgerEvent> events = draft.Events();
-        HeaderComparison.RequireEqual(draft.Header(availability.Root, events, _roots), block.Header);
+        BlockHeader computed = draft.Header(availability.Root, events, _roots);
+        if (computed != block.Header)
+            RequireKnownProposals(block, draft.State);
+        HeaderComparison.RequireEqual(computed, block.Header);
         Append(draft, block.Header, availability, events);
         return [.. draft.Effects];
     }
@@ -168,6 +174,7 @@ public sealed partial class LedgerMachine
         BlockDraft draft = new(_state.Fork(), Network, parent: null, timestampMs: 0, _verifiers, capacity: 0);
         EpochChange.EndVoting(draft.State, nowMs: 0, bodies.Add);
         EpochChange.Begin(draft.State, nowMs: 0, bodies.Add);
+        GenesisMarks.SwitchOnFeatures(draft.State, Genesis);
         draft.State.System.Value = draft.State.System.Value with { NextEventPosition = (ulong)bodies.Count };
         ImmutableArray<LedgerEvent> events =
             [.. bodies.Select(static (body, i) => new LedgerEvent((ulong)i, 0, LedgerEvent.NoTransaction, (uint)i, body))];

@@ -6,6 +6,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.State;
 using Walrus.Ledger.Tests.Invariants;
 using Walrus.Ledger.Tests.Support;
@@ -28,6 +29,10 @@ public sealed class LedgerPropertyTests
     [Fact]
     public void They_hold_when_rewards_are_as_large_as_stakes() => Operations.Array[1, 120].ForAll(
         operations => Run(new TestLedger(shards: 10, capacity: 30_000_000, stake: 2_000_000_000), operations), iter: 25);
+
+    [Fact]
+    public void They_hold_under_the_rules_for_an_open_network() => Operations.Array[1, 120].ForAll(
+        operations => Run(new TestLedger(Make.Genesis(shards: 10, capacity: 30_000_000).With(Feature.OpenNetwork)), operations), iter: 25);
 
     private static void Run(TestLedger ledger, RandomOperation[] operations)
     {

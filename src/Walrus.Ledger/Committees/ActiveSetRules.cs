@@ -1,4 +1,5 @@
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
@@ -12,8 +13,31 @@ internal static class ActiveSetRules
     /// <summary>Takes up a node's stake after anything that may have changed it.</summary>
     public static void Update(LedgerState state, ObjectId node)
     {
-        // A node that failed two storage challenges in a row is skipped once.
-        ulong stake = state.Challenge.Value.Suspended.Contains(node) ? 0 : state.Pools.Find(node)!.BalanceAt(Horizon(state));
+        ulong stake = IsBarred(state, node) ? 0 : state.Pools.Find(node)!.BalanceAt(Horizon(state));
         state.ActiveSet.Value = state.ActiveSet.Value.With(node, stake);
     }
+
+    /// <summary>
+    /// The candidates of a selection. Under <see cref="Feature.OpenNetwork"/> they are the largest stakes of all. The active set alone
+    /// forgets whom it has evicted, so a stake that was withdrawn at once could leave dust in the places of real nodes.
+    /// </summary>
+    public static ActiveSet Candidates(LedgerState state)
+    {
+        if (!state.IsActive(Feature.OpenNetwork))
+            return state.ActiveSet.Value;
+        Epoch horizon = Horizon(state);
+        HashSet<ObjectId> present = [.. state.ActiveSet.Value.Entries.Select(static entry => entry.Node)];
+        IEnumerable<ActiveSetEntry> outsiders =
+            from pool in state.Pools.Unordered()
+            where !present.Contains(pool.Key) && !IsBarred(state, pool.Key)
+            let stake = pool.Value.BalanceAt(horizon)
+            where stake > 0
+            orderby stake descending, pool.Key
+            select new ActiveSetEntry(pool.Key, stake);
+        return outsiders.Take(ActiveSet.MaxSize).Aggregate(state.ActiveSet.Value, static (set, entry) => set.With(entry.Node, entry.Stake));
+    }
+
+    // A node that failed two storage challenges in a row is skipped once.
+    private static bool IsBarred(LedgerState state, ObjectId node) =>
+        state.Challenge.Value.Suspended.Contains(node) || state.Attendance.Value.Absent.Contains(node);
 }

@@ -2,7 +2,7 @@ using Walrus.Ledger.Errors;
 
 namespace Walrus.Ledger.Committees;
 
-/// <summary>Stake to number of shards: D'Hondt with a cap (control plane 4.2).</summary>
+/// <summary>Stake to number of shards: D'Hondt, with or without a cap (control plane 4.2).</summary>
 internal static class Apportionment
 {
     private const int NodesForFixedCap = 20;
@@ -13,13 +13,29 @@ internal static class Apportionment
 
     /// <summary>Shards of each candidate, in the order of <paramref name="stakes"/>, which breaks ties.</summary>
     /// <exception cref="LedgerException"><c>ENoStake</c>, or <c>EPopFromEmptyHeap</c> when the cap leaves shards over.</exception>
-    public static int[] Apportion(IReadOnlyList<ulong> stakes, int shards)
+    public static int[] Apportion(IReadOnlyList<ulong> stakes, int shards) => Apportion(stakes, shards, isCapped: true);
+
+    /// <summary>
+    /// Shards of each candidate under <see cref="Networks.Feature.OpenNetwork"/>. A tie goes to the larger stake before the earlier
+    /// position, so that the parts of a stake never win a tie that the whole would lose.
+    /// </summary>
+    /// <exception cref="LedgerException"><c>ENoStake</c>.</exception>
+    public static int[] ApportionWithoutCap(IReadOnlyList<ulong> stakes, int shards)
+    {
+        int[] positions = [.. Enumerable.Range(0, stakes.Count).OrderByDescending(position => stakes[position])];
+        int[] counts = Apportion([.. positions.Select(position => stakes[position])], shards, isCapped: false);
+        // Sorting by position puts the counts back into the order of the stakes.
+        Array.Sort(positions, counts);
+        return counts;
+    }
+
+    private static int[] Apportion(IReadOnlyList<ulong> stakes, int shards, bool isCapped)
     {
         UInt128 total = 0;
         foreach (ulong stake in stakes)
             total += stake;
         LedgerException.Require(total > 0, Reason.ENoStake);
-        int cap = Cap(stakes.Count, shards);
+        int cap = isCapped ? Cap(stakes.Count, shards) : shards;
         // The Hagenbach-Bischoff quota: no node ends up with fewer shards than this.
         UInt128 quota = total / (UInt128)(shards + 1) + 1;
         int[] counts = [.. stakes.Select(stake => (int)UInt128.Min(stake / quota, (UInt128)cap))];

@@ -2,6 +2,8 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Signatures;
 using Walrus.Ledger.Accounting;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Committees;
@@ -12,8 +14,11 @@ internal static class CommitteeSelection
     /// <summary>The committee of the next epoch, as it would be chosen now.</summary>
     public static Committee Next(LedgerState state)
     {
-        ActiveSet candidates = state.ActiveSet.Value;
-        int[] counts = Apportionment.Apportion([.. candidates.Entries.Select(static entry => entry.Stake)], state.Rules.Shards);
+        ActiveSet candidates = ActiveSetRules.Candidates(state);
+        ulong[] stakes = [.. candidates.Entries.Select(static entry => entry.Stake)];
+        int[] counts = state.IsActive(Feature.OpenNetwork)
+            ? Apportionment.ApportionWithoutCap(stakes, state.Rules.Shards)
+            : Apportionment.Apportion(stakes, state.Rules.Shards);
         List<ShardTarget> targets = [];
         for (int i = 0; i < counts.Length; i++)
         {
@@ -27,6 +32,19 @@ internal static class CommitteeSelection
         return new Committee(
             current.Epoch.Plus(1),
             next.Select(assignment => new CommitteeMember(assignment.Node, KeyOf(Node(state, assignment.Node)), assignment.Shards)));
+    }
+
+    /// <summary>As <see cref="Next"/>, but the current committee if the stakes select none.</summary>
+    public static Committee Forecast(LedgerState state)
+    {
+        try
+        {
+            return Next(state);
+        }
+        catch (LedgerException)
+        {
+            return state.Epochs.Value.Current;
+        }
     }
 
     /// <summary>Capacity that <paramref name="committee"/> votes for, in encoded bytes.</summary>

@@ -76,6 +76,7 @@ internal static class NodeRules
     public static void TryJoinActiveSet(TransactionContext context, TryJoinActiveSet command)
     {
         StorageNode node = Owned(context, command.Node);
+        AbsenceRules.Return(context.State, node.Id);
         ActiveSetRules.Update(context.State, node.Id);
         context.Emit(new ActiveSetUpdated(context.Now, node.Id, context.State.ActiveSet.Value.StakeOf(node.Id)));
     }

@@ -23,6 +23,7 @@ internal static class EpochChange
         LedgerException.Require(nowMs >= VotingEndMs(epochs, state.Rules.EpochDurationMs), Reason.EWrongEpochState);
         if (epochs.Previous is { } paid)
             PoolRules.ClearBlocked(state, paid);
+        state.ActiveSet.Value = ActiveSetRules.Candidates(state);
         Committee next = CommitteeSelection.Next(state);
         state.Epochs.Value = epochs with
         {
@@ -58,6 +59,7 @@ internal static class EpochChange
         emit(rewards);
         ChallengeSettlement.Report(state, settled, emit);
         GovernanceEpoch.Turn(state, epochs.Current, emit);
+        AbsenceRules.Turn(state, epochs.Current, emit);
     }
 
     /// <summary>Earliest voting end, in milliseconds.</summary>

@@ -31,6 +31,7 @@ internal static class EpochRules
         EpochState epochs = state.Epochs.Value;
         CommitteeMember member = epochs.Current.Find(node.Id) ?? throw new LedgerException(Reason.ENotInCommittee);
         state.Nodes.Set(node.Id, node with { LastSyncDone = command.Epoch });
+        AbsenceRules.Return(state, node.Id);
         if (epochs.Phase.Kind == EpochPhaseKind.ChangeSync)
             CountSync(context, epochs, member.Weight);
         context.Emit(new ShardsReceived(command.Epoch, member.Shards));

@@ -57,6 +57,8 @@ public static class NetworkFounder
         using Ed25519Account opener = keys.Account(GatewayAccount);
         if (plan.OrdersByCommittee)
             genesis = genesis.With(GovernedParameter.CommitteeOrdering, 1);
+        if (plan.OpenNetwork || !plan.Development)
+            genesis = genesis.With(Feature.OpenNetwork);
         return genesis with
         {
             ChallengeChainEnd = plan.OrdersByCommittee ? default : ChallengeChain.Of(opener, plan.Name).End,

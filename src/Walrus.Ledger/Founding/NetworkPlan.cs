@@ -36,6 +36,9 @@ public sealed record NetworkPlan
     /// <summary>Whether the committee orders the ledger from the first block.</summary>
     internal bool OrdersByCommittee { get; init; }
 
+    /// <summary>Whether a development network starts with <c>Feature.OpenNetwork</c>. All others do.</summary>
+    internal bool OpenNetwork { get; init; }
+
     /// <summary>Whether the account of S3 starts with funds.</summary>
     internal bool FundsS3 { get; init; }
 

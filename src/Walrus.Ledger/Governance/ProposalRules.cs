@@ -6,6 +6,7 @@ using Walrus.Ledger.Events;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Releases;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Governance;
@@ -83,12 +84,14 @@ internal static class ProposalRules
     {
         if (change is GovernedChange.SetParameter set)
         {
+            LedgerException.Require(ReleaseAgreement.Admits(state, change), Reason.EUnknownParameter);
             GovernedParameterBounds bounds = GovernedParameters.Find(set.Parameter) ?? throw new LedgerException(Reason.EUnknownParameter);
             LedgerException.Require(set.Value >= bounds.Min && set.Value <= bounds.Max, Reason.EInvalidParameterValue);
             LedgerException.Require(IsAllowed(state, set), Reason.EInvalidParameterValue);
         }
         else if (change is GovernedChange.Activate activation)
         {
+            LedgerException.Require(ReleaseAgreement.Admits(state, change), Reason.EUnknownFeature);
             LedgerException.Require(Features.IsKnown(activation.Feature), Reason.EUnknownFeature);
             LedgerException.Require(!state.IsActive(activation.Feature), Reason.EFeatureActive);
         }

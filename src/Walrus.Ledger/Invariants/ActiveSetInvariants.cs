@@ -19,6 +19,8 @@ internal static class ActiveSetInvariants
         {
             if (!seen.Add(entry.Node))
                 yield return $"K6: node {entry.Node} is a candidate twice";
+            if (state.Attendance.Value.Absent.Contains(entry.Node))
+                yield return $"K6: node {entry.Node} is a candidate, although it is absent";
             ulong? stake = state.Pools.Find(entry.Node) is { } pool ? PoolCheck.TryBalanceAt(pool, horizon) : null;
             if (entry.Stake == 0 || entry.Stake != stake)
                 yield return $"K6: candidate {entry.Node} counts {entry.Stake} FROST, of {stake} in its pool";

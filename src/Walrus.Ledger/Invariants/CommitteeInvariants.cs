@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Invariants;
@@ -26,7 +27,8 @@ internal static class CommitteeInvariants
         if (state.Epochs.Value.Next is not { } next)
             return ["C2: no committee was selected"];
         ActiveSet candidates = state.ActiveSet.Value;
-        int cap = Apportionment.Cap(candidates.Entries.Length, state.Rules.Shards);
+        int shards = state.Rules.Shards;
+        int cap = state.IsActive(Feature.OpenNetwork) ? shards : Apportionment.Cap(candidates.Entries.Length, shards);
         IEnumerable<string> above = next.Members.Where(member => member.Weight > cap)
             .Select(member => $"C2: member {member.Node} has {member.Weight} shards, of {cap} at most");
         return [.. above, .. Divisors(candidates, next, cap)];

@@ -4,7 +4,7 @@ namespace Walrus.Ledger.Networks;
 
 /// <summary>
 /// Numbers of the changes of behaviour that governance may switch on, each once and for good. A network starts with
-/// none; a replay runs the old rule before the switch and the new one after it.
+/// those that its genesis marks; a replay runs the old rule before the switch and the new one after it.
 /// </summary>
 public enum Feature : ushort
 {

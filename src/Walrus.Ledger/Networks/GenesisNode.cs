@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Networks;
 
 /// <summary>A node that a network starts with.</summary>
 /// <param name="Name">Its operator's name for it, unique; at most 100 bytes.</param>
-/// <param name="Account">The account that acts for it, and owns its first stake.</param>
+/// <param name="Account">The account that acts for it, and owns its first stake unless the genesis marks another owner.</param>
 /// <param name="BlsKey">The key it signs with.</param>
 /// <param name="ProofOfPossession">96-byte signature by the key over <see cref="Core.Messages.ProofOfPossession"/> of epoch 0.</param>
 /// <param name="NetworkKey">The public key of its transport; at most 128 bytes.</param>

@@ -58,7 +58,8 @@ internal static class GenesisState
             ObjectId position = ObjectIds.Derive(network.Bytes, (ulong)(genesis.Nodes.Length + index));
             StakeMoment moment = new(state.Now, Selected: false, InCurrent: false, InNext: false);
             pool = pool.Stake(moment, node.Stake);
-            StakedWal stake = new(position, node.Account, id, node.Stake, moment.Activation, WithdrawEpoch: null);
+            Address owner = GenesisMarks.StakeOwnerOf(genesis, index);
+            StakedWal stake = new(position, owner, id, node.Stake, moment.Activation, WithdrawEpoch: null);
             state.Objects.Set(position, stake);
             NodePrincipal.Follow(state, before: null, stake);
         }

@@ -26,6 +26,7 @@ internal sealed class LedgerState
         System = Own(new Cell<SystemState>(system));
         Epochs = Own(new Cell<EpochState>(epochs));
         ActiveSet = Own(new Cell<ActiveSet>(Committees.ActiveSet.Empty));
+        Attendance = Own(new Cell<Attendance>(Committees.Attendance.Full));
         Accounts = Own(new Table<Address, Account>());
         Objects = Own(new Table<ObjectId, LedgerObject>());
         Nodes = Own(new Table<ObjectId, StorageNode>());
@@ -45,6 +46,7 @@ internal sealed class LedgerState
         System = Own(new Cell<SystemState>(parent.System));
         Epochs = Own(new Cell<EpochState>(parent.Epochs));
         ActiveSet = Own(new Cell<ActiveSet>(parent.ActiveSet));
+        Attendance = Own(new Cell<Attendance>(parent.Attendance));
         Accounts = Own(new Table<Address, Account>(parent.Accounts));
         Objects = Own(new Table<ObjectId, LedgerObject>(parent.Objects));
         Nodes = Own(new Table<ObjectId, StorageNode>(parent.Nodes));
@@ -67,6 +69,9 @@ internal sealed class LedgerState
     public Cell<EpochState> Epochs { get; }
 
     public Cell<ActiveSet> ActiveSet { get; }
+
+    /// <summary>Stays empty, and out of the state's bytes, until <see cref="Feature.OpenNetwork"/> is on.</summary>
+    public Cell<Attendance> Attendance { get; }
 
     public Table<Address, Account> Accounts { get; }
 

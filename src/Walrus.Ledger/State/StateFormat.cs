@@ -44,6 +44,8 @@ internal static class StateFormat
     {
         LedgerState state = new(rules, source.Next(SystemState.Read), source.Next(EpochState.Read), source.Next(MarketFormat.Read));
         state.ActiveSet.Value = source.Next(ActiveSet.Read);
+        if (state.IsActive(Feature.OpenNetwork))
+            state.Attendance.Value = source.Next(Attendance.Read);
         foreach ((Address address, Account account) in source.Table(ReadAccount))
             state.Accounts.Set(address, account);
         foreach (LedgerObject item in source.Table(LedgerObject.Read))
@@ -74,6 +76,8 @@ internal static class StateFormat
         state.Epochs.Value.Write(writer);
         MarketFormat.Write(state.Markets, writer);
         state.ActiveSet.Value.Write(writer);
+        if (state.IsActive(Feature.OpenNetwork))
+            state.Attendance.Value.Write(writer);
         return WriteTable(state.Accounts, writer, static (w, key, account) =>
             {
                 w.Value(key);

@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Ledger.Events;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Committees;
+
+/// <summary>Takes members that stay silent out of the selection, under <see cref="Feature.OpenNetwork"/> (control plane 4.9).</summary>
+internal static class AbsenceRules
+{
+    /// <summary>Closes the attendance of <paramref name="ended"/>'s epoch, in the first moment of the next.</summary>
+    public static void Turn(LedgerState state, Committee ended, Action<EventBody> emit)
+    {
+        if (!state.Markets.Governance.Value.Features.TryGetValue(Feature.OpenNetwork, out Epoch since))
+            return;
+        if (since == state.Now)
+            KeepOutsidersOut(state);
+        else
+            DropSilent(state, ended, emit);
+    }
+
+    /// <summary>Makes an absent node a candidate again. The caller has checked that the node's own account asks for it.</summary>
+    public static void Return(LedgerState state, ObjectId node)
+    {
+        Attendance attendance = state.Attendance.Value;
+        if (!attendance.Absent.Contains(node))
+            return;
+        state.Attendance.Value = attendance with { Absent = attendance.Absent.Remove(node) };
+        ActiveSetRules.Update(state, node);
+    }
+
+    /// <summary>From now on each selection considers all stakes. That must not revive the nodes that challenges have dropped.</summary>
+    private static void KeepOutsidersOut(LedgerState state)
+    {
+        Epoch horizon = ActiveSetRules.Horizon(state);
+        HashSet<ObjectId> candidates = [.. state.ActiveSet.Value.Entries.Select(static entry => entry.Node)];
+        IEnumerable<ObjectId> outsiders =
+            from pool in state.Pools.Unordered()
+            where !candidates.Contains(pool.Key) && pool.Value.BalanceAt(horizon) > 0
+            select pool.Key;
+        state.Attendance.Value = Attendance.Full with { Absent = [.. outsiders] };
+    }
+
+    private static void DropSilent(LedgerState state, Committee ended, Action<EventBody> emit)
+    {
+        Attendance before = state.Attendance.Value;
+        ImmutableSortedSet<ObjectId> silent = FindSilent(state, ended);
+        // The settlement of the challenge has taken these out of the active set, and reported them.
+        ImmutableSortedSet<ObjectId> known = before.Absent.Union(state.Challenge.Value.Suspended);
+        ImmutableSortedSet<ObjectId> dropped = silent.Intersect(before.Silent).Except(known);
+        state.Attendance.Value = new Attendance(silent, known.Union(dropped));
+        foreach (ObjectId node in dropped)
+        {
+            ActiveSetRules.Update(state, node);
+            emit(new ActiveSetUpdated(state.Now, node, 0));
+        }
+    }
+
+    /// <summary>An epoch that no quorum attested counts against nobody: the fault may have been the network's.</summary>
+    private static ImmutableSortedSet<ObjectId> FindSilent(LedgerState state, Committee ended)
+    {
+        CommitteeMember[] silent = [.. ended.Members.Where(member => state.Nodes.Find(member.Node)!.LastSyncDone < ended.Epoch)];
+        int attested = ended.Weight - silent.Sum(static member => member.Weight);
+        return ShardWeights.IsQuorum(attested, state.Rules.Shards) ? [.. silent.Select(static member => member.Node)] : [];
+    }
+}

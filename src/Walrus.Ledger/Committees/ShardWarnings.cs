@@ -1,0 +1,60 @@
+using Walrus.Core.Parameters;
+using Walrus.Ledger.Networks;
+
+namespace Walrus.Ledger.Committees;
+
+/// <summary>Tells operators where shards that follow stake without a cap put their network at risk.</summary>
+internal static class ShardWarnings
+{
+    // With fewer, rounding can give a third of the shards to less than three tenths of the stake (control plane 4.2).
+    private const int LeastShardsPerNode = 9;
+
+    // In a smaller committee, some node always has a third.
+    private const int LeastTolerantCommittee = 4;
+    private const int NamedNodes = 4;
+
+    /// <summary>The warning for a new network; null if it needs none.</summary>
+    public static string? Of(Genesis genesis) =>
+        GenesisMarks.FeaturesOf(genesis).Contains(Feature.OpenNetwork) ? FindRounding(genesis.Shards, genesis.Nodes.Length) : null;
+
+    /// <summary>The warnings for a running network.</summary>
+    public static string[] Of(LedgerMachine machine)
+    {
+        if (!machine.IsActive(Feature.OpenNetwork))
+            return [];
+        Committee planned = machine.ForecastCommittee();
+        string[] absent = [.. from node in machine.AbsentNodes() where !node.IsRetired select node.Name];
+        bool couldTolerate = planned.Members.Count + absent.Length >= LeastTolerantCommittee;
+        string?[] warnings =
+        [
+            absent.Length == 0 ? null : $"Absent, and left out of the next committees until they run again: {List(absent)}.",
+            couldTolerate ? FindThird(machine, planned) : null,
+            FindRounding(machine.Genesis.Shards, planned.Members.Count),
+        ];
+        return [.. warnings.OfType<string>()];
+    }
+
+    private static string? FindRounding(int shards, int nodes) => shards < LeastShardsPerNode * nodes
+        ? $"{nodes} nodes share {shards} shards, fewer than {LeastShardsPerNode} each. "
+            + "Rounding can then give a large node noticeably more than its share of the stake."
+        : null;
+
+    private static string? FindThird(LedgerMachine machine, Committee planned)
+    {
+        int shards = machine.Genesis.Shards;
+        string[] large =
+        [
+            .. from member in machine.CurrentCommittee.Members.Concat(planned.Members)
+               where !ShardWeights.IsQuorum(shards - member.Weight, shards)
+               group member.Weight by machine.FindNode(member.Node)!.Name into weights
+               orderby weights.Key.Length, weights.Key
+               select $"{weights.Key} ({weights.Max()} of {shards})",
+        ];
+        return large.Length == 0
+            ? null
+            : $"A node with a third of the shards can stop all writes alone. These have or will get as many: {List(large)}.";
+    }
+
+    private static string List(string[] names) =>
+        string.Join(", ", names.Take(NamedNodes)) + (names.Length > NamedNodes ? $" and {names.Length - NamedNodes} more" : "");
+}

@@ -1,0 +1,61 @@
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Committees;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.Networks;
+using Walrus.Ledger.Releases;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger;
+
+/// <content>The releases that the nodes run, and the blocks that only a later release can execute (control plane 8.5).</content>
+public sealed partial class LedgerMachine
+{
+    /// <summary>The release that a node runs, as far as the ledger knows.</summary>
+    internal Release ReleaseOf(StorageNode node) => ReleaseAgreement.Of(_state, node);
+
+    /// <summary>The members that keep the ledger from accepting proposals that release 1.0 does not know.</summary>
+    internal IReadOnlyList<StorageNode> LaggingMembers() => [.. ReleaseAgreement.Lagging(_state)];
+
+    /// <summary>Refuses to go on under rules that this release does not know. Call it before decoding the next block.</summary>
+    /// <exception cref="UpgradeRequiredException">A later release's feature is on, or its parameter is set.</exception>
+    internal void RequireKnownRules()
+    {
+        if (FindUnknownRule(_state.Markets.Governance.Value) is { } rule)
+            throw new UpgradeRequiredException(Head.Height + 1, ReleaseAgreement.Agreed(_state), $"the network has {rule}");
+    }
+
+    /// <summary>Call this when a block's header differs from the one that its transactions give here, before blaming its source.</summary>
+    /// <param name="claimed">The block.</param>
+    /// <param name="own">What <see cref="Prepare"/> made of its transactions.</param>
+    /// <exception cref="UpgradeRequiredException">A later release explains the difference.</exception>
+    internal void RequireKnownProposals(Block claimed, PreparedBlock own) => RequireKnownProposals(claimed, own.Draft.State);
+
+    /// <summary>A later release first shows in a proposal that it accepts and this one aborts, once all members have stated it.</summary>
+    private void RequireKnownProposals(Block claimed, LedgerState after)
+    {
+        if (!claimed.Transactions.Any(static signed => signed.Transaction.Commands.OfType<ProposeChange>().Any()))
+            return;
+        Release agreed = Release.Max(ReleaseAgreement.Agreed(_state), ReleaseAgreement.Agreed(after));
+        if (agreed > Release.Current)
+            throw new UpgradeRequiredException(claimed.Header.Height, agreed, "it proposes a change that this release does not know");
+    }
+
+    private static string? FindUnknownRule(GovernanceState governance)
+    {
+        foreach ((Feature feature, _) in governance.Features)
+        {
+            if (!Features.IsKnown(feature))
+                return $"switched on feature {(ushort)feature}";
+        }
+
+        foreach ((GovernedParameter parameter, _) in governance.Parameters)
+        {
+            if (!Enum.IsDefined(parameter))
+                return $"set parameter {(ushort)parameter}";
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,81 @@
+using System.Buffers.Binary;
+using Walrus.Core.Identifiers;
+using Walrus.Ledger.Governance;
+using Walrus.Ledger.State;
+
+namespace Walrus.Ledger.Networks;
+
+/// <summary>
+/// The parts of a genesis that release 1.0 has no fields for (ledger format 6). A mark is an empty account at a reserved address: clients
+/// of 1.0 refuse a genesis with a new field or parameter, but accept any account.
+/// </summary>
+internal static class GenesisMarks
+{
+    private const int HalfLength = Bytes32.Length / 2;
+
+    // An address is the hash of a key, so nobody has a key for one that begins with either of these.
+    private static ReadOnlySpan<byte> FeaturePrefix => "walrus-cloud/genesis-feature/1"u8;
+
+    private static ReadOnlySpan<byte> OwnerPrefix => "walrus/stake/1"u8;
+
+    public static bool IsReserved(Address address) =>
+        Suffix(address, FeaturePrefix) is not null || Suffix(address, OwnerPrefix) is not null;
+
+    /// <summary>This genesis with a feature that is on from block 1.</summary>
+    public static Genesis With(this Genesis genesis, Feature feature)
+    {
+        Span<byte> number = stackalloc byte[sizeof(ushort)];
+        BinaryPrimitives.WriteUInt16LittleEndian(number, (ushort)feature);
+        return genesis.WithMark([.. FeaturePrefix, .. number]);
+    }
+
+    /// <summary>This genesis with the first stake of a node owned by another account than the node's. Each half takes one mark.</summary>
+    public static Genesis WithStakeOwner(this Genesis genesis, int node, Address owner)
+    {
+        byte[] bytes = owner.Bytes.ToArray();
+        return genesis
+            .WithMark([.. OwnerPrefix, (byte)node, 0, .. bytes[..HalfLength]])
+            .WithMark([.. OwnerPrefix, (byte)node, 1, .. bytes[HalfLength..]]);
+    }
+
+    /// <summary>The features that a genesis marks, also those that this release does not know.</summary>
+    public static IEnumerable<Feature> FeaturesOf(Genesis genesis) =>
+        genesis.Accounts.Select(static account => Suffix(account.Address, FeaturePrefix))
+            .OfType<byte[]>()
+            .Select(static number => (Feature)BinaryPrimitives.ReadUInt16LittleEndian(number));
+
+    /// <summary>The owner of a node's first stake.</summary>
+    public static Address StakeOwnerOf(Genesis genesis, int node) => (FindHalves(genesis, node, 0), FindHalves(genesis, node, 1)) switch
+    {
+        ([var first], [var second]) => new Address(new Bytes32([.. first, .. second])),
+        _ => genesis.Nodes[node].Account,
+    };
+
+    /// <summary>The last step of block 0. It emits nothing, so that every release finds the same block and first committee.</summary>
+    public static void SwitchOnFeatures(LedgerState state, Genesis genesis)
+    {
+        GovernanceState governance = state.Markets.Governance.Value;
+        IEnumerable<KeyValuePair<Feature, Epoch>> marked = FeaturesOf(genesis).Select(feature => KeyValuePair.Create(feature, state.Now));
+        state.Markets.Governance.Value = governance with { Features = governance.Features.AddRange(marked) };
+    }
+
+    private static Genesis WithMark(this Genesis genesis, byte[] address)
+    {
+        GenesisAccount mark = new(new Address(new Bytes32(address)), Balance: 0);
+        IEnumerable<GenesisAccount> accounts = genesis.Accounts.UnionBy([mark], static account => account.Address);
+        return genesis with { Accounts = [.. accounts.OrderBy(static account => account.Address)] };
+    }
+
+    private static byte[][] FindHalves(Genesis genesis, int node, byte half)
+    {
+        byte[] prefix = [.. OwnerPrefix, (byte)node, half];
+        return [.. genesis.Accounts.Select(account => Suffix(account.Address, prefix)).OfType<byte[]>()];
+    }
+
+    private static byte[]? Suffix(Address address, ReadOnlySpan<byte> prefix)
+    {
+        Span<byte> bytes = stackalloc byte[Bytes32.Length];
+        address.Bytes.CopyTo(bytes);
+        return bytes.StartsWith(prefix) ? bytes[prefix.Length..].ToArray() : null;
+    }
+}

@@ -1,0 +1,51 @@
+using System.Globalization;
+using Walrus.Ledger.Committees;
+
+namespace Walrus.Ledger.Releases;
+
+/// <summary>A release of the program, which stands for the ledger's rules that it knows (control plane 8.5).</summary>
+internal readonly record struct Release(ushort Major, ushort Minor) : IComparable<Release>
+{
+    /// <summary>The entry of a profile's <see cref="NodeMetadata.Extra"/> in which a node states its release.</summary>
+    public const string ProfileKey = "walrus.release";
+
+    /// <summary>Release 1.0, whose nodes state nothing.</summary>
+    public static readonly Release First = new(1, 0);
+
+    /// <summary>The release that brought <see cref="Networks.Feature.OpenNetwork"/>.</summary>
+    public static readonly Release OfOpenNetwork = new(1, 1);
+
+    /// <summary>The release of this program.</summary>
+    public static readonly Release Current = new(1, 1);
+
+    /// <summary>Reads <c>MAJOR.MINOR</c>. Execution depends on this, so any other text counts as no statement.</summary>
+    public static Release Parse(string? text)
+    {
+        if (text?.Split('.') is not [string major, string minor] || !IsNumber(major) || !IsNumber(minor))
+            return First;
+        CultureInfo culture = CultureInfo.InvariantCulture;
+        return Max(First, new Release(ushort.Parse(major, culture), ushort.Parse(minor, culture)));
+    }
+
+    public static Release StatedIn(NodeProfile profile) => Parse(profile.Metadata.Extra.Find(ProfileKey));
+
+    public static Release Max(Release left, Release right) => left < right ? right : left;
+
+    public static bool operator <(Release left, Release right) => left.CompareTo(right) < 0;
+
+    public static bool operator >(Release left, Release right) => left.CompareTo(right) > 0;
+
+    public static bool operator <=(Release left, Release right) => left.CompareTo(right) <= 0;
+
+    public static bool operator >=(Release left, Release right) => left.CompareTo(right) >= 0;
+
+    /// <summary>The profile with this release stated, and everything else as it was.</summary>
+    public NodeProfile StateIn(NodeProfile profile) =>
+        profile with { Metadata = profile.Metadata with { Extra = profile.Metadata.Extra.With(ProfileKey, ToString()) } };
+
+    public int CompareTo(Release other) => (Major, Minor).CompareTo((other.Major, other.Minor));
+
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}");
+
+    private static bool IsNumber(string text) => text.Length is >= 1 and <= 4 && text.All(char.IsAsciiDigit);
+}
